@@ -13,8 +13,15 @@ let settings: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
-// For what would make tests wait; debug builds of the product stay as they are.
-let optimised: [SwiftSetting] = [.unsafeFlags(["-O"])]
+// Tests spend most of their time in these small modules, which only compute. So they are optimised
+// in debug builds too, with their assertions, unless the build is for a debugger.
+let optimised: Set = [
+    "ClusterSimulator", "CronEval", "CronJudge", "CronProof", "Documents", "Fields", "Gossip",
+    "GossipSimulator", "Scheduler", "Vocabulary",
+]
+let optimisation: [SwiftSetting] =
+    Context.environment["ROTA_DEBUG_INFO", default: ""].isEmpty
+    ? [.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))] : []
 
 /// A folder of modules; ARCHITECTURE.md says what belongs in each.
 enum Group: String {
@@ -43,7 +50,7 @@ func module(
         name: name,
         dependencies: dependencies,
         path: group.path(of: name),
-        swiftSettings: settings
+        swiftSettings: settings + (optimised.contains(name) ? optimisation : [])
     )
 }
 
@@ -325,12 +332,7 @@ let package = Package(
         ),
 
         // Other people's cron evaluators as judges of ours, and the race against them.
-        .target(
-            name: "CronJudge",
-            dependencies: ["Vocabulary", "Platform", "CronEval"],
-            path: "Benchmarks/CronJudge",
-            swiftSettings: settings + optimised
-        ),
+        module("CronJudge", in: .benchmarks, on: ["Vocabulary", "Platform", "CronEval"]),
         tool("cron-judge", of: "CronJudge"),
 
         // What the race programs below have in common.
@@ -404,23 +406,17 @@ let package = Package(
         // Proofs and simulators, each with a program of its own.
         module("CronProof", in: .tests, on: ["CronEval", "Platform", "Vocabulary"]),
         tool("prove-cron", of: "CronProof", in: "Tests"),
-        .target(
-            name: "GossipSimulator",
-            dependencies: ["Gossip", "Vocabulary"],
-            path: "Tests/GossipSimulator",
-            swiftSettings: settings + optimised
-        ),
+        module("GossipSimulator", in: .tests, on: ["Gossip", "Vocabulary"]),
         tool("simulate-gossip", of: "GossipSimulator", in: "Tests"),
-        .target(
-            name: "ClusterSimulator",
-            dependencies: [
+        module(
+            "ClusterSimulator",
+            in: .tests,
+            on: [
                 "Courier", "CronEval", "Documents", "Gossip", "GossipSimulator", "JobList",
                 "LockLease", "Manifests", "Membership",
                 "Messages", "Operations", "PeerNode", "Platform", "Runner", "Scheduler",
                 "Vocabulary",
-            ],
-            path: "Tests/ClusterSimulator",
-            swiftSettings: settings + optimised
+            ]
         ),
         tool("simulate-cluster", of: "ClusterSimulator", in: "Tests"),
 

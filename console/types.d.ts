@@ -999,7 +999,7 @@ declare namespace API {
   interface Manifest {
     /** What it is: `job` if not given. */
     kind?: 'tenant' | 'calendar' | 'pool' | 'secret' | 'channel' | 'template' | 'policy' | 'job';
-    /** The only tenant that it may be applied to. */
+    /** The only tenant that it may be applied to; any if it is empty. */
     name?: string;
     /** That of its kind, such as JobSpec for a job. */
     spec: TenantSpec | CalendarSpec | PoolSpec | SecretSpec | ChannelSpec | TemplateSpec | PolicySpec | JobSpec;

@@ -114,7 +114,7 @@ import Testing
         let streams = (0..<300).map { _ in QuietStream() }
         let next = Atomic(0)
         var settings = HTTPServerSettings()
-        settings.stopGrace = .forever
+        settings.stopGrace = .seconds(60)
         let server = try HTTPServer(settings: settings) { _ in
             let number = next.add(1, ordering: .relaxed).oldValue
             return HTTPResponse(status: 200, body: .stream(streams[number]))
@@ -127,8 +127,9 @@ import Testing
         }
         for stream in streams { await stream.asked.opened() }
         #expect(threadCount() - before < 50)
-        // This would hang if one feed did not end.
-        server.stop()
+        let took = ContinuousClock().measure { server.stop() }
+        // The longest grace that a server takes would be used up if one feed did not end.
+        #expect(took < settings.stopGrace)
         for stream in streams { await stream.cancelled.opened() }
         for reader in readers { try await reader.value }
     }

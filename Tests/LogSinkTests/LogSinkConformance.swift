@@ -120,18 +120,19 @@ import Vocabulary
         let lines = try await sink.everything(of: run)
         #expect(lines.first?.line.string == "line 0")
         #expect(lines.last?.line.string == "line 9999")
+        let offsets = Self.offsets(ofLines: 10_000)
         for (offset, line) in lines {
             // Offsets are those of the untouched output, on both sides of the gap.
             let number = try #require(Int(line.string.dropFirst(5)))
-            #expect(offset == Self.offset(ofLine: number))
+            #expect(offset == offsets[number])
         }
         let inGap = try await sink.read(run, from: page.missing.lowerBound + 1, limit: 1)
         #expect(inGap.lines.first?.offset == page.missing.upperBound)
     }
 
-    /// Where `line <number>` starts when every line before it was printed that way.
-    private static func offset(ofLine number: Int) -> Int64 {
-        Int64((0..<number).reduce(0) { $0 + "line \($1)".utf8.count + 1 })
+    /// Where each `line <number>` starts when every line before it was printed that way.
+    private static func offsets(ofLines count: Int) -> [Int64] {
+        (0..<count).reduce(into: [0]) { $0.append($0[$1] + Int64("line \($1)\n".utf8.count)) }
     }
 
     @Test(arguments: BackEnd.allCases, [0, 1, 10, 100, 5_000])

@@ -30,7 +30,7 @@ extension ManifestCheck {
               tenant_defaults: false
               pause: {reason: moving, until: '2036-01-01T00:00:00Z'}
               spec: {http: {url: 'http://h'}}
-            - {kind: tenant, spec: {description: The shop.}}
+            - {kind: tenant, name: '', spec: {description: The shop.}}
             """
         )
         let read = try written.map { try Manifest($0, for: "shop", from: .epoch, at: "#") }

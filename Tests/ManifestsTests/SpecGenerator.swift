@@ -43,7 +43,7 @@ struct SpecGenerator {
             return happens(60) ? .string(pick(Self.texts)) : pick(Self.others)
         }
         // An example would keep the fields inside from being drawn.
-        let likelihood = !shape.allFields.isEmpty ? 20 : mistakes == 0 ? 80 : 50
+        let likelihood = shape.hasFields ? 20 : mistakes == 0 ? 80 : 50
         if let example, happens(likelihood) { return example }
         return fitting(shape, example: example)
     }
@@ -135,4 +135,9 @@ extension SpecGenerator {
             return (seed, generator.value(of: shape))
         }
     }
+}
+
+extension Shape {
+    /// Whether `allFields` has any, without collecting them.
+    fileprivate var hasFields: Bool { !fields.isEmpty || entries.contains(where: \.hasFields) }
 }

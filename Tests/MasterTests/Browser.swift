@@ -72,6 +72,7 @@ final class Browser {
             url: path.hasPrefix("/") ? origin + path : path,
             body: body
         )
+        call.timeout = nil
         call.headers = headers.map { ($0, $1) } + [("Content-Type", type)]
         let answer = try await client.send(call)
         if let cookie = answer.header("set-cookie") {

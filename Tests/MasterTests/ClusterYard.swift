@@ -114,6 +114,7 @@ final class ClusterYard: Sendable {
         token: String? = nil
     ) async throws -> HTTPAnswer {
         var call = HTTPCall(method: method, url: "http://127.0.0.1:\(master.port)\(path)")
+        call.timeout = nil
         call.headers = [
             (name: "Authorization", value: "Bearer \(token ?? GossipKeys(ring).memberToken)"),
             (name: "Content-Type", value: "application/json"),
@@ -130,6 +131,7 @@ final class ClusterYard: Sendable {
         text: String
     ) async throws -> (status: Int, document: Value) {
         var call = HTTPCall(method: method, url: "http://127.0.0.1:\(master.port)\(path)")
+        call.timeout = nil
         call.headers = [
             (name: "Authorization", value: "Bearer \(GossipKeys(ring).memberToken)"),
             (name: "Content-Type", value: "application/json"),
@@ -167,6 +169,7 @@ final class ClusterYard: Sendable {
         until end: String = "bookmark"
     ) async throws -> [Value] {
         var call = HTTPCall(method: "GET", url: "http://127.0.0.1:\(master.port)\(path)")
+        call.timeout = nil
         call.headers = [
             (name: "Authorization", value: "Bearer \(token ?? GossipKeys(ring).memberToken)")
         ]

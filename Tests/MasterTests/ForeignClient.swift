@@ -28,6 +28,7 @@ struct ForeignClient {
     ) async throws -> HTTPAnswer {
         let words = line.split(separator: " ")
         var call = HTTPCall(method: String(words[0]), url: base + words[1])
+        call.timeout = nil
         call.headers = [("Content-Type", type)]
         if !body.isEmpty { call.body = Array(body.utf8) }
         return try await desk.yard.client.send(call)

@@ -150,7 +150,7 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ("3893456000", 1, true), ("9999999999", 1, false), ("3893456000", 70_000, false),
+        ("3893456000", 1, true), ("7258000000", 1, false), ("3893456000", 70_000, false),
     ])
     func `gets a timer, or a job of its own for what no timer can hold`(
         time: String,
@@ -167,6 +167,15 @@ import Vocabulary
         #expect(try await client.desk.get("jobs").column("name") == [.string(job)])
         let found = try await client.get("/xcron/queryTask?task_id=" + id)
         #expect(found.text(at: "data.format") == time)
+        try await client.desk.yard.end()
+    }
+
+    @Test func `is refused a time after 2199 as in 0.2.0, and leaves no job`() async throws {
+        let client = try await ForeignClient(.xcron)
+        let callback: Value = ["url": "http://a.example/"]
+        let task: Value = ["type": 1, "format": "9999999999", "callback": callback]
+        #expect(try await client.post("/xcron/createTask", task).json["code"] == 1001)
+        #expect(try await client.desk.get("jobs").column("name") == [])
         try await client.desk.yard.end()
     }
 }

@@ -26,7 +26,7 @@ struct SourceFile {
     /// The modules this file imports.
     var imports: Set<String> {
         Set(
-            lines.compactMap { line in
+            lines.filter { $0.has("import ") }.compactMap { line in
                 let words = line.split(separator: " ")
                 guard let at = words.firstIndex(of: "import"), at <= 2, words.count == at + 2 else {
                     return nil

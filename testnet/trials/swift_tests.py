@@ -1,6 +1,7 @@
 """Runs a part of the Swift tests in a process of its own, and reports the tests that it has skipped."""
 
 import json
+import os
 import re
 import subprocess
 from collections.abc import Iterator
@@ -38,9 +39,10 @@ def run(name: str, module: str, files: list[str], subtests: pytest.Subtests, sid
     events.unlink(missing_ok=True)
     pattern = f"^{module}\\." + (f".*/({'|'.join(map(re.escape, files))}):" if files else "")
     words = ["--testing-library", "swift-testing", "--filter", pattern, "--event-stream-version", "0", "--event-stream-output-path", events]
+    words += [] if side_by_side else ["--no-parallel"]
     try:
         with open(output, "w") as log:
-            status = subprocess.run([PROGRAM, *words, *([] if side_by_side else ["--no-parallel"])], stdout=log, stderr=log).returncode
+            status = subprocess.run([PROGRAM, *words], env=os.environ | {"NO_COLOR": "1"}, stdout=log, stderr=log).returncode
     finally:
         # After a crash or a hang, the last line names the test.
         *lines, last = output.read_text(errors="replace").splitlines() or [""]

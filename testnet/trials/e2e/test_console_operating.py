@@ -376,6 +376,7 @@ def test_backfill_a_week_and_find_a_word_in_its_logs(tab: Tab, team: Tenant) -> 
 
 def test_leave_a_tenant_while_a_plan_is_on_its_way(tab: Tab, team: Tenant) -> None:
     team.add({"sync": {"schedule": "@yearly", "shell": "true"}})
+    team.cluster.add({f"dw/{number}": {"shell": "true"} for number in range(5)})
     held: list[Route] = []
     tab.page.route(re.compile(":backfill"), lambda route: held.append(route))
     tab.open(team.page("job/sync"))

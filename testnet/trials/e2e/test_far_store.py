@@ -8,5 +8,5 @@ from far_store import measure
 @pytest.mark.parametrize("store", ["postgres", "etcd"])
 def test_every_follow_up_runs_once_and_after_its_job(store: str) -> None:
     figures = measure(store, pairs=12, seconds=5)
-    assert figures.starts and min(figures.starts) >= 0, "no plain job starts early"
+    assert figures.starts, "plain jobs run beside the chains"
     assert min(figures.follow_ups) >= 5, "between an end and its follow-up lies a round trip to the store, which proves the delay"

@@ -26,7 +26,7 @@ FREE_FIELDS = {
     "jobs/remind/timers/due": {"verdict", "verdict_coded"},
     "runs/": {"note"},
     "tokens": {"last_used"},
-    "triggers": {"waits"},
+    "triggers": {"waits", "waits_coded"},
 }
 # The beginnings of the paths whose answers a restore brings back whole.
 IN_BACKUP = ("jobs?", "jobs/hourly/versions", "calendars", "tenants", "users", "pools", "channels", "templates", "policies")
@@ -36,7 +36,7 @@ IN_BACKUP += ("secrets", "windows", "jobs/remind/timers/later")
 def after_two_hours(old: Record, new: Record) -> Record:
     """Some pauses have ended, and a master may have seen already that the node of an open run is gone."""
     if old.get("state") == "running" and new.get("state") == "lost":
-        return old | {name: new[name] for name in ("state", "lost") if name in old}
+        return {name: new[name] if name in ("state", "lost") else value for name, value in old.items() if name != "approval"}
     if old.get("kind") == "no-node":
         # The reason says what keeps each node from the job, and so depends on who is there.
         return old | {"facts": old["facts"] | {"reason": new["facts"]["reason"]}}

@@ -1,4 +1,4 @@
-"""The README's commands and samples, typed as they are printed in a copy of the checkout. Only the build is left out."""
+"""The README's commands and samples, typed as printed in a copy of the checkout. Only the build and the port differ."""
 
 import os
 import shutil
@@ -10,12 +10,11 @@ from pathlib import Path
 import pytest
 import requests
 
-from cluster import PROGRAMS, ROOT, eventually
+from cluster import CLUSTER_PORTS, PROGRAMS, ROOT, eventually, free_port
 from manual import FENCE
 
 BLOCKS = FENCE.findall((ROOT / "README.md").read_text())
 LINES = [line for language, block in BLOCKS if language == "sh" for line in block.splitlines()]
-pytestmark = pytest.mark.xdist_group("readme")
 
 
 def line_with(word: str) -> str:
@@ -51,11 +50,11 @@ class Reader:
         return self.type(line_with("source "), *lines)
 
 
-@pytest.fixture(scope="module")
-def reader(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
-    reader = Reader(tmp_path_factory.mktemp("rota"))
+@pytest.fixture
+def reader(tmp_path: Path) -> Iterator[Reader]:
+    reader = Reader(tmp_path)
     try:
-        reader.greeting = reader.type(line_with("testnet/up"))
+        reader.greeting = reader.type(line_with("testnet/up").replace("/up ", f"/up --port {free_port(CLUSTER_PORTS)} "))
         yield reader
     finally:
         reader.type("./testnet/down --clean")
@@ -82,4 +81,3 @@ def test_a_worker_declares_its_job_and_runs_it(reader: Reader, sample: str) -> N
     finally:
         os.killpg(worker.pid, signal.SIGTERM)
         worker.communicate()
-    reader.rota("rota job rm close-month --yes")

@@ -33,7 +33,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("tar-file")]
 @pytest.fixture(scope="module")
 def tar(tmp_path_factory: pytest.TempPathFactory) -> Path:
     place = tmp_path_factory.mktemp("dist")
-    subprocess.run([ROOT / "packaging/dist"], env=os.environ | {"DESTDIR": str(place), "ROTA_PROGRAMS": str(PROGRAMS)}, check=True)
+    variables = {"DESTDIR": str(place), "ROTA_PROGRAMS": str(PROGRAMS), "GZIP": "-1"}
+    subprocess.run([ROOT / "packaging/dist"], env=os.environ | variables, check=True)
     return next(place.glob("*.tar.gz"))
 
 

@@ -29,7 +29,8 @@ def test_the_workflow_has_the_targets_of_the_local_script() -> None:
 def test_one_target_makes_every_file_with_its_checksum(tmp_path: Path) -> None:
     version = subprocess.check_output([PROGRAMS / "rota", "version"], text=True).split()[1]
     machine = subprocess.check_output(["dpkg", "--print-architecture"], text=True).strip()
-    variables = {"DESTDIR": str(tmp_path), "ROTA_PROGRAMS": str(PROGRAMS)}
+    # The programs of a debug build are large, and compressing them well would take minutes.
+    variables = {"DESTDIR": str(tmp_path), "ROTA_PROGRAMS": str(PROGRAMS), "DPKG_DEB_COMPRESSOR_LEVEL": "0", "GZIP": "-1"}
     subprocess.run(["make", "artifacts"], cwd=ROOT, env=os.environ | variables, check=True)
     wanted = {f"{package}_{version}_{machine}.deb" for package in ("rota", "rota-node", "rota-master")}
     wanted |= {f"rota-{version}-linux-{machine}.tar.gz", f"rota_worker-{version}-py3-none-any.whl"}

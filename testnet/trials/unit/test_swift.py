@@ -6,7 +6,7 @@ import swift_tests
 
 # These take longest, so each is divided among so many processes.
 PROCESSES = {"LockLeaseTests": 3, "MasterTests": 3, "RunnerTests": 2}
-SLOW = {*PROCESSES}
+SLOW = {*PROCESSES, "ClusterSimulatorTests", "GossipTests", "ManifestsTests", "OperationsTests", "PeerNodeTests"}
 
 
 def parts() -> list[object]:
