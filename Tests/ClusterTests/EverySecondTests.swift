@@ -43,7 +43,7 @@ import Testing
             try await cluster.rota("job", "pause", "tick", "--reason", "end of the test").code == 0
         }
         try await requireEventually {
-            try await cluster.items(of: "run list --job tick --state open").isEmpty
+            try await cluster.items(of: "run list --job tick --state running").isEmpty
         }
         try await check(cluster)
     }
