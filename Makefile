@@ -1,7 +1,7 @@
 # Every target is one line; what it runs can also be typed directly. `make help` prints the headings, and the comment above each target.
 .PHONY: $(shell sed -n 's/^\([a-z][a-z-]*\):.*/\1/p' Makefile)
 # The long form of the end-to-end tests that have the next word in their name, with the release programs.
-FULL = ROTA_PROGRAMS=bin ./testnet/test e2e --full -n0 -s -k
+FULL = $(if $(ROTA_PROGRAMS),,./testnet/build && ROTA_PROGRAMS=bin) ./testnet/test e2e --full -n0 -s -k
 
 ## Every day
 
@@ -95,8 +95,8 @@ verify-cron: packages prove-cron ; ./Benchmarks/cron/prepare && swift build -c r
 
 ## Soaks
 
-# Ten minutes of faults on each store, beside a job that is due every second; ROTA_OTHER_BUILD=FOLDER gives one node that build.
-soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter '^ClusterTests.*/EverySecondTests.swift'
+# The cluster tests, with ten minutes of faults on each store; with ROTA_OTHER_BUILD=FOLDER one node is of that build.
+soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter '^ClusterTests'
 # All nodes sleep for ten minutes; under every misfire policy, each scheduled time has its verdict.
 soak-sleep: packages ; ROTA_SLEEP_SECONDS=$${ROTA_SLEEP_SECONDS:-600} ./testnet/test --filter '^ClusterTests.*/VerdictTests.swift'
 # A thousand kills of a node under two hundred tasks.
@@ -106,11 +106,11 @@ soak-store: packages ; ./Benchmarks/store/race soak sqlite postgres etcd
 # Ten minutes of a graph of twelve jobs on each store, while members and the store are killed.
 soak-chains: packages ; ./testnet/trials/run chains_soak
 # Ten minutes of sets, replacements and cancels of timers on each store, with kills and partitions.
-soak-timers: release ; ROTA_TIMER_SECONDS=$${ROTA_TIMER_SECONDS:-600} $(FULL) timer_is_lost
+soak-timers: packages ; export ROTA_TIMER_SECONDS=$${ROTA_TIMER_SECONDS:-600} && $(FULL) timer_is_lost
 # A hundred kills of the runner under a worker's job that forbids overlap.
-soak-overlap: release ; $(FULL) runner_kills
+soak-overlap: packages ; $(FULL) runner_kills
 # Two thousand retries with back-offs of milliseconds, on a busy machine.
-soak-retries: release ; $(FULL) quick_retries
+soak-retries: packages ; $(FULL) quick_retries
 # A thousand kills of workers, nodes and runners, and a worker that is frozen past its lease.
 soak-workers: packages ; ./testnet/trials/run workers_soak
 # Three hundred kills of Java workers, nodes and runners.
@@ -157,7 +157,7 @@ bench-chains: packages ; ./testnet/trials/run chains_figures
 # How soon an alert leaves, and a thousand failures while the sending nodes are killed, on each store.
 bench-messages: packages ; ./testnet/trials/run messages_figures
 # Inputs that multiply, up to and beyond their limits, with members capped at 512 MB.
-bench-limits: release ; $(FULL) test_limits
+bench-limits: packages ; $(FULL) test_limits
 # How soon a job starts in a worker, and how many offers a node makes in a second.
 bench-workers: packages ; ./testnet/packages default-jdk-headless && ./testnet/trials/run workers_figures
 # Timers beside Quartz and a bare table, and with millions waiting.

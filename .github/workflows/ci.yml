@@ -21,7 +21,7 @@ jobs:
     container:
       image: swift:6.3-bookworm
       # A skipped test fails in CI, and some need cgroups, mounts and containers. Others need an init that reaps orphans.
-      options: --privileged --cgroupns=host --init --shm-size=6g
+      options: --privileged --cgroupns=host --init --tmpfs /dev/shm:rw,exec,size=6g
     steps:
       - uses: actions/checkout@v4
       - run: ./testnet/packages bzip2

@@ -53,6 +53,7 @@ def run(name: str, module: str, files: list[str], subtests: pytest.Subtests, sid
         with subtests.test(event["testID"]):
             pytest.skip(event["messages"][0]["text"])
     assert any(read(events, "testStarted")), f"{pattern} matches no test"
+    assert any(read(events, "runEnded")), "the process has ended in the middle of its tests"
 
 
 def read(path: Path, kind: str) -> Iterator[dict[str, Any]]:

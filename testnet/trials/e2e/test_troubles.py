@@ -26,7 +26,7 @@ FOR_EVER = "sleep 900"
 
 @pytest.fixture(autouse=True)
 def short_graces(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("ROTA_TEST_TIMINGS", "missing-worker=10s,unrecorded-ends=2s")
+    monkeypatch.setenv("ROTA_TEST_TIMINGS", "missing-worker=10s,missing-node=5s,unrecorded-ends=2s")
 
 
 def running(tenant: Tenant, job: str, spec: Document) -> None:
