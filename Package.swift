@@ -13,15 +13,11 @@ let settings: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
-// Tests spend most of their time in these small modules, which only compute. So they are optimised
-// in debug builds too, with their assertions, unless the build is for a debugger.
-let optimised: Set = [
-    "ClusterSimulator", "CronEval", "CronJudge", "CronProof", "Documents", "Fields", "Gossip",
-    "GossipSimulator", "Scheduler", "Vocabulary",
-]
+// These are optimised in debug builds too, unless the build is for a debugger. That makes a module
+// six times as slow to compile, so it pays only for small ones in which tests spend minutes.
+let optimised: Set = ["ClusterSimulator", "CronJudge", "Documents", "Gossip", "GossipSimulator"]
 let optimisation: [SwiftSetting] =
-    Context.environment["ROTA_DEBUG_INFO", default: ""].isEmpty
-    ? [.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))] : []
+    Context.environment["ROTA_DEBUG_INFO", default: ""].isEmpty ? [.unsafeFlags(["-O"])] : []
 
 /// A folder of modules; ARCHITECTURE.md says what belongs in each.
 enum Group: String {
