@@ -48,20 +48,6 @@ import Testing
     }
 }
 
-@Suite struct `The checks` {
-    /// The ones that are found at once; `simulate-cluster mutants` tries all.
-    @Test(
-        .tags(.randomized),
-        arguments: [
-            Mutant.cursorNotCompared, .fenceNotRaised, .finishWithoutFence, .unknownIsRefused,
-            .unknownIsRead, .overlapIsLocal, .onlyFirstClaims, .silentSkip, .noTakeover,
-        ]
-    )
-    func `notice a mistake made on purpose`(_ mutant: Mutant) {
-        #expect(MutationGate.find(mutant) != nil, "\(mutant.rawValue)")
-    }
-}
-
 /// A sample of what `make sim-alerts` runs for a thousand hours.
 @Suite struct `Couriers in whole clusters` {
     @Test(.tags(.randomized))
@@ -75,18 +61,6 @@ import Testing
             arrived += outcome.alerts.arrived
         }
         #expect(arrived > 100)
-    }
-
-    /// A refusal that is final takes some twenty seeds, and is left to `simulate-cluster mutants`.
-    @Test(
-        .tags(.randomized),
-        arguments: [
-            Mutant.retryGuessed, .partForWhole, .sendingForgotten, .deadlineIgnored,
-            .courierUnfenced,
-        ]
-    )
-    func `are caught at a mistake made on purpose`(_ mutant: Mutant) {
-        #expect(MutationGate.find(mutant)?.violation.invariant.hasPrefix("A") == true)
     }
 
     @Test(.tags(.randomized))
@@ -106,14 +80,6 @@ import Testing
             #expect(outcome.violations.isEmpty && outcome.repairs > 5, "\(scenario.command)")
         }
     }
-
-    @Test(
-        .tags(.randomized),
-        arguments: [Mutant.retryIsNewInstant, .againLeavesFollowers, .backfillSideBySide]
-    )
-    func `is caught at a mistake made on purpose`(_ mutant: Mutant) {
-        #expect(MutationGate.find(mutant)?.violation.invariant.hasPrefix("R") == true)
-    }
 }
 
 /// A sample of what `make sim-timers` runs for hundreds of hours.
@@ -125,16 +91,5 @@ import Testing
             let outcome = scenario.run()
             #expect(outcome.violations.isEmpty && outcome.timers > 100, "\(scenario.command)")
         }
-    }
-
-    @Test(
-        .tags(.randomized),
-        arguments: zip(
-            [Mutant.cancelByEarlierLook, .lostTimerReturned, .timersNotAudited],
-            ["T2", "T1", "T3"]
-        )
-    )
-    func `are caught at a mistake made on purpose`(_ mutant: Mutant, rule: String) {
-        #expect(MutationGate.find(mutant)?.violation.invariant == rule)
     }
 }

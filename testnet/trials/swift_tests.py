@@ -14,6 +14,8 @@ from cluster import ROOT
 
 PROGRAM = ROOT / ".build/debug/rotaPackageTests.xctest"
 RESULTS = ROOT / ".build/test-results"
+# The one file of a unit test module that `make test-e2e` runs.
+MUTANTS = ("ClusterSimulatorTests", "MutantTests.swift")
 # Swift Testing prints two lines for each test that passes.
 PASSING = re.compile(r"^(◇ |✔ |↳ (Testing Library|Target Platform))")
 

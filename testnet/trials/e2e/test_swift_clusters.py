@@ -1,4 +1,4 @@
-"""Tests/ClusterTests, a process for each file."""
+"""Tests/ClusterTests, a process for each file; and the tests of the cluster simulator's own checks."""
 
 import pytest
 
@@ -11,3 +11,9 @@ ELSEWHERE = {"EverySecondTests.swift", "UpgradeTests.swift"}
 @pytest.mark.parametrize("file", [file for file in swift_tests.files_of("ClusterTests") if file not in ELSEWHERE])
 def test_file(file: str, subtests: pytest.Subtests) -> None:
     swift_tests.run(f"ClusterTests-{file.removesuffix('.swift')}", "ClusterTests", [file], subtests)
+
+
+@pytest.mark.slow
+def test_the_simulator_notices_planted_mistakes(subtests: pytest.Subtests) -> None:
+    module, file = swift_tests.MUTANTS
+    swift_tests.run("MutantTests", module, [file], subtests)

@@ -1,22 +1,24 @@
-"""The Swift tests, a process for each module; of the cluster tests, only the one that kills a node on each store."""
+"""The Swift tests, a process or a few for each module; of the cluster tests, only the one that kills nodes on each store."""
 
 import pytest
 
 import swift_tests
 
-# These take longest, so each is divided among so many processes.
-PROCESSES = {"LockLeaseTests": 3, "MasterTests": 3, "RunnerTests": 2}
-SLOW = {*PROCESSES, "ClusterSimulatorTests", "GossipTests", "ManifestsTests", "OperationsTests", "PeerNodeTests"}
+# These take longest, and so start first. Each is divided among so many processes.
+PROCESSES = {
+    "ClusterSimulatorTests": 2, "LockLeaseTests": 3, "MasterTests": 3, "SchedulerTests": 2, "RunnerTests": 2, "CronEvalTests": 1,
+    "GossipTests": 1, "ManifestsTests": 1, "PeerNodeTests": 1,
+}
 
 
 def parts() -> list[object]:
     found = []
-    for module in swift_tests.modules():
+    for module in [*PROCESSES, *sorted(set(swift_tests.modules()) - {*PROCESSES, "ClusterTests"})]:
         count = PROCESSES.get(module, 1)
-        for number in range(count * (module != "ClusterTests")):
+        files = [file for file in swift_tests.files_of(module) if (module, file) != swift_tests.MUTANTS]
+        for number in range(count):
             name = f"{module}-{number + 1}" if count > 1 else module
-            files = swift_tests.files_of(module)[number::count] if count > 1 else []
-            found.append(pytest.param(name, module, files, id=name, marks=[pytest.mark.slow] * (module in SLOW)))
+            found.append(pytest.param(name, module, files[number::count] if count > 1 else [], id=name))
     return found
 
 
@@ -25,5 +27,6 @@ def test_module(name: str, module: str, files: list[str], subtests: pytest.Subte
     swift_tests.run(name, module, files, subtests)
 
 
+@pytest.mark.slow
 def test_a_cluster_on_each_store(subtests: pytest.Subtests) -> None:
     swift_tests.run("EverySecondTests", "ClusterTests", ["EverySecondTests.swift"], subtests, side_by_side=True)
