@@ -1,6 +1,7 @@
 // What of the console needs no browser.
 
 import { deepEqual, equal, match, notEqual } from 'node:assert/strict';
+import { webcrypto } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import chinese from '../chinese/texts.js';
@@ -71,6 +72,8 @@ test('colours become classes, and other escapes vanish', () => {
 });
 
 test('a new ping job gets a uuid, and one that was there keeps its address', () => {
+  // Debian 12 has Node 18, in which this is no global yet.
+  globalThis.crypto ??= webcrypto;
   const uuid = randomUUID();
   match(uuid, /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
   notEqual(randomUUID(), uuid);

@@ -47,7 +47,7 @@ def run(name: str, module: str, files: list[str], subtests: pytest.Subtests, sid
             status = subprocess.run([PROGRAM, *words], env=os.environ | {"NO_COLOR": "1"}, stdout=log, stderr=log).returncode
     finally:
         # After a crash or a hang, the last line names the test.
-        *lines, last = output.read_text(errors="replace").splitlines() or [""]
+        *lines, last = output.read_text(errors="replace").rstrip().split("\n")
         print(*(line for line in lines if not PASSING.match(line)), last, sep="\n")
     if status != 0:
         pytest.fail(f"{name} has ended with {status}. The whole output is in {output.relative_to(ROOT)}", pytrace=False)
@@ -59,5 +59,5 @@ def run(name: str, module: str, files: list[str], subtests: pytest.Subtests, sid
 
 
 def read(path: Path, kind: str) -> Iterator[dict[str, Any]]:
-    records = map(json.loads, path.read_text().splitlines())
+    records = map(json.loads, path.read_bytes().splitlines())
     return (record["payload"] for record in records if record["kind"] == "event" and record["payload"]["kind"] == kind)
