@@ -39,7 +39,7 @@ def test_swift(tmp_path: Path) -> None:
             (tmp_path / source.name).write_text(text)
     plant(tmp_path / "WorkLoop.swift", ", .now < leaseEnd {", " {")
     flags = ["-swift-version", "6", "-wmo", "-suppress-warnings", "-package-name", "rota", "-I", ROOT / "Sources/System/C/CCurl", "-lcurl"]
-    subprocess.run(["swiftc", *flags, *tmp_path.glob("*.swift"), "-o", tmp_path / "planted"], check=True)
+    subprocess.run(["swiftc", *flags, *sorted(tmp_path.glob("*.swift")), "-o", tmp_path / "planted"], check=True)
     is_caught("starts a handler after its lease", "nothing starts", "found [[], [], ['began']]", [str(tmp_path / "planted")])
 
 
