@@ -1,4 +1,4 @@
-"""The README's workers in Java and Python, with libraries that were packaged and installed outside the checkout, on a cluster that speaks HTTPS."""
+"""The README's workers in Java and Python, with libraries that were packaged outside the checkout, on a cluster with HTTPS."""
 
 import contextlib
 import re
