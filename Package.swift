@@ -15,7 +15,9 @@ let settings: [SwiftSetting] = [
 
 // These are optimised in debug builds too, unless the build is for a debugger. That makes a module
 // six times as slow to compile, so it pays only for small ones in which tests spend minutes.
-let optimised: Set = ["ClusterSimulator", "CronJudge", "Documents", "Gossip", "GossipSimulator"]
+let optimised: Set = [
+    "ClusterSimulator", "CronJudge", "Documents", "Gossip", "GossipSimulator", "Scheduler",
+]
 let optimisation: [SwiftSetting] =
     Context.environment["ROTA_DEBUG_INFO", default: ""].isEmpty ? [.unsafeFlags(["-O"])] : []
 
