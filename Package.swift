@@ -487,7 +487,10 @@ let package = Package(
             of: "LogSink",
             on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Documents", "LogFixtures"]
         ),
-        tests(of: "Scheduler", on: ["Vocabulary", "CronEval", "LockLease", "Platform"]),
+        tests(
+            of: "Scheduler",
+            on: ["CronEval", "GossipSimulator", "LockLease", "Platform", "Vocabulary"]
+        ),
         tests(
             of: "Manifests",
             on: ["CronEval", "Documents", "Fields", "Platform", "Vocabulary"],

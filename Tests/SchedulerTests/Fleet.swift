@@ -1,6 +1,7 @@
 // Many schedulers and one store in virtual time, with faults drawn from a seed.
 
 import CronEval
+import GossipSimulator
 import LockLease
 import Scheduler
 import Vocabulary
@@ -36,7 +37,7 @@ struct Fleet {
         var claiming: [RequestID: [UID]] = [:]
         /// Of these, those that the store may have taken: a refused repetition settles nothing.
         var unsettled: Set<RequestID> = []
-        var nextWake: Int64?
+        var wakeUpTimer = WakeUpTimer()
     }
 
     enum Message {
@@ -48,20 +49,15 @@ struct Fleet {
         case read([UID])
         case finished
         case renew
-        case wake
+        case wake(MonotonicInstant)
         case crash(length: Int64)
         case restart
     }
 
-    struct Envelope: Comparable {
-        let at: Int64
-        let order: Int
+    struct Envelope {
         let node: Int
         let life: Int?
         let message: Message
-
-        static func < (lhs: Self, rhs: Self) -> Bool { (lhs.at, lhs.order) < (rhs.at, rhs.order) }
-        static func == (lhs: Self, rhs: Self) -> Bool { lhs.order == rhs.order }
     }
 
     static let begin: Int64 = 1_000_000_000_000
@@ -75,8 +71,7 @@ struct Fleet {
     /// While it lasts, every call to the store fails.
     var outage: ClosedRange<Int64>?
     var random: SeededGenerator
-    private var queue = EnvelopeQueue()
-    private var order = 0
+    private var queue = Agenda<Envelope>()
 
     var starts: [RunKey: Int] = [:]
     var runIDs: Set<RunID> = []
@@ -213,16 +208,8 @@ struct Fleet {
         anyLife: Bool = false,
         _ message: Message
     ) {
-        order += 1
-        queue.insert(
-            Envelope(
-                at: now + max(delay, 0),
-                order: order,
-                node: node,
-                life: anyLife ? nil : nodes.indices.contains(node) ? nodes[node].life : 0,
-                message: message
-            )
-        )
+        let life = anyLife ? nil : node < nodes.count ? nodes[node].life : 0
+        queue.add(Envelope(node: node, life: life, message: message), at: now + max(delay, 0))
     }
 
     private mutating func send(to node: Int, within delay: Int64, _ message: Message) {
@@ -231,8 +218,8 @@ struct Fleet {
 
     /// Runs until `end` milliseconds after the beginning.
     mutating func run(until end: Int64) {
-        while let next = queue.popFirst(through: end) {
-            now = max(now, next.at)
+        while let due = queue.next, due <= end, let next = queue.pop()?.entry {
+            now = max(now, due)
             if let life = next.life, life != nodes[next.node].life { continue }
             let stall = nodes[next.node].stalledUntil - now
             if stall > 0, isForNode(next.message) {
@@ -270,10 +257,9 @@ struct Fleet {
             nodes[index].open -= 1
             handle(.slots(free: Self.slots - nodes[index].open), on: index)
         case .renew: renew(index)
-        case .wake:
+        case .wake(let due):
             wakes += 1
-            nodes[index].nextWake = nil
-            handle(.deadlineReached, on: index)
+            if nodes[index].wakeUpTimer.fire(due) { handle(.deadlineReached, on: index) }
         case .crash(let length):
             nodes[index].isUp = false
             nodes[index].life += 1
@@ -450,42 +436,10 @@ struct Fleet {
     }
 
     private mutating func wake(_ index: Int, at instant: Instant, _ moment: Moment) {
-        let delay = moment.wall.duration(to: instant).milliseconds
-        if delay < 1 { violations.append("woken in the past") }
-        let at = now + min(delay, 1_000)
-        if let next = nodes[index].nextWake, next <= at, next > now { return }
-        nodes[index].nextWake = at
-        send(to: index, in: at - now, .wake)
-    }
-}
-
-/// Messages by time, first sent first.
-struct EnvelopeQueue {
-    private var heap: [Fleet.Envelope] = []
-
-    mutating func insert(_ envelope: Fleet.Envelope) {
-        heap.append(envelope)
-        var index = heap.count - 1
-        while index > 0, heap[index] < heap[(index - 1) / 2] {
-            heap.swapAt(index, (index - 1) / 2)
-            index = (index - 1) / 2
-        }
-    }
-
-    mutating func popFirst(through end: Int64) -> Fleet.Envelope? {
-        guard let first = heap.first, first.at <= end else { return nil }
-        heap.swapAt(0, heap.count - 1)
-        heap.removeLast()
-        var index = 0
-        while true {
-            var least = index
-            for child in [2 * index + 1, 2 * index + 2]
-            where child < heap.count && heap[child] < heap[least] {
-                least = child
-            }
-            guard least != index else { return first }
-            heap.swapAt(index, least)
-            index = least
+        let delay = moment.wall.duration(to: instant)
+        if delay <= .zero { violations.append("woken in the past") }
+        if let due = nodes[index].wakeUpTimer.request(after: delay, from: moment.monotonic) {
+            send(to: index, in: moment.monotonic.duration(to: due).milliseconds, .wake(due))
         }
     }
 }

@@ -30,6 +30,16 @@ import Vocabulary
         #expect(Judge.faults(in: fleet) == [])
     }
 
+    @Test func `is woken no more often in its fifth minute than in its first`() {
+        var fleet = fleet(3, seed: 1, jobs: [1, 2, 5, 10])
+        let wakes = (1...5).map { (minute: Int64) in
+            fleet.wakes = 0
+            fleet.run(until: minute * 60_000)
+            return fleet.wakes
+        }
+        #expect(wakes[4] <= wakes[0] + wakes[0] / 10, "\(wakes)")
+    }
+
     @Test func `covers a dead first within a second, though everybody thinks it alive`() {
         for seed in UInt64(0)..<20 {
             var fleet = fleet(4, seed: seed, jobs: Array(repeating: 1, count: 24))

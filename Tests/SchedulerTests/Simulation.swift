@@ -1,6 +1,7 @@
 // A cluster's schedulers in one process, under a seed: virtual time, real cores, a model store.
 
 import CronEval
+import GossipSimulator
 import LockLease
 import Platform
 import Scheduler
@@ -28,6 +29,7 @@ final class Simulation {
         var life = 0
         var offset: Int64
         var freeSlots = 50
+        var wakeUpTimer = WakeUpTimer()
     }
 
     struct Start: Hashable {
@@ -41,6 +43,7 @@ final class Simulation {
         case claim(RequestID, [ClaimItem], SessionID)
         case readCursors([UID])
         case ended(Grant, SessionID)
+        case wake(MonotonicInstant)
         case heartbeat
         case crash
         case restart
@@ -65,7 +68,7 @@ final class Simulation {
     var trace: UInt64 = 0xCBF2_9CE4_8422_2325
     private var random: SeededGenerator
     private var faults: Faults
-    private var pending: [Scheduled] = []
+    private var pending = Agenda<Scheduled>()
     private var order = 0
     private let begin: Int64
 
@@ -176,15 +179,12 @@ final class Simulation {
             life: life,
             what: what
         )
-        let place =
-            pending.firstIndex { ($0.at, $0.order) < (entry.at, entry.order) } ?? pending.endIndex
-        pending.insert(entry, at: place)
+        pending.add(entry, at: entry.at)
     }
 
     /// Runs until `length` milliseconds have passed since the beginning.
     func run(through length: Int64) async throws {
-        while let next = pending.last, next.at <= begin + length {
-            pending.removeLast()
+        while let due = pending.next, due <= begin + length, let next = pending.pop()?.entry {
             box.now.withLock { $0 = max($0, next.at) }
             guard next.life == -1 || next.life == nodes[next.node].life else { continue }
             let stalled = nodes[next.node].stalledUntil
@@ -213,6 +213,8 @@ final class Simulation {
             let cursors = await store.cursors(of: uids)
             schedule(index, in: .random(in: 1...10, using: &random), .event(.cursors(cursors)))
         case .ended(let grant, let session): try await finish(grant, session, index)
+        case .wake(let due):
+            if nodes[index].wakeUpTimer.fire(due) { handle(.deadlineReached, index) }
         case .heartbeat: try await heartbeat(index)
         case .crash:
             nodes[index].isUp = false
@@ -324,13 +326,19 @@ final class Simulation {
             case .settle(let notes): tell(.settled(notes), from: index)
             case .pass(let notes): tell(.passed(notes, by: Self.name(index)), from: index)
             case .ran(let lastNodes): tell(.ran(lastNodes), from: index)
-            case .wake(let instant):
-                let local = instant.unixMilliseconds - nodes[index].offset
-                schedule(index, in: max(1, local - now), .event(.deadlineReached))
+            case .wake(let instant): wake(index, at: instant)
             case .refresh(let uids):
                 let fresh = uids.compactMap { entries[$0] }
                 schedule(index, in: .random(in: 1...50, using: &random), .event(.put(fresh)))
             }
+        }
+    }
+
+    private func wake(_ index: Int, at instant: Instant) {
+        let now = moment(index)
+        let delay = now.wall.duration(to: instant)
+        if let due = nodes[index].wakeUpTimer.request(after: delay, from: now.monotonic) {
+            schedule(index, in: now.monotonic.duration(to: due).milliseconds, .wake(due))
         }
     }
 

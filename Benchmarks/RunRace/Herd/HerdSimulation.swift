@@ -12,7 +12,7 @@ struct HerdSimulation {
         var machine: SchedulerMachine
         let offset: Int64
         var open = 0
-        var nextWake: Int64?
+        var wakeUpTimer = WakeUpTimer()
     }
 
     private enum Message {
@@ -20,7 +20,7 @@ struct HerdSimulation {
         case claim(RequestID, [ClaimItem])
         case read([UID])
         case ended
-        case wake
+        case wake(MonotonicInstant)
     }
 
     private struct Envelope: Comparable {
@@ -115,8 +115,8 @@ struct HerdSimulation {
             case .ended:
                 nodes[next.node].open -= 1
                 handle(.slots(free: Self.slots - nodes[next.node].open), on: next.node)
-            case .wake:
-                nodes[next.node].nextWake = nil
+            case .wake(let due):
+                guard nodes[next.node].wakeUpTimer.fire(due) else { continue }
                 handle(.deadlineReached, on: next.node)
             }
         }
@@ -141,17 +141,18 @@ struct HerdSimulation {
             case .settle(let notes): tell(.settled(notes), from: index)
             case .pass(let notes): tell(.passed(notes, by: NodeName("n\(index)")), from: index)
             case .ran(let lastNodes): tell(.ran(lastNodes), from: index)
-            case .wake(let instant): wake(index, in: moment.wall.duration(to: instant))
+            case .wake(let instant): wake(index, at: instant, from: moment)
             case .refresh: break
             }
         }
     }
 
-    private mutating func wake(_ index: Int, in delay: Duration) {
-        let at = now + min(max(1, delay.milliseconds), 1_000)
-        if let next = nodes[index].nextWake, next <= at, next > now { return }
-        nodes[index].nextWake = at
-        send(to: index, in: (at - now)...(at - now), .wake)
+    private mutating func wake(_ index: Int, at instant: Instant, from moment: Moment) {
+        let delay = moment.wall.duration(to: instant)
+        if let due = nodes[index].wakeUpTimer.request(after: delay, from: moment.monotonic) {
+            let wait = moment.monotonic.duration(to: due).milliseconds
+            send(to: index, in: wait...wait, .wake(due))
+        }
     }
 
     private mutating func tell(_ news: SchedulerEvent, from index: Int) {

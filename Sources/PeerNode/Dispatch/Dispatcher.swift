@@ -42,7 +42,7 @@ package actor Dispatcher: ListHolder {
     private let log: DaemonLog
     private let tell: @Sendable (News) -> Void
     private var machine: DispatchMachine
-    private var nextWake: Instant?
+    private var wakeUpTimer = WakeUpTimer()
     private var claims = ClaimCounts()
     private var ends = EndBatch()
     private let work = Mailbox<Work>()
@@ -281,16 +281,14 @@ package actor Dispatcher: ListHolder {
         }
     }
 
-    /// Wall time is turned into elapsed time late and in short steps: the wall clock may be set.
     private func wake(at instant: Instant) {
-        let wall = SystemClock.wall
-        let due = min(max(wall, instant), wall.advanced(by: .seconds(1)))
-        if let nextWake, nextWake <= due, nextWake > wall { return }
-        nextWake = due
-        let delay = min(SystemClock.time(until: due), .seconds(1))
-        loop.call(at: SystemClock.monotonic.advanced(by: delay)) { [weak self] in
+        let delay = SystemClock.time(until: instant)
+        guard let due = wakeUpTimer.request(after: delay, from: SystemClock.monotonic) else {
+            return
+        }
+        loop.call(at: due) { [weak self] in
             self?.assumeIsolated { dispatcher in
-                dispatcher.nextWake = nil
+                guard dispatcher.wakeUpTimer.fire(due) else { return }
                 dispatcher.handle(.heard(.deadlineReached))
             }
         }
