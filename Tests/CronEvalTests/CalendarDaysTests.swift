@@ -96,7 +96,7 @@ import Vocabulary
             for _ in 0..<Int.random(in: 0...12, using: &dice) {
                 let low = Int64.random(in: window, using: &dice)
                 let days = low...min(low + .random(in: 0...50, using: &dice), base + 259)
-                let real = Set(days).intersection(Self.all)
+                let real = days.filter(Self.all.contains)
                 if Bool.random(using: &dice) {
                     set.insert(
                         CivilDate(daysSinceEpoch: low)...CivilDate(daysSinceEpoch: days.upperBound)

@@ -17,6 +17,11 @@ import Vocabulary
     @Test func `a schedule's text is read or refused`() {
         var dice = SeededGenerator(seed: 9)
         var accepted = 0
+        // For each damaged name, the system's catalog would search the links of the whole database.
+        let zones = ZoneCatalog { name in
+            ["America/New_York", "Europe/Berlin"].contains(name)
+                ? ZoneInfoFiles.bytes(named: name) : nil
+        }
         for round in 0..<30_000 {
             var bytes = Array(Self.seeds[round % Self.seeds.count].utf8)
             for _ in 0..<Int.random(in: 1...3, using: &dice) {
@@ -31,7 +36,12 @@ import Vocabulary
             }
             let text = String(decoding: bytes, as: UTF8.self)
             do throws(ScheduleError) {
-                let schedule = try Schedule(text, zone: "America/New_York", seed: "seed")
+                let schedule = try Schedule(
+                    parsing: text,
+                    zone: "America/New_York",
+                    in: zones,
+                    seed: "seed"
+                )
                 accepted += 1
                 let time = Instant(unixMilliseconds: Int64.random(in: .min ... .max, using: &dice))
                 _ = (schedule.next(after: time), schedule.previous(before: time), schedule.words)

@@ -241,14 +241,15 @@ package final class Simulator {
 
     private func countWrongs(on node: SimulatedNode) {
         guard nodes.count <= 100 else { return }
-        for member in node.machine.members where member.state == .failed {
+        let failed = node.machine.members.filter { $0.state == .failed }
+        for member in failed {
             guard let place = places[member.address], nodes[place].isUp,
                 nodes[place].bootEpoch == member.bootEpoch
             else { continue }
             failures += 1
         }
         guard node.troubledUntil <= time else { return }
-        for member in node.machine.members where member.state == .failed {
+        for member in failed {
             guard let place = places[member.address] else { continue }
             let accused = nodes[place]
             if accused.isUp, accused.island == node.island, accused.frozenUntil == nil,

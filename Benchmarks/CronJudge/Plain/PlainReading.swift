@@ -16,6 +16,8 @@ struct PlainReading {
     private let habits: Habits
     /// Whether no day satisfies both day fields, as far as that matters to these habits.
     private var isUnmeetable = false
+    /// Whether a day has to satisfy both day fields, rather than either.
+    private var needsBoth = false
 
     private static let macros = [
         "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *", "@monthly": "0 0 1 * *",
@@ -39,6 +41,7 @@ struct PlainReading {
         }
         (second, minute, hour) = (fields[0], fields[1], fields[2])
         (date, month, weekday, year) = (fields[3], fields[4], fields[5], fields[6])
+        needsBoth = hasPlus || isFree(date, beside: weekday) || isFree(weekday, beside: date)
         if habits.doSpecialsPrevail, hasNth || hasNearest, !needsBoth { isUnmeetable = !meets() }
     }
 
@@ -72,10 +75,6 @@ struct PlainReading {
         let isOverlooked = habits.doSpecialsPrevail && hasNth
         return !isOverlooked && weekday.values.contains(day.weekday)
             || weekday.items.contains { selects(day, $0) }
-    }
-
-    private var needsBoth: Bool {
-        hasPlus || isFree(date, beside: weekday) || isFree(weekday, beside: date)
     }
 
     private var hasPlus: Bool { weekday.text.hasPrefix("+") && !habits.isPlusOverlooked }

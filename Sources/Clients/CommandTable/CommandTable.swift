@@ -29,12 +29,14 @@ package struct CommandTable: Equatable, Sendable {
         self.groups = groups
         self.commands = commands
         self.globalOptions = globalOptions
-        for (index, command) in commands.enumerated() {
-            for other in commands[(index + 1)...] where command.path.isEmpty == other.path.isEmpty {
+        let paths = Set(commands.map(\.path))
+        precondition(paths.count == commands.count, "two commands have the same path")
+        for path in paths {
+            for length in path.indices.dropFirst() {
+                let beginning = Array(path[..<length])
                 precondition(
-                    !command.path.starts(with: other.path)
-                        && !other.path.starts(with: command.path),
-                    "commands \(command.path) and \(other.path) cannot be told apart"
+                    !paths.contains(beginning),
+                    "commands \(beginning) and \(path) cannot be told apart"
                 )
             }
         }

@@ -142,7 +142,13 @@ struct PatternWords {
     }
 
     private static func places(_ mask: UInt64) -> [Int] {
-        (0..<64).filter { mask >> UInt64($0) & 1 == 1 }
+        var places: [Int] = []
+        var rest = mask
+        while rest != 0 {
+            places.append(rest.trailingZeroBitCount)
+            rest &= rest - 1
+        }
+        return places
     }
 
     /// `minute 5`, `minutes 0 to 9 and 30`.

@@ -72,7 +72,7 @@ struct Candidacy {
             $0.name == holder?.name && $0.bootEpoch == holder?.bootEpoch && $0.canTellOfStore
         }
         let ranked = nodes.map { node in
-            let hash = Hashing.digest(Array(node.name.text.utf8)).description
+            let hash = Hashing.digest(Array(node.name.text.utf8))
             return (order: (node.flags[.clockOff] ? 1 : 0, hash), node: node)
         }
         .sorted { $0.order < $1.order }.map(\.node)

@@ -17,6 +17,7 @@ struct MissingVariables {
 
     /// Why a job cannot have `texts`; `nil` if none of them names a missing variable.
     func refusal(of texts: [String]) -> String? {
+        guard !names.isEmpty || !unlisted.isEmpty else { return nil }
         let uses = texts.map(VariableUses.init)
         let named = Set(uses.flatMap { isScript ? $0.needed : $0.read })
             .intersection(names).subtracting(kept)
