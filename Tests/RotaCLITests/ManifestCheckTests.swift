@@ -70,6 +70,14 @@ import Vocabulary
 }
 
 @Suite struct `rota export` {
+    @Test func `is applied without the tenant's empty name, which 0.3.0 refuses`() async throws {
+        let fake = FakeWorld(files: ["/all.yaml": "{kind: tenant, name: '', spec: {}}"])
+        _ = await fake.rota(line: "apply --yes -f /all.yaml")
+        let body = try #require(fake.calls.first { $0.method == "POST" }).body
+        let sent = String(decoding: body, as: UTF8.self)
+        #expect(sent.contains(#""kind":"tenant""#) && !sent.contains(#""name""#), "\(sent)")
+    }
+
     private let fake = FakeWorld(
         answer: Canned.routes([
             "GET /v1/jobs": Canned.json(Canned.list(Canned.job("a"))),
