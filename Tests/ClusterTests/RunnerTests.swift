@@ -68,7 +68,8 @@ import Testing
         #expect(added.code == 0, "\(added.err)")
         #expect(try await cluster.rota("job", "run", "single").code == 0)
         await eventually("it runs") { !lines(story).isEmpty }
-        let first = try #require(lines(story).first?.split(separator: " ").last.map(String.init))
+        let firstLine: String = try #require(lines(story).first)
+        let first = String(try #require(firstLine.split(separator: " ").last))
         await cluster.crash(first)
         await eventually("it runs elsewhere") { lines(story).contains { $0.hasPrefix("2 start") } }
         let other = first == "n1" ? "n2" : "n1"

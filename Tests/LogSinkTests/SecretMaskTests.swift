@@ -53,12 +53,10 @@ import Vocabulary
         for seed in UInt64(0)..<400 {
             var random = SeededGenerator(seed: seed)
             // Two letters, so that everything overlaps.
-            let secrets = (0..<random.next() % 5 + 1).map { _ in
-                (0..<4 + random.next() % 6).map { _ in UInt8(0x61 + random.next() % 2) }
-            }
-            let text = (0..<200).map { _ in
-                random.next() % 12 == 0 ? LogLine.newline : UInt8(0x61 + random.next() % 2)
-            }
+            func letter() -> UInt8 { .random(in: 0x61...0x62, using: &random) }
+            func draw(_ range: ClosedRange<Int>) -> Int { .random(in: range, using: &random) }
+            let secrets = (0..<draw(1...5)).map { _ in (0..<draw(4...9)).map { _ in letter() } }
+            let text = (0..<200).map { _ in draw(1...12) == 1 ? LogLine.newline : letter() }
             var filter = SecretFilter(SecretMask(secrets))
             var found: [UInt8] = []
             var rest = text[...]

@@ -170,7 +170,8 @@ extension ClusterYard {
         }
         let pages = try await yard.pages("/v1/jobs/a/versions?limit=1000", "version")
         #expect(pages.count > 1)
-        #expect(pages.flatMap(\.self) == (1...24).reversed().map { Value.of($0) })
+        let versions: [Value] = (1...24).reversed().map { (number: Int) in .of(number) }
+        #expect(pages.flatMap(\.self) == versions)
         let fifth = try await yard.ask("GET", "/v1/jobs/a/versions/5").document
         #expect(fifth["diff"] == [#"owner: "o4" → "o5""#])
         try await yard.end()

@@ -252,10 +252,9 @@ extension AlertMachine {
             _ = queue.finish(Attempt(.sent, ""), of: .wecom, at: at(second))
         }
         #expect(texts.count <= 20)
-        #expect(
-            texts.flatMap { $0.split { " ,\n".contains($0) } }.filter { $0.hasPrefix("billing") }
-                .map(String.init).sorted() == names.sorted()
-        )
+        let words: [Substring] = texts.flatMap { $0.split { " ,\n".contains($0) } }
+        let named: [String] = words.filter { $0.hasPrefix("billing") }.map { String($0) }
+        #expect(named.sorted() == names.sorted())
     }
 
     @Test func `do not try again what was withdrawn on its way`() {

@@ -76,7 +76,9 @@ final class BigOrderTests: Sendable {
         #expect(runner.heard.suffix(2) == [.rely(trust), .kill(kill)])
         #expect(runner.started == [parts[0].grant.run])
         try await confirm(5, at: runner)
-        #expect(runner.started == (parts[..<2] + [innocent] + parts[2...]).map(\.grant.run))
+        var expected = parts.map(\.grant.run)
+        expected.insert(innocent.grant.run, at: 2)
+        #expect(runner.started == expected)
         await link.close()
     }
 

@@ -37,11 +37,9 @@ import Vocabulary
     @Test func `is opened first, and trusted from before the request left`() {
         var machine = SessionMachine(settings: SessionSettings())
         #expect(machine.handle(.start, at: .boot + .seconds(1)) == [.open])
-        #expect(
-            machine.handle(.opened(ours, sentAt: .boot + .seconds(1)), at: .boot + .seconds(4)) == [
-                .trust(ours, until: .boot + .seconds(7)), .observe, .wake(at: .boot + .seconds(5)),
-            ]
-        )
+        func second(_ number: Int) -> MonotonicInstant { .boot + .seconds(number) }
+        let actions = machine.handle(.opened(ours, sentAt: second(1)), at: second(4))
+        #expect(actions == [.trust(ours, until: second(7)), .observe, .wake(at: second(5))])
     }
 
     @Test func `of a former life is gone on with, and no other opened while nobody answers`() {

@@ -109,9 +109,7 @@ import Testing
 
     @Test func `a snapshot is taken once, for all who ask, and not at all for nobody`() {
         var count = 0
-        let entries = (0..<50).map { number in
-            entry(Int32(100 + number), in: Int32(100 + number), of: Self.reaper)
-        }
+        let entries = (100..<150).map { (id: Int32) in entry(id, in: id, of: Self.reaper) }
         let snapshot = ProcessSnapshot(reaper: Self.reaper) { _ in
             nil
         } entries: {

@@ -39,9 +39,8 @@ import Testing
         let line = String(repeating: "x", count: 1 << 20)
         let run = try await Worker("a") { On("talk") { run in for _ in 0..<9 { run.log(line) } } }
             .test("talk")
-        #expect(
-            run.output.utf8.split(separator: 0x0A).map(\.count) == [1 << 20, 1 << 20, 1 << 20, 27]
-        )
+        let lengths: [Int] = run.output.utf8.split(separator: 0x0A).map(\.count)
+        #expect(lengths == [line.utf8.count, line.utf8.count, line.utf8.count, 27])
     }
 
     @Test func `says how to get a token`() async {

@@ -63,11 +63,10 @@ package struct BucketSums: Equatable, Sendable {
         let numbers = stride(from: 0, to: bytes.count, by: 8).map { place in
             bytes[place..<place + 8].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
         }
-        buckets = (0..<Self.count).map { bucket in
-            BucketSum(
-                count: Int64(bitPattern: numbers[3 * bucket]),
-                sum: UInt128(numbers[3 * bucket + 1]) << 64 | UInt128(numbers[3 * bucket + 2])
-            )
+        buckets = stride(from: 0, to: numbers.count, by: 3).map { (first: Int) in
+            let high = UInt128(numbers[first + 1])
+            let low = UInt128(numbers[first + 2])
+            return BucketSum(count: Int64(bitPattern: numbers[first]), sum: high << 64 | low)
         }
     }
 

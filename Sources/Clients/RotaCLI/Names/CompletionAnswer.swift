@@ -52,10 +52,10 @@ enum CompletionAnswer {
     /// The options among `words` that say whose names are meant, each with its value.
     private static func place(in words: [String]) -> [String] {
         // Bash parts `--tenant=shop` at the sign, and the last word is not whole yet.
-        let typed = words.dropLast().flatMap {
-            $0.hasPrefix("--") ? $0.split(separator: "=", maxSplits: 1) : [$0[...]]
+        let pieces = words.dropLast().flatMap { (word: String) -> [Substring] in
+            word.hasPrefix("--") ? word.split(separator: "=", maxSplits: 1) : [word[...]]
         }
-        .filter { $0 != "=" }.map(String.init)
+        let typed = pieces.filter { $0 != "=" }.map(String.init)
         let names = [GlobalOption.tenant, GlobalOption.context, GlobalOption.url].map {
             "--\($0.name)"
         }

@@ -91,9 +91,11 @@ struct ServiceCommands {
 
     private mutating func readSuccessCodes(_ it: inout Translation) {
         let path = Self.section + "SuccessExitStatus"
-        let codes = it.texts(at: path).flatMap { $0.split(separator: " ") }.map { word in
-            UInt8(word).map { Int($0) } ?? ["SUCCESS", "FAILURE"].firstIndex(of: word)
-                ?? Self.codeNames.firstIndex(of: word).map { $0 + 64 }
+        let words: [Substring] = it.texts(at: path).flatMap { $0.split(separator: " ") }
+        let codes = words.map { word -> Int? in
+            if let number = UInt8(word) { return Int(number) }
+            if let index = Self.codeNames.firstIndex(of: word) { return index + 64 }
+            return ["SUCCESS", "FAILURE"].firstIndex(of: word)
         }
         successCodes = Set(codes.compactMap(\.self)).subtracting([0]).sorted()
         it.credit(path, to: "shell")

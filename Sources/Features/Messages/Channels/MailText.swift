@@ -77,8 +77,13 @@ struct MailText {
 
     /// Neither encoding ever writes `=_`, so no text is a boundary.
     private static func multipart(_ kind: String, _ parts: [[String]]) -> [String] {
-        ["Content-Type: multipart/\(kind); boundary=\"=_\(kind)\"", ""]
-            + parts.flatMap { ["--=_\(kind)"] + $0 } + ["--=_\(kind)--"]
+        var lines = ["Content-Type: multipart/\(kind); boundary=\"=_\(kind)\"", ""]
+        for part in parts {
+            lines.append("--=_\(kind)")
+            lines += part
+        }
+        lines.append("--=_\(kind)--")
+        return lines
     }
 
     private static func part(_ kind: String, _ text: String) -> [String] {
