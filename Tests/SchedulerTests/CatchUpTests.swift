@@ -167,10 +167,15 @@ import Vocabulary
         fleet.run(until: day + 300_000)
         for (number, sleeper) in Self.sleepers.enumerated() {
             let row = fleet.store.jobs[UID("hourly-\(number)")]
-            #expect(row?.runs.count == sleeper.runs, "\(sleeper)")
+            let runs = row?.runs.count ?? 0
             var skips: [SkipReason: Int] = [:]
             for range in row?.skips ?? [] { skips[range.reason, default: 0] += range.count }
-            #expect(skips == sleeper.skips, "\(sleeper)")
+            if nodes > 1, sleeper.skips[.limit] != nil {
+                // A node that takes the job over halfway starts counting again.
+                #expect(runs >= sleeper.runs && skips == [.limit: 24 - runs], "\(sleeper)")
+            } else {
+                #expect(runs == sleeper.runs && skips == sleeper.skips, "\(sleeper)")
+            }
         }
         let minutely = fleet.store.jobs[UID("minutely")]
         #expect((minutely?.runs.count ?? 0) >= 1_440 && minutely?.skips.isEmpty == true)

@@ -30,14 +30,16 @@ import Vocabulary
         #expect(Judge.faults(in: fleet) == [])
     }
 
-    @Test func `is woken no more often in its fifth minute than in its first`() {
-        var fleet = fleet(3, seed: 1, jobs: [1, 2, 5, 10])
-        let wakes = (1...5).map { (minute: Int64) in
-            fleet.wakes = 0
-            fleet.run(until: minute * 60_000)
-            return fleet.wakes
+    @Test func `wakes an idle node once a second, however busy it was before`() {
+        var fleet = fleet(3, seed: 1, jobs: [3_600])
+        for number in Int64(1)...50 {
+            fleet.run(until: number * 700)
+            fleet.trigger(UID("plain-0"), number: number)
         }
-        #expect(wakes[4] <= wakes[0] + wakes[0] / 10, "\(wakes)")
+        fleet.run(until: 60_000)
+        fleet.wakes = 0
+        fleet.run(until: 120_000)
+        #expect(fleet.wakes == 3 * 60)
     }
 
     @Test func `covers a dead first within a second, though everybody thinks it alive`() {

@@ -337,6 +337,7 @@ final class Simulation {
     private func wake(_ index: Int, at instant: Instant) {
         let now = moment(index)
         let delay = now.wall.duration(to: instant)
+        precondition(delay > .zero, "a wake-up in the past would keep time from advancing")
         if let due = nodes[index].wakeUpTimer.request(after: delay, from: now.monotonic) {
             schedule(index, in: now.monotonic.duration(to: due).milliseconds, .wake(due))
         }
