@@ -21,8 +21,8 @@ def test_actionlint_accepts_the_workflows() -> None:
 def test_the_workflow_has_the_targets_of_the_local_script() -> None:
     jobs = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())["jobs"]
     hosted = " ".join(jobs["check"]["strategy"]["matrix"]["targets"]).split()
-    (local,) = re.findall(r"^for target in (.*); do", (ROOT / ".ci/run").read_text(), re.M)
-    assert sorted(hosted) == sorted(local.split()) and {"lint", "test", "test-e2e", "test-system"} <= set(hosted)
+    local = re.findall(r"\bcheck ([\w-]+)", (ROOT / ".ci/run").read_text())
+    assert sorted(hosted) == sorted(local) and {"lint", "test", "test-e2e", "test-system"} <= set(hosted)
 
 
 @pytest.mark.slow
