@@ -15,6 +15,7 @@ let settings: [SwiftSetting] = [
 
 // These are optimised in debug builds too, unless the build is for a debugger. That makes a module
 // six times as slow to compile, so it pays only for small ones in which tests spend minutes.
+// It also turns `assert` off, so these modules use `precondition`.
 let optimised: Set = [
     "ClusterSimulator", "CronJudge", "Documents", "Gossip", "GossipSimulator", "Scheduler",
 ]

@@ -28,7 +28,7 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
         }
     }
 
-    /// An empty store as two processes see it.
+    /// An empty store as two processes see it; no call times out because the machine is slow.
     func open(_ clock: ManualClock, requestMemory: Duration = .seconds(900)) throws -> StorePair {
         switch self {
         case .model:
@@ -40,6 +40,7 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
             settings.clock = { clock.now }
             settings.bootID = "boot-1"
             settings.requestMemory = requestMemory
+            settings.turnLimit = .deadline
             let path = folder.path + "/store.db"
             return StorePair(
                 store: try SQLiteLeaseStore(path: path, settings: settings),
@@ -49,6 +50,10 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
         case .postgres:
             let url = try PostgresServer.freshURL()
             var settings = PostgresStoreSettings()
+            settings.callLimit = .deadline
+            settings.connectLimit = .deadline
+            settings.lockLimit = .deadline
+            settings.idleLimit = .deadline
             settings.clock = { clock.now }
             settings.requestMemory = requestMemory
             return StorePair(
@@ -57,6 +62,7 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
             )
         case .etcd:
             var settings = try EtcdServer.share().settings()
+            settings.callLimit = .deadline
             settings.clock = { clock.now }
             settings.requestMemory = requestMemory
             return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))

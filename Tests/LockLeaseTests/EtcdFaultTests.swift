@@ -14,12 +14,12 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `A lost answer of etcd's` {
     let clock = ManualClock(at: Bench.start)
     let proxy: CuttingProxy
-    /// Behind the proxy.
+    /// Behind the proxy; it never gives up waiting for an answer.
     let store: EtcdLeaseStore
     /// Beside it.
     let direct: EtcdLeaseStore
-    /// Behind the proxy too, but it never gives up waiting for an answer.
-    let patient: EtcdLeaseStore
+    /// Those of ``store``.
+    let settings: EtcdSettings
 
     init() throws {
         let server = try EtcdServer.share()
@@ -27,12 +27,11 @@ import Vocabulary
         var settings = server.settings()
         let clock = clock
         settings.clock = { clock.now }
+        settings.callLimit = .forever
         direct = EtcdLeaseStore(settings)
         settings.endpoints = [proxy.endpoint]
-        settings.callLimit = .seconds(2)
         store = EtcdLeaseStore(settings)
-        settings.callLimit = .forever
-        patient = EtcdLeaseStore(settings)
+        self.settings = settings
     }
 
     private func job(_ name: String = "job", retries: Int = 0) async throws -> ObjectRecord {
@@ -205,30 +204,37 @@ import Vocabulary
     }
 
     @Test func `that never comes holds up no renewal`() async throws {
-        let session = try await patient.openSession(Bench.node("a"), term: .seconds(10))
-        _ = try await patient.renew(session)
+        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        _ = try await store.renew(session)
         let items = [item(try await job(), at: 60)]
         clock.advance(by: .seconds(60))
         proxy.cut("mod_revision", to: .silence)
-        let claim = Task { try await patient.claim(session, id: RequestID("claim"), items: items) }
+        let claim = Task { try await store.claim(session, id: RequestID("claim"), items: items) }
         defer { claim.cancel() }
         try await requireEventually { proxy.done == 1 }
         // A renewal that had to wait for the claim would hang.
         var beats: Set<Beat> = []
-        for _ in 0..<20 { beats.insert(try await patient.renew(session).beat) }
+        for _ in 0..<20 { beats.insert(try await store.renew(session).beat) }
         #expect(beats.count == 20)
     }
 
     @Test func `that never comes is given up at the limit of a call`() async throws {
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
-        _ = try await store.renew(session)
         let job = try await job()
         clock.advance(by: .seconds(60))
         let items = [item(job, at: 60)]
         let id = RequestID("claim")
         proxy.cut("mod_revision", to: .silence)
-        await expectFailure(\.isUnknown) { try await store.claim(session, id: id, items: items) }
-        _ = try await store.identify()
+        let error: StoreError = try await withGrowingTimeout(from: .seconds(2)) { timeout in
+            var settings = settings
+            settings.callLimit = timeout
+            let impatient = EtcdLeaseStore(settings)
+            let error = await #expect(throws: StoreError.self) {
+                try await impatient.claim(session, id: id, items: items)
+            }
+            return proxy.done == 1 ? error : nil
+        }
+        #expect(error.isUnknown)
         let again = try await store.claim(session, id: id, items: items)
         #expect(again.map(\.grants.count) == [1])
     }

@@ -46,7 +46,7 @@ struct PostgresBench {
         let plain = String(url.split(separator: "?")[0])
         let connection = try Connection(
             to: ServerAddress(plain, defaults: ["application_name": "rota@elsewhere/7"]),
-            within: .seconds(5),
+            within: .deadline,
             until: soon
         )
         if let schema = url.split(separator: "=").dropFirst().first {
@@ -59,7 +59,7 @@ struct PostgresBench {
         return connection
     }
 
-    static var soon: Connection.Deadline { ContinuousClock.now.advanced(by: .seconds(10)) }
+    static var soon: Connection.Deadline { ContinuousClock.now.advanced(by: .deadline) }
 
     func put(
         _ name: String = "job",

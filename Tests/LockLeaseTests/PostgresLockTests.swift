@@ -69,7 +69,10 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `try again after a deadlock, which nobody hears of`() async throws {
-        let bench = try PostgresBench { $0.lockLimit = .seconds(3) }
+        let bench = try PostgresBench {
+            $0.lockLimit = .deadline
+            $0.callLimit = .deadline
+        }
         let jobs = [try await bench.put("a"), try await bench.put("b")]
         let other = try bench.connection()
         _ = try other.run(

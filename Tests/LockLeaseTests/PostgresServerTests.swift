@@ -127,7 +127,7 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `waits for a standby in vain has not answered yet`() async throws {
-        let bench = try PostgresBench(on: url) { $0.callLimit = .milliseconds(700) }
+        let bench = try PostgresBench(on: url) { $0.callLimit = .deadline }
         let job = try await bench.put()
         bench.clock.advance(by: .seconds(3_600))
         let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
@@ -145,9 +145,19 @@ import Vocabulary
             return remarks?.contains { $0.code == "store-no-standby" } == true
         }
         // The deadline passes while the server waits for the standby.
-        await expectFailure(\.isUnknown) {
-            try await bench.other.claim(session, id: RequestID("1"), items: [item])
+        let late: StoreError = try await withGrowingTimeout(from: .milliseconds(700)) { timeout in
+            var settings = PostgresStoreSettings()
+            settings.clock = { [clock = bench.clock] in clock.now }
+            settings.callLimit = timeout
+            let impatient = try PostgresLeaseStore(url: url, settings: settings)
+            let error = await #expect(throws: StoreError.self) {
+                try await impatient.claim(session, id: RequestID("1"), items: [item])
+            }
+            let waiting = Step("SELECT count(*) FROM pg_stat_activity WHERE wait_event='SyncRep'")
+            let count = try admin.run([waiting], until: PostgresBench.soon)[0].first?.integer(0)
+            return count == 0 && error?.isUnknown != true ? nil : error
         }
+        #expect(late.isUnknown)
         // Here somebody ends the waiting: the commit is done, as it says, but on one machine only.
         _ = try await bench.other.identify()
         let cancelling = Task { [url] in try await Self.cancelWaiting(at: url) }

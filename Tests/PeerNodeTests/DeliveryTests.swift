@@ -85,10 +85,9 @@ final class `A delivery to the runner`: Sendable {
         let link = link(patience: .seconds(1))
         await link.open()
         let handed = try delivery(within: .seconds(3_600))
-        async let attempt = link.deliver(handed)
-        try await requireEventually { runner.questions.count == 1 }
-        runner.say(.callback(runner.questions[0], isKnown: false))
-        #expect(await attempt == .hostFault(.unknown, "the node's runner has not answered").heldUp)
+        runner.answerNextQuestion()
+        let attempt = await link.deliver(handed)
+        #expect(attempt == .hostFault(.unknown, "the node's runner has not answered").heldUp)
         #expect(runner.questions.count == 2)
         guard case .deliver(_, let heard) = runner.heard[0] else {
             Issue.record("it has heard \(runner.heard)")

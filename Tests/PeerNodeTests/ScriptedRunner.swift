@@ -10,6 +10,7 @@ final class ScriptedRunner: Sendable {
         var channel: LineChannel?
         var heard: [RunnerRequest] = []
         var words: SpokenVersions
+        var answersNextQuestion = false
     }
 
     private let state: Mutex<State>
@@ -50,12 +51,22 @@ final class ScriptedRunner: Sendable {
         loop.call { [self] in state.withLock(\.channel)?.send(news.line) }
     }
 
+    /// Has it answer the next callback as soon as it hears it, without waiting for the test.
+    func answerNextQuestion() {
+        state.withLock { $0.answersNextQuestion = true }
+    }
+
     /// The next node meets a runner of this release.
     func upgrade() {
         state.withLock { $0.words = runnerWords }
     }
 
     private func take(_ request: RunnerRequest) {
+        if case .callback(let number, _, _, _) = request,
+            state.withLock({ exchange(&$0.answersNextQuestion, with: false) })
+        {
+            say(.callback(number, isKnown: false))
+        }
         guard case .hello = request else { return state.withLock { $0.heard.append(request) } }
         say(.hello(state.withLock(\.words)))
         say(.ready)

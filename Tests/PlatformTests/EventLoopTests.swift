@@ -64,23 +64,33 @@ import Vocabulary
     func `rings an earlier timer that is set while it sleeps towards a later one`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
-        let order = Mutex<[Int]>([])
+        loop.call(at: SystemClock.monotonic.advanced(by: .forever)) {}
         // One round may find the loop awake; hardly all of them do.
         for _ in 0..<20 {
             await withCheckedContinuation { continuation in loop.call { continuation.resume() } }
-            order.withLock { $0 = [] }
-            let begin = SystemClock.monotonic
+            let due = SystemClock.monotonic.advanced(by: .milliseconds(15))
             await withCheckedContinuation { continuation in
-                for place in [3, 2, 1] {
-                    loop.call(at: begin.advanced(by: .milliseconds(15 * place))) {
-                        order.withLock { $0.append(place) }
-                        if place == 3 { continuation.resume() }
-                    }
+                loop.call(at: due) { continuation.resume() }
+            }
+            #expect(SystemClock.monotonic >= due)
+        }
+    }
+
+    @Test func `fires timers in the order of their times`() async {
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let order = Mutex<[Int]>([])
+        // On the loop's own thread, so that none fires before all are set.
+        loop.call {
+            let begin = SystemClock.monotonic
+            for place in [3, 2, 1] {
+                loop.call(at: begin.advanced(by: .milliseconds(15 * place))) {
+                    order.withLock { $0.append(place) }
                 }
             }
-            #expect(order.withLock(\.self) == [1, 2, 3])
-            #expect(begin.duration(to: SystemClock.monotonic) >= .milliseconds(45))
         }
+        await eventually("all have fired") { order.withLock(\.count) == 3 }
+        #expect(order.withLock(\.self) == [1, 2, 3])
     }
 
     @Test

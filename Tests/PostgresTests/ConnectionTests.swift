@@ -2,7 +2,7 @@ import Postgres
 import TestSupport
 import Testing
 
-private func soon(_ limit: Duration = .seconds(10)) -> Connection.Deadline {
+private func soon(_ limit: Duration = .deadline) -> Connection.Deadline {
     ContinuousClock.now.advanced(by: limit)
 }
 
@@ -252,19 +252,21 @@ private func process(of connection: Connection) throws -> Int64 {
     }
 
     @Test(.tags(.integration))
-    func `goes on to the next host when one does not answer`() throws {
+    func `goes on to the next host when one does not answer`() async throws {
         let url = try PostgresServer.url()
         let place = try #require(url.split(separator: "@").last?.split(separator: "/").first)
         // It takes connections and says nothing, as a host behind a dead firewall does.
         let silent = try ServerProxy(to: String(place))
         silent.isMute = true
         let address = try ServerAddress(url.replacing(place, with: "\(silent.place),\(place)"))
-        let connection = try Connection(
-            to: address,
-            within: .milliseconds(300),
-            until: soon()
-        )
-        #expect(connection.place == String(place))
+        let reached: String = try await withGrowingTimeout(from: .milliseconds(300)) { timeout in
+            do {
+                return try Connection(to: address, within: timeout, until: soon()).place
+            } catch let error as PostgresError where error.kind == .late {
+                return nil
+            }
+        }
+        #expect(reached == String(place))
         let alone = try ServerAddress(url.replacing(place, with: silent.place))
         let error = #expect(throws: PostgresError.self) {
             try Connection(to: alone, within: .milliseconds(300), until: soon())

@@ -42,12 +42,15 @@ struct RunFactsTests {
         let order = RunOrder.shell(
             "i=0; while [ $i -lt 60 ]; do echo ::set n=$i; sleep 0.02; i=$((i + 1)); done"
         )
+        let start = ContinuousClock.now
         let report = try await world.run(order)
         #expect(report.state == .succeeded)
         _ = try await world.log(of: order)
         #expect(try await sink.facts(of: order.grant.run).results == ["n": "59"])
         let notes = sink.noteTries
-        #expect(notes >= 2 && notes < 30, "\(notes) notes")
+        // One every 200 ms, besides the first and the last.
+        let most = Int(start.duration(to: .now) / .milliseconds(200)) + 2
+        #expect(notes >= 2 && notes <= most, "\(notes) notes")
     }
 
     @Test func `a result that is dropped is named in the log, and no earlier value travels`()

@@ -196,9 +196,12 @@ struct RunKeeperTests {
     }
 
     @Test func `runs end by themselves once their session is trusted no longer`() async throws {
-        let order = RunOrder.shell("sleep 66")
-        await world.keeper.rely(on: .of(SessionID(7), for: .milliseconds(300)))
+        let order = RunOrder.shell("echo up; exec sleep 66")
         await world.keeper.start(order)
+        try await requireEventually {
+            (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
+        }
+        await world.keeper.rely(on: .of(SessionID(7), for: .milliseconds(300)))
         let report = try await world.report(of: order)
         #expect(report.state == .lost)
         #expect(report.exit == .signal(15))
@@ -217,24 +220,28 @@ struct RunKeeperTests {
         let order = RunOrder.shell("trap '' TERM; echo up; while :; do sleep 0.02; done") { spec in
             spec.killGrace = .seconds(3_600)
         }
-        let trust = SessionTrust.of(SessionID(7), for: .seconds(2), grace: .milliseconds(100))
-        await world.keeper.rely(on: trust)
         await world.keeper.start(order)
         try await requireEventually {
             (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
+        let short = Duration.milliseconds(100)
+        await world.keeper.rely(on: .of(SessionID(7), for: short, grace: short))
         #expect(try await world.report(of: order).exit == .signal(9))
     }
 
-    @Test func `stopping waits for short runs, ends long ones and refuses new ones`() async throws {
+    @Test func `stopping waits for a run that ends within the grace period`() async throws {
         let short = RunOrder.shell("sleep 0.1; echo done")
-        let long = RunOrder.shell("sleep 67")
         await world.keeper.start(short)
-        await world.keeper.start(long)
-        await world.keeper.stopAll(grace: .milliseconds(600))
+        await world.keeper.stopAll(grace: .forever)
         #expect(try await world.report(of: short).state == .succeeded)
-        #expect(try await world.report(of: long).state == .lost)
         #expect(try await world.log(of: short) == ["out done"])
+    }
+
+    @Test func `stopping ends longer runs, and refuses new ones`() async throws {
+        let long = RunOrder.shell("sleep 67")
+        await world.keeper.start(long)
+        await world.keeper.stopAll(grace: .milliseconds(100))
+        #expect(try await world.report(of: long).state == .lost)
         let late = try await world.run(.shell("true"))
         #expect(late.state == .lost)
         #expect(late.reason == "its node was stopped")

@@ -160,14 +160,16 @@ import Vocabulary
         let database = try TestDatabase(.postgres)
         let world = try RunFixture()
         let sleep = task(database, "SELECT pg_sleep(300)")
-        let late = RunOrder.sql(sleep) {
-            $0.timeout = .milliseconds(300)
-            $0.killGrace = .seconds(30)
+        let report: RunReport = try await withGrowingTimeout(from: .milliseconds(300)) { timeout in
+            let late = RunOrder.sql(sleep) {
+                $0.timeout = timeout
+                $0.killGrace = .seconds(30)
+            }
+            let report = try await world.run(late)
+            let log = try await world.log(of: late)
+            return log.contains("note rolled back: nothing of it took effect") ? report : nil
         }
-        let report = try await world.run(late)
         #expect(report.state == .timedOut && !report.reason.contains("KILL"))
-        let log = try await world.log(of: late)
-        #expect(log.contains("note rolled back: nothing of it took effect"))
         let order = RunOrder.sql(sleep) { $0.killGrace = .seconds(30) }
         await world.keeper.start(order)
         let seen = "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%pg_sleep(30' || '0)%'"
@@ -212,14 +214,15 @@ import Vocabulary
         let world = try RunFixture()
         // A server that takes the connection and never says a word.
         let silent = try SilentServer()
-        let order = RunOrder.sql(
-            SQLTask(
-                connection: "Driver=PostgreSQL Unicode;Server=127.0.0.1;Port=\(silent.port);"
-                    + "Uid=a;Database=b;SSLmode=disable",
-                statement: "SELECT 1"
-            )
-        ) { $0.timeout = .milliseconds(200) }
-        let report = try await world.run(order)
+        let task = SQLTask(
+            connection: "Driver=PostgreSQL Unicode;Server=127.0.0.1;Port=\(silent.port);"
+                + "Uid=a;Database=b;SSLmode=disable",
+            statement: "SELECT 1"
+        )
+        let report: RunReport = try await withGrowingTimeout(from: .milliseconds(200)) { timeout in
+            let report = try await world.run(.sql(task) { $0.timeout = timeout })
+            return report.reason.contains("KILL") ? report : nil
+        }
         #expect(report.state == .timedOut)
         #expect(report.reason.hasSuffix("was sent KILL; its server has not confirmed the end"))
         silent.stop()

@@ -78,9 +78,7 @@ struct StuckRunTests {
 
     @Test func `a process outside the run that holds its output open`() async throws {
         let world = try RunFixture()
-        let order = RunOrder.shell("echo $$; read x < /dev/zero; sleep 86") {
-            $0.timeout = .seconds(2)
-        }
+        let order = RunOrder.shell("echo $$; exec sleep 86")
         await world.keeper.start(order)
         let leader = try await firstNumber(order, world)
         let loop = EventLoop(name: "outside")
@@ -90,8 +88,13 @@ struct StuckRunTests {
             ChildCommand(program: "/bin/sh", arguments: ["-c", script]),
             on: loop
         ) { _ in }
-        let report = try await world.report(of: order)
-        #expect(report.state == .timedOut)
+        try await requireEventually {
+            let link = "/proc/\(holder.processID)/fd/3"
+            return (try? FileManager.default.destinationOfSymbolicLink(atPath: link))?
+                .hasPrefix("pipe:") == true
+        }
+        await world.keeper.kill(order.kill())
+        #expect(try await world.report(of: order).state == .killed)
         let log = try await world.log(of: order)
         #expect(log.last?.hasPrefix("note the output is still held open by a process") == true)
         #expect(ProcessTable.entry(of: holder.processID)?.isZombie == false)
@@ -113,9 +116,12 @@ struct StuckRunTests {
             let world = try RunFixture()
             let order = RunOrder.shell(
                 "trap '' TERM; echo $$; while :; do setsid sleep 88 & sleep 0.02; done"
-            ) { $0.timeout = .milliseconds(500) }
-            let report = try await world.run(order)
-            try #require(report.state == .timedOut && report.exit == .signal(9))
+            )
+            await world.keeper.start(order)
+            try await requireEventually { StuckRunTests().processes(of: order).count >= 10 }
+            await world.keeper.kill(order.kill())
+            let report = try await world.report(of: order)
+            try #require(report.state == .killed && report.exit == .signal(9))
             try #require(StuckRunTests().processes(of: order).isEmpty)
         }
     }

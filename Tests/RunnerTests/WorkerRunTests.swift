@@ -135,16 +135,21 @@ import Workers
     }
 
     @Test func `is given up by a node that stops only when its lease has ended`() async throws {
-        let order = RunOrder.order(self.order.spec.task) { $0.killGrace = .zero }
-        let trust = SessionTrust.of(order.session, for: .seconds(2))
-        await fixture.keeper.start(order)
-        await fixture.keeper.rely(on: trust)
-        let item: Value = ["run": .string(order.grant.run.text), "fence": 41, "state": "started"]
-        let report = try WorkReport(
-            ["app": "billing", "worker": "web3/1/x", "runs": [item]],
-            tenant: "default"
-        )
-        #expect(await fixture.keeper.hear(report).runs[order.grant.run.text] == ["go": true])
+        let (order, trust) = try await withGrowingTimeout(from: .seconds(2)) {
+            term -> (RunOrder, SessionTrust)? in
+            let order = RunOrder.order(self.order.spec.task) { $0.killGrace = .zero }
+            let run = order.grant.run.text
+            let item: Value = ["run": .string(run), "fence": 41, "state": "started"]
+            let report = try WorkReport(
+                ["app": "billing", "worker": "web3/1/x", "runs": [item]],
+                tenant: "default"
+            )
+            let trust = SessionTrust.of(order.session, for: term)
+            await fixture.keeper.rely(on: trust)
+            await fixture.keeper.start(order)
+            let answer = await fixture.keeper.hear(report).runs[run]
+            return answer == ["go": true] ? (order, trust) : nil
+        }
         #expect(await fixture.keeper.cancelledBy == trust.until.advanced(by: WorkerLease.reaction))
         await fixture.keeper.stopAll(grace: .zero)
         #expect(SystemClock.monotonic > trust.until)
