@@ -1,12 +1,12 @@
 # Every target is one line; what it runs can also be typed directly. `make help` prints the headings, and the comment above each target.
-.PHONY: $(shell sed -n 's/^\([a-z][a-z-]*\):.*/\1/p' Makefile)
+.PHONY: $(shell sed -n 's/^\([a-z][a-z0-9-]*\):.*/\1/p' Makefile)
 # The long form of the end-to-end tests that have the next word in their name, with the release programs.
 FULL = $(if $(ROTA_PROGRAMS),,./testnet/build && ROTA_PROGRAMS=bin) ./testnet/test e2e --full -n0 -s -k
 
 ## Every day
 
 # This list.
-help: ; @awk '/^## / { print gap substr($$0, 4); gap = "\n" } /^[a-z-]+:/ { sub(/:.*/, ""); printf "  %-16s %s\n", $$0, text } { text = substr($$0, 3) }' Makefile
+help: ; @awk '/^## / { print gap substr($$0, 4); gap = "\n" } /^[a-z0-9-]+:/ { sub(/:.*/, ""); printf "  %-16s %s\n", $$0, text } { text = substr($$0, 3) }' Makefile
 # The three programs as the tests use them, into .build/debug.
 build: packages ; ./testnet/build-programs
 # Unit tests on all three stores, simulators, and one real cluster on each store. It needs no root.

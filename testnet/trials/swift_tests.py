@@ -50,7 +50,11 @@ def run(name: str, module: str, files: list[str], subtests: pytest.Subtests, sid
         *lines, last = output.read_text(errors="replace").rstrip().split("\n")
         print(*(line for line in lines if not PASSING.match(line)), last, sep="\n")
     if status != 0:
-        pytest.fail(f"{name} has ended with {status}. The whole output is in {output.relative_to(ROOT)}", pytrace=False)
+        pytest.fail(
+            f"{name} has ended with {status}. The whole output is in {output.relative_to(ROOT)}\n"
+            f"To run these tests again: testnet/test --filter '{pattern}'",
+            pytrace=False,
+        )
     for event in read(events, "testSkipped"):
         with subtests.test(event["testID"]):
             pytest.skip(event["messages"][0]["text"])

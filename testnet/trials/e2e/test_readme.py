@@ -1,6 +1,7 @@
 """The README's commands and samples, typed as printed in a copy of the checkout. Only the build and the port differ."""
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -52,7 +53,7 @@ class Reader:
 
 @pytest.fixture
 def reader(tmp_path: Path) -> Iterator[Reader]:
-    reader = Reader(tmp_path)
+    reader = Reader(tmp_path / "my projects")
     try:
         reader.greeting = reader.type(line_with("testnet/up").replace("/up ", f"/up --port {free_port(CLUSTER_PORTS)} "))
         yield reader
@@ -68,7 +69,13 @@ def test_the_first_command_gives_example_jobs_and_a_console(reader: Reader) -> N
 
 
 def test_the_job_runs(reader: Reader) -> None:
-    assert "the report of 20" in reader.rota(line_with("rota apply"), line_with("job run nightly"))
+    assert "job/daily-report" not in reader.rota("rota job list -o name"), "it replaces no example"
+    assert "the report of 20" in reader.rota(line_with("rota apply"), line_with("job run daily-report"))
+
+
+def test_make_help_lists_every_target() -> None:
+    listed = re.findall(r"^  (\S+)", subprocess.check_output(["make", "help"], cwd=ROOT, text=True), re.M)
+    assert listed == re.findall(r"^(\w\S*):", (ROOT / "Makefile").read_text(), re.M)
 
 
 @pytest.mark.parametrize("sample", ["billing.py", "Billing.java"])
