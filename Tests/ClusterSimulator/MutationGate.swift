@@ -4,8 +4,6 @@
 package enum MutationGate {
     /// Where a mutant was found.
     package struct Find: Sendable {
-        /// How many seeds it took.
-        package let seeds: UInt64
         package let seed: UInt64
         package let violation: Violation
     }
@@ -54,9 +52,16 @@ package enum MutationGate {
         }
     }
 
-    /// The first seed that finds `mutant`; `nil`: none of `limit` does.
-    package static func find(_ mutant: Mutant, limit: UInt64? = nil) -> Find? {
-        for seed in 1...(limit ?? bound(of: mutant)) {
+    /// A seed that finds `mutant`; `nil`: none of `limit` does.
+    ///
+    /// Seeds are tried from 1 upwards, except that `first` comes before all others.
+    package static func find(
+        _ mutant: Mutant,
+        limit: UInt64? = nil,
+        tryingFirst first: UInt64 = 1
+    ) -> Find? {
+        let seeds = 1...(limit ?? bound(of: mutant))
+        for seed in seeds.filter({ $0 == first }) + seeds.filter({ $0 != first }) {
             let hasAlerts = needed(for: mutant).contains(.alerts)
             let drawn = (hasAlerts ? Scenario.withAlerts(seed: seed) : Scenario(seed: seed))
                 .troubles
@@ -69,7 +74,7 @@ package enum MutationGate {
             // It must be the mistake that was noticed, and nothing else.
             let sound = Scenario(seed: seed, troubles: troubles, hours: 1).run()
             guard sound.violations.isEmpty else { continue }
-            return Find(seeds: seed, seed: seed, violation: violation)
+            return Find(seed: seed, violation: violation)
         }
         return nil
     }

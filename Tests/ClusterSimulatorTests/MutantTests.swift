@@ -1,50 +1,40 @@
-import Testing
 import TestSupport
+import Testing
 
 @testable import ClusterSimulator
 
-/// These test the simulator rather than Rota, and take minutes, so `make test-e2e` runs them.
+/// These test the simulator rather than Rota, so `make test-e2e` runs them.
 @Suite struct `The checks` {
-    /// The ones that are found at once; `simulate-cluster mutants` tries all.
-    @Test(
-        .tags(.randomized),
-        arguments: [
-            Mutant.cursorNotCompared, .fenceNotRaised, .finishWithoutFence, .unknownIsRefused,
-            .unknownIsRead, .overlapIsLocal, .onlyFirstClaims, .silentSkip, .noTakeover,
-        ]
-    )
-    func `notice a mistake made on purpose`(_ mutant: Mutant) {
-        #expect(MutationGate.find(mutant) != nil, "\(mutant.rawValue)")
-    }
+    /// Each mistake, how the name of the rule that it breaks must begin, and a seed that finds it.
+    ///
+    /// A seed that is out of date only makes the test slower. `simulate-cluster mutants` prints the
+    /// current ones, and also tries the mistakes that are not listed here.
+    static let mistakes: [(Mutant, String, UInt64)] = [
+        (.cursorNotCompared, "", 1),
+        (.fenceNotRaised, "", 1),
+        (.finishWithoutFence, "", 1),
+        (.unknownIsRefused, "", 1),
+        (.unknownIsRead, "", 1),
+        (.overlapIsLocal, "", 1),
+        (.onlyFirstClaims, "", 1),
+        (.silentSkip, "", 1),
+        (.noTakeover, "", 3),
+        (.retryGuessed, "A", 1),
+        (.partForWhole, "A", 1),
+        (.sendingForgotten, "A", 1),
+        (.deadlineIgnored, "A", 2),
+        (.courierUnfenced, "A", 1),
+        (.retryIsNewInstant, "R", 1),
+        (.againLeavesFollowers, "R", 4),
+        (.backfillSideBySide, "R", 1),
+        (.cancelByEarlierLook, "T2", 1),
+        (.lostTimerReturned, "T1", 3),
+        (.timersNotAudited, "T3", 3),
+    ]
 
-    /// A refusal that is final takes some twenty seeds, and is left to `simulate-cluster mutants`.
-    @Test(
-        .tags(.randomized),
-        arguments: [
-            Mutant.retryGuessed, .partForWhole, .sendingForgotten, .deadlineIgnored,
-            .courierUnfenced,
-        ]
-    )
-    func `notice a mistake in sending alerts`(_ mutant: Mutant) {
-        #expect(MutationGate.find(mutant)?.violation.invariant.hasPrefix("A") == true)
-    }
-
-    @Test(
-        .tags(.randomized),
-        arguments: [Mutant.retryIsNewInstant, .againLeavesFollowers, .backfillSideBySide]
-    )
-    func `notice a mistake in repairing a chain`(_ mutant: Mutant) {
-        #expect(MutationGate.find(mutant)?.violation.invariant.hasPrefix("R") == true)
-    }
-
-    @Test(
-        .tags(.randomized),
-        arguments: zip(
-            [Mutant.cancelByEarlierLook, .lostTimerReturned, .timersNotAudited],
-            ["T2", "T1", "T3"]
-        )
-    )
-    func `notice a mistake with timers`(_ mutant: Mutant, rule: String) {
-        #expect(MutationGate.find(mutant)?.violation.invariant == rule)
+    @Test(.tags(.randomized), arguments: mistakes)
+    func `notice a mistake made on purpose`(_ mutant: Mutant, rule: String, seed: UInt64) throws {
+        let find = try #require(MutationGate.find(mutant, tryingFirst: seed))
+        #expect(find.violation.invariant.hasPrefix(rule))
     }
 }

@@ -160,7 +160,7 @@ struct SimulateCluster {
                     let violation = find.violation
                     say(
                         """
-                        \(mutant.rawValue): \(find.seeds) of \(limit ?? bound) seeds; \
+                        \(mutant.rawValue): \(find.seed) of \(limit ?? bound) seeds; \
                         \(violation.invariant) \(violation.text.prefix(160))
                         """
                     )

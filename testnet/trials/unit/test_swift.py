@@ -18,7 +18,7 @@ def parts() -> list[object]:
         files = [file for file in swift_tests.files_of(module) if (module, file) != swift_tests.MUTANTS]
         for number in range(count):
             name = f"{module}-{number + 1}" if count > 1 else module
-            found.append(pytest.param(name, module, files[number::count] if count > 1 else [], id=name))
+            found.append(pytest.param(name, module, files[number::count] if module in PROCESSES else [], id=name))
     return found
 
 
