@@ -225,17 +225,21 @@ import Vocabulary
         let items = [item(job, at: 60)]
         let id = RequestID("claim")
         proxy.cut("mod_revision", to: .silence)
-        let error: StoreError = try await withGrowingTimeout(from: .seconds(2)) { timeout in
+        let impatient: EtcdLeaseStore = try await withGrowingTimeout(from: .seconds(2)) { timeout in
             var settings = settings
             settings.callLimit = timeout
             let impatient = EtcdLeaseStore(settings)
             let error = await #expect(throws: StoreError.self) {
                 try await impatient.claim(session, id: id, items: items)
             }
-            return proxy.done == 1 ? error : nil
+            guard proxy.done == 1 else { return nil }
+            #expect(error?.isUnknown == true)
+            return impatient
         }
-        #expect(error.isUnknown)
-        let again = try await store.claim(session, id: id, items: items)
-        #expect(again.map(\.grants.count) == [1])
+        await eventually("the same store recovers, and finds its claim") {
+            _ = try? await impatient.identify()
+            let again = try? await impatient.claim(session, id: id, items: items)
+            return again?.map(\.grants.count) == [1]
+        }
     }
 }

@@ -145,7 +145,8 @@ import Vocabulary
             return remarks?.contains { $0.code == "store-no-standby" } == true
         }
         // The deadline passes while the server waits for the standby.
-        let late: StoreError = try await withGrowingTimeout(from: .milliseconds(700)) { timeout in
+        let impatient = try await withGrowingTimeout(from: .milliseconds(700)) {
+            timeout -> PostgresLeaseStore? in
             var settings = PostgresStoreSettings()
             settings.clock = { [clock = bench.clock] in clock.now }
             settings.callLimit = timeout
@@ -155,9 +156,11 @@ import Vocabulary
             }
             let waiting = Step("SELECT count(*) FROM pg_stat_activity WHERE wait_event='SyncRep'")
             let count = try admin.run([waiting], until: PostgresBench.soon)[0].first?.integer(0)
-            return count == 0 && error?.isUnknown != true ? nil : error
+            guard count != 0 || error?.isUnknown == true else { return nil }
+            #expect(error?.isUnknown == true)
+            return impatient
         }
-        #expect(late.isUnknown)
+        await eventually("the same store recovers") { (try? await impatient.identify()) != nil }
         // Here somebody ends the waiting: the commit is done, as it says, but on one machine only.
         _ = try await bench.other.identify()
         let cancelling = Task { [url] in try await Self.cancelWaiting(at: url) }
