@@ -4,7 +4,8 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=testnet/process.sh
 . "$root/testnet/process.sh"
-dir=${ROTA_TESTNET:-$root/.testnet}
+default_dir=${ROTA_TESTNET:-$root/.testnet}
+dir=$default_dir
 # The build that the tests use too. ROTA_PROGRAMS=FOLDER takes programs that are built already, such as the release in bin.
 programs=${ROTA_PROGRAMS:-.build/debug}
 [[ $programs == /* ]] || programs=$root/$programs
@@ -17,10 +18,37 @@ fail() {
 }
 
 absolute() {
-    case $1 in
-        /*) echo "$1" ;;
-        *) echo "$PWD/$1" ;;
-    esac
+    realpath --canonicalize-missing --no-symlinks -- "$1"
+}
+
+# Reads the command line of a script that takes --dir and at most one member; the first argument is its help. Sets $dir and $member.
+read_arguments() {
+    local help=$1
+    shift
+    member=
+    while [ $# -gt 0 ]; do
+        case $1 in
+            -h | --help) echo "$help" && exit 0 ;;
+            --dir) dir=$(absolute "${2:-.testnet}") && { shift 2 || shift; } ;;
+            *)
+                [[ $1 != -* && -z $member ]] || { printf 'Unexpected argument: %s\n%s\n' "$1" "$help" >&2 && exit 2; }
+                member=$1 && shift
+                ;;
+        esac
+    done
+}
+
+# A path as the user can type it in the current folder.
+typed_path() {
+    printf %q "${1/#"$PWD/"/}"
+}
+
+# One of these scripts with its arguments, as the user can type it for this testnet.
+hint() {
+    local script=testnet/$1
+    shift
+    [ "$dir" = "$default_dir" ] || set -- --dir "$(typed_path "$dir")" "$@"
+    echo "$(typed_path "$root/$script" | sed 's,^[^/]*$,./&,')" "$@"
 }
 
 # sqlite, postgres or etcd; nothing if there is no testnet yet.
@@ -34,9 +62,17 @@ start_store() {
         sqlite) echo "sqlite://$dir/store.db" ;;
         *)
             local url
-            url=$("$root/testnet/$(store_kind)" start "$dir/store") || return
+            # In its own session, so that Ctrl-C cannot leave a server half started.
+            url=$(setsid --wait "$root/testnet/$(store_kind)" start "$dir/store") || return
             if [ -n "$(store_delay)" ]; then start_relay "$url"; else echo "$url"; fi
             ;;
+    esac
+}
+
+# Passes status, stop or remove to the script of the store's server. For SQLite it does nothing, and succeeds.
+store_server() {
+    case $(store_kind) in
+        postgres | etcd) "$root/testnet/$(store_kind)" "$1" "$dir/store" >/dev/null ;;
     esac
 }
 
@@ -147,6 +183,10 @@ http_status() {
     echo "$line" | cut -d ' ' -f 2
 } 2>/dev/null
 
+is_taken() {
+    (exec 9<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null || grep -q ":$(printf '%04X' "$1") " /proc/net/udp
+}
+
 # Starts a member from its recorded command line, and returns once its process can be told by it.
 #
 # Between fork and exec a process has the command line of this script. Whoever looked then took the
@@ -175,6 +215,19 @@ await_ready() {
         sleep 0.1
     done
     return 1
+}
+
+# Says why a member did not become ready, and exits.
+fail_to_start() {
+    local first port
+    first=$(cat "$dir/$1/port")
+    for port in "$first" $((first + 1000)); do
+        pid_of "$1" >/dev/null || ! is_taken "$port" ||
+            fail "Another program uses port $port, which belongs to $1." \
+                "Stop that program, or remove this testnet so that the next one takes free ports: $(hint down --clean)"
+    done
+    tail -n 8 "$dir/$1/log" >&2
+    fail "$1 did not become ready; its log is $dir/$1/log."
 }
 
 # Ends members: TERM, and KILL for those that have not gone.
