@@ -47,7 +47,8 @@ private struct Run {
             let again = lease?.hear(item, from: worker, at: now)
             return check(again?.output == [], "output was taken twice")
         }
-        check(end.reason == end.reason.plain && end.reason.utf8.count < 4_200, "\(end)")
+        let reason = end.reason?.text ?? ""
+        check(reason == reason.plain && reason.utf8.count < 4_200, "\(end)")
         check(end.retry ?? .zero <= .seconds(7 * 86_400), "\(end)")
         lease = nil
     }

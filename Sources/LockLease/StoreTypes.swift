@@ -293,7 +293,7 @@ package struct Completion: Equatable, Sendable {
     package let fence: Fence
     package let state: RunState
     package let exit: ExitStatus?
-    package let reason: String
+    package let ending: RunEnding
     /// How long to wait before the next attempt, if the job's policy allows one.
     ///
     /// The shell draws the jitter; the store decides whether there is a next attempt.
@@ -312,14 +312,14 @@ package struct Completion: Equatable, Sendable {
         fence: Fence,
         state: RunState,
         exit: ExitStatus?,
-        reason: String,
+        ending: RunEnding,
         retryDelay: Duration
     ) {
         self.run = run
         self.fence = fence
         self.state = state
         self.exit = exit
-        self.reason = reason
+        self.ending = ending
         self.retryDelay = retryDelay
     }
 }

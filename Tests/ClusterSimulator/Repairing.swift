@@ -154,7 +154,7 @@ final class Repairing {
 
     private func answer(_ run: RunRecord) {
         let state = world.happens(85) ? RunState.succeeded : .failed
-        steer(.decide(run.key.job, run.id, state, reason: "")) { [unowned self] _ in
+        steer(.decide(run.key.job, run.id, state, reason: .relaying(""))) { [unowned self] _ in
             world.inspector.answered(run.id, as: state, world)
         }
     }

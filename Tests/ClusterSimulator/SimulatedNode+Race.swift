@@ -201,7 +201,9 @@ extension SimulatedNode {
                         fence: grant.fence,
                         state: .lost,
                         exit: nil,
-                        reason: "not started: its node has not heard of its claim",
+                        ending: RunEnding(
+                            legacyText: "not started: its node has not heard of its claim"
+                        ),
                         retryDelay: .zero
                     )
                     completions.append((session, end))

@@ -51,7 +51,7 @@ extension SimulatedNode {
                 world.after(delay(until: instant), on: self, "run") { [unowned self] in
                     handle(.deadlineReached, for: run)
                 }
-            case .finish(let state, let exit, let reason):
+            case .finish(let state, let exit, let ending):
                 guard let active = runs.removeValue(forKey: run) else { continue }
                 disk.journal.remove(run)
                 finished.insert(run)
@@ -62,7 +62,7 @@ extension SimulatedNode {
                     fence: grant.fence,
                     state: state,
                     exit: exit,
-                    reason: reason
+                    ending: ending
                 )
                 handle(.ended([report]))
             }

@@ -82,7 +82,14 @@ extension SimulatedNode {
             for (key, attempt) in running.runs
             where world.mutant == .lostTimerReturned && !running.living.contains(attempt.session) {
                 finish(
-                    TimerEnd(Completion(losing: attempt, as: .returned, because: ""), of: key),
+                    TimerEnd(
+                        Completion(
+                            losing: attempt,
+                            as: .returned,
+                            because: Reasons.endings.neverStarted()
+                        ),
+                        of: key
+                    ),
                     of: job
                 )
             }

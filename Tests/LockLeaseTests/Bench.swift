@@ -188,7 +188,7 @@ final class Bench: Sendable {
             fence: fence ?? grant.fence,
             state: state,
             exit: .code(state == .succeeded ? 0 : 1),
-            reason: "",
+            ending: .unexplained,
             retryDelay: retryDelay
         )
         return try await store.finish(session, completions: [completion])[0]

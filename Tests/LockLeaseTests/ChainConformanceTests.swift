@@ -46,7 +46,7 @@ import Vocabulary
                     fence: $0.fence,
                     state: .succeeded,
                     exit: nil,
-                    reason: "",
+                    ending: .unexplained,
                     retryDelay: .zero
                 )
             }

@@ -354,7 +354,7 @@ private struct Pair {
                 fence: wrong ? Fence(0) : grant.fence,
                 state: states.randomElement(using: &random) ?? .failed,
                 exit: .signal(9),
-                reason: "because",
+                ending: RunEnding(Reasons.endings.exited(3).adding(note: .relaying("because"))),
                 retryDelay: .seconds(Int64.random(in: 0...30, using: &random))
             )
         }

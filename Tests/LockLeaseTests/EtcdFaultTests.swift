@@ -152,7 +152,7 @@ import Vocabulary
             fence: grant.fence,
             state: .failed,
             exit: .code(1),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         try await unknown { try await store.finish(session, completions: [completion]) }

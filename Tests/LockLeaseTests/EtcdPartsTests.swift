@@ -196,7 +196,7 @@ import Vocabulary
                 claimedAt: .epoch,
                 finishedAt: Bench.start,
                 exit: .code(3),
-                reason: "because",
+                ending: RunEnding(legacyText: "because"),
                 kill: KillOrder(
                     run: RunID("r"),
                     author: "a",

@@ -166,7 +166,7 @@ import Vocabulary
             fence: try claimed[0].grant().fence,
             state: .succeeded,
             exit: .code(0),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         let outcomes = try await race({
@@ -207,7 +207,7 @@ import Vocabulary
             fence: try claimed[0].grant().fence,
             state: .failed,
             exit: .code(1),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         let order = KillOrder(run: RunID("run"), author: "ann", grace: nil, requestedAt: clock.now)
@@ -237,7 +237,7 @@ import Vocabulary
             fence: try claimed[0].grant().fence,
             state: .succeeded,
             exit: .code(0),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         let outcomes = try await slow.finish(session, completions: [completion])

@@ -84,7 +84,7 @@ struct FlowBench {
                 fence: grant.fence,
                 state: state,
                 exit: nil,
-                reason: "",
+                ending: .unexplained,
                 retryDelay: .zero
             )
             completion.results = results
@@ -106,7 +106,7 @@ struct FlowBench {
                 fence: grant.fence,
                 state: .succeeded,
                 exit: nil,
-                reason: "",
+                ending: .unexplained,
                 retryDelay: .zero
             )
             completion.lane = lane

@@ -114,7 +114,7 @@ import Vocabulary
             fence: run.fence,
             state: .lost,
             exit: nil,
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         end.hasNoPod = true
@@ -142,7 +142,9 @@ import Vocabulary
         if isLeft { try await flow.end([grant], as: .returned) }
         _ = try await flow.bench.store.acceptHistory()
         let run = try #require(try await flow.bench.store.run(grant.run))
-        #expect(run.state == .lost && run.reason == StoreHistory.reason && run.values.pod != nil)
+        #expect(
+            run.state == .lost && run.ending.reason == StoreHistory.reason && run.values.pod != nil
+        )
         #expect(try await unwatched(flow) == [])
     }
 }

@@ -206,7 +206,7 @@ import Vocabulary
             fence: grant.fence,
             state: .succeeded,
             exit: nil,
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         #expect(try await bench.other.finish(mine, completions: [completion]).count == 1)
@@ -251,7 +251,7 @@ import Vocabulary
             fence: run.fence,
             state: .failed,
             exit: .code(1),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         async let finished = bench.store.finish(session, completions: [completion])

@@ -97,7 +97,7 @@ import Vocabulary
             fence: grant.fence,
             state: .failed,
             exit: .code(1),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         let finished = try await bench.again {

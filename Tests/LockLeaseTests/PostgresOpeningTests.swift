@@ -181,7 +181,7 @@ import Vocabulary
             fence: grant.fence,
             state: .succeeded,
             exit: .code(0),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         let connection = try bench.connection()

@@ -85,7 +85,7 @@ import Vocabulary
             fence: grant.fence,
             state: .failed,
             exit: .code(1),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         _ = model.finish(session, completions: [completion], at: Bench.at(61))

@@ -95,7 +95,7 @@ struct TimerBench {
                 fence: grant.fence,
                 state: state,
                 exit: .code(3),
-                reason: "why",
+                ending: RunEnding(.relaying("why")),
                 retryDelay: delay
             )
             return TimerEnd(completion, of: try #require(grant.cause.timer))

@@ -94,7 +94,7 @@ import Vocabulary
                 fence: grant.fence,
                 state: .failed,
                 exit: nil,
-                reason: "",
+                ending: .unexplained,
                 retryDelay: .zero
             )
             grants.append(grant)

@@ -186,7 +186,7 @@ struct `The API` {
             fence: grant.fence,
             state: .failed,
             exit: .code(1),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         _ = try await yard.store.finish(session, completions: [end])

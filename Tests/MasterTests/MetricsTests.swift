@@ -110,7 +110,7 @@ struct `A scrape` {
             fence: grant.fence,
             state: .succeeded,
             exit: .code(0),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         await node.parts.completions.add(.init(session: runs.session, completion: end))

@@ -84,7 +84,7 @@ struct TestRuns {
                 fence: grant.fence,
                 state: state,
                 exit: .code(state == .succeeded ? 0 : 9),
-                reason: "",
+                ending: .unexplained,
                 retryDelay: .zero
             )
         }

@@ -47,7 +47,7 @@ struct TimerDesk {
                 fence: grant.fence,
                 state: state,
                 exit: nil,
-                reason: "shop is down",
+                ending: RunEnding(legacyText: "shop is down"),
                 retryDelay: .zero
             )
             return TimerEnd(end, of: try #require(grant.cause.timer))

@@ -23,14 +23,14 @@ import Vocabulary
 
     @Test func `proves the end once it is closed, whatever the task has printed`() async throws {
         #expect(try await doubt([]) == nil)
-        #expect(try await doubt([(.out, UnconfirmedEnd.survivalNote)]) == nil)
+        #expect(try await doubt([(.out, Reasons.endings.survivedKill().text)]) == nil)
         #expect(try await doubt([(.out, "up")], isClosed: false) == .nodeSilent)
         #expect(await LogClosing.doubt { _, _ in nil } == .nodeSilent)
     }
 
     @Test(arguments: [UnconfirmedEnd.survivedKill, .handlerSilent, .serverSilent])
     func `proves nothing if its runner has noted a doubt`(noted: UnconfirmedEnd) async throws {
-        let note = try #require(noted.note)
+        let note = try #require(noted.note?.text)
         let long = String(repeating: "x", count: 9_000)
         #expect(try await doubt([(.out, long), (.note, note), (.err, "rest")]) == noted)
     }
@@ -38,6 +38,9 @@ import Vocabulary
     @Test func `proves nothing if its limit has dropped its end`() async throws {
         var keep = Retention()
         keep.logBytes = 0
-        #expect(try await doubt([(.note, UnconfirmedEnd.survivalNote)], keep: keep) == .nodeSilent)
+        #expect(
+            try await doubt([(.note, Reasons.endings.survivedKill().text)], keep: keep)
+                == .nodeSilent
+        )
     }
 }

@@ -243,7 +243,7 @@ import Vocabulary
                     fence: $0.fence,
                     state: .succeeded,
                     exit: .code(0),
-                    reason: "",
+                    ending: .unexplained,
                     retryDelay: .zero
                 )
             }

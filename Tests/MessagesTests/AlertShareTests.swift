@@ -34,7 +34,7 @@ private func failure(of job: String, in tenant: String, second: Int) -> RunRecor
         state: .failed,
         claimedAt: start,
         finishedAt: start.advanced(by: .seconds(second)),
-        reason: "exit 1"
+        ending: RunEnding(legacyText: "exit 1")
     )
 }
 

@@ -40,7 +40,7 @@ private func run(
         state: state,
         claimedAt: start,
         finishedAt: at(second),
-        reason: "exit 1"
+        ending: RunEnding(legacyText: "exit 1")
     )
 }
 

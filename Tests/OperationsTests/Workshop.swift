@@ -115,7 +115,7 @@ final class Workshop: Sendable {
             fence: run.grant.fence,
             state: state,
             exit: .code(state == .succeeded ? 0 : 9),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .seconds(60)
         )
         _ = await store.finish(run.session, completions: [end])

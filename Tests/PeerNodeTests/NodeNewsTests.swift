@@ -111,7 +111,7 @@ import Vocabulary
         defer { parts.loop.stop() }
         let order = RunOrder.order(.shell(ShellTask(command: "true")))
         await parts.dispatcher.adopt([order])
-        await parts.dispatcher.ended(RunReport(order.grant, .succeeded, nil, ""))
+        await parts.dispatcher.ended(RunReport(order.grant, .succeeded, nil, .unexplained))
         try await requireEventually { await parts.dispatcher.status.openRuns == 0 }
         #expect(await parts.completions.has(order.grant.run))
     }

@@ -29,8 +29,10 @@ private final class Surroundings: Sendable {
                 session: SessionID(1),
                 state: .succeeded,
                 claimedAt: .epoch,
-                reason: id == RunID("taken over")
-                    ? Reasons.endings.nodeLost(NodeName("n1")).text : ""
+                ending: RunEnding(
+                    legacyText: id == RunID("taken over")
+                        ? Reasons.endings.nodeLost(NodeName("n1")).text : ""
+                )
             )
         } send: { [self] _ in
             guard let answer = answer.withLock({ $0 }) else {

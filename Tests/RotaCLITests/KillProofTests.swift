@@ -54,8 +54,8 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        (UnconfirmedEnd.survivalNote, "still there on n2"),
-        (UnconfirmedEnd.handlerNote, "application has not confirmed"),
+        (Reasons.endings.survivedKill().text, "still there on n2"),
+        (Reasons.endings.handlerUnconfirmed().text, "application has not confirmed"),
     ])
     func `goes by the reason if the master is too old to`(note: String, words: String) async {
         let killed = run("killed", unconfirmed: nil)

@@ -22,7 +22,7 @@ private struct Transcript {
         machine = PodMachine(startWithin: .seconds(20), isAdopted: isAdopted, at: now)
     }
 
-    var failure: String { if case .failed(let why) = ending { why } else { "" } }
+    var failure: String { if case .failed(let why) = ending { why.text } else { "" } }
 
     mutating func hear(_ answer: PodAnswer, after seconds: Int = 0) {
         guard ending == nil, leaving == nil else { return }
@@ -47,7 +47,7 @@ private func recorded(_ name: String) throws -> [Value] {
 }
 
 @Suite struct `The life of a Pod` {
-    private static func failed(_ why: String) -> String { Reasons.endings.podFailed(why).text }
+    private static func failed(_ why: String) -> Reason { Reasons.endings.podFailed(why) }
 
     private static let ends: [(String, RunMachine.Ending)] = [
         ("good", .exit(.code(0))), ("bad", .exit(.code(3))), ("sidecar", .exit(.code(0))),

@@ -70,7 +70,7 @@ import Vocabulary
         for event in [RunMachine.Event.granted, .started, .ended(ending)] {
             _ = machine.handle(event, at: MonotonicInstant(sinceBoot: .zero))
         }
-        var report = RunReport(RunOrder.order(.pod(task)).grant, .lost, nil, "")
+        var report = RunReport(RunOrder.order(.pod(task)).grant, .lost, nil, .unexplained)
         report.hasNoPod = machine.hasNoPod
         #expect(RunReport(report.value)?.hasNoPod == (ending == .vanished))
     }

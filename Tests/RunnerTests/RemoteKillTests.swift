@@ -76,9 +76,9 @@ import Vocabulary
         }
         let report = try await fixture.report(of: order)
         #expect(report.state == .killed)
-        #expect(report.reason.contains(UnconfirmedEnd.handlerNote) == !callsBack)
+        #expect(report.reason.contains(Reasons.endings.handlerUnconfirmed().text) == !callsBack)
         let last = try await fixture.log(of: order).last
-        #expect(last?.hasSuffix(UnconfirmedEnd.handlerNote) == !callsBack)
+        #expect(last?.hasSuffix(Reasons.endings.handlerUnconfirmed().text) == !callsBack)
     }
 
     @Test(arguments: [false, true])

@@ -24,7 +24,12 @@ import Vocabulary
     }
 
     private func report(of order: RunOrder) -> RunReport {
-        RunReport(order.grant, .failed, .code(3), "exit 3")
+        RunReport(
+            order.grant,
+            .failed,
+            .code(3),
+            RunEnding(Reasons.endings.exited(3), doubt: .survivedKill)
+        )
     }
 
     private func size() throws -> Int { try FileStore.read(folder + "/runs.journal").count }

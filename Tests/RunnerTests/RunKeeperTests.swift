@@ -31,7 +31,7 @@ struct RunKeeperTests {
                     fence: Fence(41),
                     state: .failed,
                     exit: .code(3),
-                    reason: "exit 3"
+                    ending: RunEnding(Reasons.endings.exited(3))
                 )
         )
         #expect(try await world.run(.shell("true")).state == .succeeded)

@@ -38,9 +38,9 @@ import Vocabulary
         case .closeOutput: "close output"
         case .note(let text): "note: \(text)"
         case .wake(let due): "wake at \(start.duration(to: due).milliseconds)"
-        case .finish(let state, let exit, let reason):
+        case .finish(let state, let exit, let ending):
             "\(state.rawValue), \(exit?.description ?? "no status")"
-                + (reason.isEmpty ? "" : ": \(reason)")
+                + (ending.text.isEmpty ? "" : ": \(ending.text)")
         }
     }
 

@@ -34,7 +34,11 @@ import Vocabulary
         var news: [RunnerNews] = [.hello(SpokenVersions(1...3)), .known(order), .ready, .stopped]
         news.append(.callback(3, isKnown: true))
         for exit in [nil, ExitStatus.code(3), .signal(9), .httpStatus(503)] {
-            news.append(.report(RunReport(order.grant, .failed, exit, "why \"so\"\n")))
+            news.append(
+                .report(
+                    RunReport(order.grant, .failed, exit, RunEnding(legacyText: "why \"so\"\n"))
+                )
+            )
         }
         for item in news { #expect(RunnerNews(line: item.line) == item) }
     }

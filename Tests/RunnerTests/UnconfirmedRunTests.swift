@@ -22,29 +22,33 @@ import Workers
     @Test func `that falls silent after a kill is not reported like one that has obeyed`() {
         let kill = RunMachine.Event.kill(author: "li", grace: nil)
         #expect(
-            end(after: [kill, .ended(.cancelled("given up"))])
-                == .finish(.killed, nil, reason: "killed by li")
+            end(after: [kill, .ended(.cancelled(.relaying("given up")))])
+                == .finish(.killed, nil, RunEnding(killedByLi))
         )
         #expect(
-            end(after: [kill, .ended(.told(.lost, "silent"))])
-                == .finish(.killed, nil, reason: "killed by li; " + UnconfirmedEnd.handlerNote)
+            end(after: [kill, .ended(.told(.lost, .relaying("silent")))])
+                == .finish(.killed, nil, doubted(killedByLi, .handlerSilent))
         )
         #expect(
-            end(after: [.ended(.told(.lost, "silent"))])
-                == .finish(.lost, nil, reason: "silent; " + UnconfirmedEnd.handlerNote)
+            end(after: [.ended(.told(.lost, .relaying("silent")))])
+                == .finish(.lost, nil, doubted(.relaying("silent"), .handlerSilent))
         )
     }
 
     @Test func `that is lost with its node says whether its handler has stopped`() {
         let lost = RunMachine.Event.sessionLost(grace: nil)
-        let reason = "its node lost its session in the store"
+        let reason = Reasons.endings.sessionLost()
         #expect(
-            end(after: [lost, .ended(.told(.lost, "silent"))])
-                == .finish(.lost, nil, reason: reason + "; " + UnconfirmedEnd.handlerNote)
+            end(after: [lost, .ended(.told(.lost, .relaying("silent")))])
+                == .finish(.lost, nil, doubted(reason, .handlerSilent))
         )
         #expect(
-            end(after: [lost, .ended(.cancelled("given up"))])
-                == .finish(.lost, nil, reason: reason + "; " + UnconfirmedEnd.stoppedNote)
+            end(after: [lost, .ended(.cancelled(.relaying("given up")))])
+                == .finish(
+                    .lost,
+                    nil,
+                    RunEnding(reason.adding(note: Reasons.endings.handlerStopped()))
+                )
         )
     }
 
@@ -52,19 +56,21 @@ import Workers
         var rules = RunMachine.Rules()
         rules.isRemote = true
         var machine = RunMachine(rules)
-        let events: [RunMachine.Event] = [.inherited, .ended(.told(.failed, "no such month"))]
+        let events: [RunMachine.Event] = [
+            .inherited, .ended(.told(.failed, .relaying("no such month"))),
+        ]
         let actions = events.flatMap { machine.handle($0, at: MonotonicInstant(sinceBoot: .zero)) }
-        #expect(actions.last == .finish(.failed, nil, reason: "no such month"))
+        #expect(actions.last == .finish(.failed, nil, RunEnding(.relaying("no such month"))))
     }
 
     @Test func `that has done its work is not lost with its node, but a kill stands`() {
-        let done = RunMachine.Event.ended(.told(.succeeded, ""))
+        let done = RunMachine.Event.ended(.told(.succeeded, nil))
         #expect(
-            end(after: [.sessionLost(grace: nil), done]) == .finish(.succeeded, nil, reason: "")
+            end(after: [.sessionLost(grace: nil), done]) == .finish(.succeeded, nil, .unexplained)
         )
         #expect(
             end(after: [.kill(author: "li", grace: nil), done])
-                == .finish(.killed, nil, reason: "killed by li")
+                == .finish(.killed, nil, RunEnding(killedByLi))
         )
     }
 
@@ -82,7 +88,7 @@ import Workers
         }
         let report = try await fixture.report(of: order)
         #expect(report.state == .killed)
-        #expect(!report.reason.contains(UnconfirmedEnd.handlerNote))
+        #expect(!report.reason.contains(Reasons.endings.handlerUnconfirmed().text))
     }
 }
 
@@ -136,7 +142,7 @@ import Workers
             orphans: { ProcessSnapshot(reaper: getpid(), mark: { _ in nil }, entries: { frozen }) }
         )
         #expect(await second.keeper.adoptOrphans() == 1)
-        let note = UnconfirmedEnd.survivalNote
+        let note = Reasons.endings.survivedKill().text
         #expect(try await second.report(of: order).reason.hasSuffix(note))
         #expect(try await second.log(of: order).last?.hasSuffix(note) == true)
         _ = try await first.report(of: order)
@@ -152,7 +158,13 @@ import Workers
         }
         let last = machine.handle(.deadlineReached, at: start.advanced(by: .seconds(3_600))).last
         #expect(
-            last == .finish(.killed, nil, reason: "killed by li; " + UnconfirmedEnd.survivalNote)
+            last == .finish(.killed, nil, doubted(killedByLi, .survivedKill))
         )
     }
+}
+
+private let killedByLi = Reasons.endings.killed("li")
+
+private func doubted(_ reason: Reason, _ doubt: UnconfirmedEnd) -> RunEnding {
+    RunEnding(reason, doubt: doubt).adding(note: doubt.note)
 }

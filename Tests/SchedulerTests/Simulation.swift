@@ -294,7 +294,7 @@ final class Simulation {
             fence: grant.fence,
             state: .succeeded,
             exit: .code(0),
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         _ = await store.finish(session, completions: [completion])

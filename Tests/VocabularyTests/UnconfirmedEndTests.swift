@@ -6,6 +6,11 @@ import Vocabulary
     private let worker = TaskSpec.worker(WorkerTask(app: "billing", handler: "close"))
 
     private func doubt(_ state: RunState, _ reason: String, _ task: TaskSpec?) -> UnconfirmedEnd? {
+        doubt(state, RunEnding(legacyText: reason), task)
+    }
+
+    private func doubt(_ state: RunState, _ ending: RunEnding, _ task: TaskSpec?) -> UnconfirmedEnd?
+    {
         let run = RunRecord(
             id: RunID("A"),
             key: RunKey(job: UID("u"), instant: .epoch),
@@ -17,7 +22,7 @@ import Vocabulary
             session: SessionID(1),
             state: state,
             claimedAt: .epoch,
-            reason: reason
+            ending: ending
         )
         return UnconfirmedEnd(of: run, isLost: state == .lost, task: task)
     }
@@ -51,13 +56,42 @@ import Vocabulary
         let task = TaskSpec.worker(WorkerTask(app: "billing", handler: "close"))
         let reason = "the runner of its node was ended"
         #expect(doubt(.lost, reason, task) == .handlerSilent)
-        #expect(doubt(.lost, "\(reason); \(UnconfirmedEnd.stoppedNote)", task) == nil)
+        #expect(doubt(.lost, "\(reason); \(Reasons.endings.handlerStopped().text)", task) == nil)
     }
 
     @Test func `is in doubt after a kill that left something`() {
         #expect(
-            doubt(.killed, "killed by li; \(UnconfirmedEnd.survivalNote)", nil) == .survivedKill
+            doubt(.killed, "killed by li; \(Reasons.endings.survivedKill().text)", nil)
+                == .survivedKill
         )
-        #expect(doubt(.timedOut, "late; \(UnconfirmedEnd.handlerNote)", nil) == .handlerSilent)
+        #expect(
+            doubt(.timedOut, "late; \(Reasons.endings.handlerUnconfirmed().text)", nil)
+                == .handlerSilent
+        )
+    }
+
+    @Test(arguments: [
+        "not started: so says the task", "it has given it up", "its node was stopped",
+        "its server has not confirmed the end", "node n1 was lost",
+    ])
+    func `does not depend on its wording once the facts are recorded`(text: String) {
+        for recorded in UnconfirmedEnd.allCases + [nil] {
+            let ending = RunEnding(.relaying(text), doubt: recorded)
+            #expect(doubt(.lost, ending, shell) == recorded)
+            #expect(doubt(.lost, ending.replacingText(with: "***"), shell) == recorded)
+            #expect(ending.reason?.code == "relayed")
+        }
+    }
+
+    @Test func `keeps no masked text among its values`() {
+        let ending = RunEnding(Reasons.endings.podFailed("hunter2"))
+        #expect(ending.replacingText(with: "failed: ***").reason == .relaying("failed: ***"))
+    }
+
+    @Test func `has the same codes as an old record with the same notes`() {
+        let ending = RunEnding(Reasons.endings.killed("li"))
+            .adding(note: Reasons.endings.termIgnored(.seconds(3)))
+            .adding(note: Reasons.endings.survivedKill())
+        #expect(ending.reason == RunEnding(legacyText: ending.text).reason)
     }
 }

@@ -37,7 +37,7 @@ import Workers
     @Test mutating func `says that its worker was stopped`() throws {
         hear(try report("a", "started"))
         let end = hear(try report("a", "cancelled", ["why": "stop"])).end
-        #expect(end?.state == .lost && end?.reason.hasSuffix("told to stop") == true)
+        #expect(end?.state == .lost && end?.reason?.text.hasSuffix("told to stop") == true)
     }
 
     @Test mutating func `takes each byte of the log once`() throws {
@@ -63,7 +63,7 @@ import Workers
         hear(try report("a", "started"))
         let end = hear(try report("a", "failed", ["why": "no\u{1B}t so", "retry_ms": -1])).end
         #expect(end?.state == .failed && end?.retry == .milliseconds(-1))
-        #expect(end?.reason.contains("\u{1B}") == false)
+        #expect(end?.reason?.text.contains("\u{1B}") == false)
     }
 
     @Test(

@@ -156,7 +156,7 @@ extension Racer {
                     fence: grant.fence,
                     state: isKilled ? .killed : isFailed ? .failed : .succeeded,
                     exit: .code(isFailed ? 1 : 0),
-                    reason: "",
+                    ending: .unexplained,
                     retryDelay: .milliseconds(Int64.random(in: 0...300, using: &random))
                 )
             )

@@ -13,7 +13,8 @@ struct EndInDoubt {
     /// `nil` if `run`, as `GET /v1/runs/ID` answers it, runs or is known to be over.
     init?(_ run: RunView) {
         // A master of release 0.2.0 does not tell which lost runs are confirmed.
-        let noted = UnconfirmedEnd(notedIn: run.reason) ?? (run.state == .lost ? .nodeSilent : nil)
+        let legacy = run.ending == nil ? LegacyEndings.doubt(notedIn: run.reason) : nil
+        let noted = legacy ?? (run.state == .lost ? .nodeSilent : nil)
         let told: RunView.Doubt? = run.doubt ?? noted.map { RunView.Doubt($0, on: run.node) }
         guard let doubt = told else { return nil }
         id = run.id.text.plain

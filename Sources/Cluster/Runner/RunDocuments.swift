@@ -65,7 +65,7 @@ extension RunOrder {
 
 extension RunReport {
     private enum Key: String {
-        case run, fence, state, exit, results, dropped, reason, retry, silent
+        case run, fence, state, exit, results, dropped, reason, coded, doubt, retry, silent
         case noPod = "no_pod"
     }
 
@@ -80,6 +80,8 @@ extension RunReport {
             members[.dropped] = .object(dropped.mapValues { .string($0.rawValue) })
         }
         members[.reason] = .string(reason)
+        members[.coded] = ending.facts?.reason.asValue
+        members[.doubt] = ending.facts?.doubt.map { .string($0.rawValue) }
         if isSilent { members[.silent] = true }
         if hasNoPod { members[.noPod] = true }
         members[.retry] = retry.map { .integer($0.milliseconds) }
@@ -92,13 +94,17 @@ extension RunReport {
             let fence = members[.fence]?.integer,
             let state = members[.state]?.string.flatMap(RunState.init(rawValue:)), !state.isOpen
         else { return nil }
+        let doubt = members[.doubt]?.string.map { UnconfirmedEnd(rawValue: $0) ?? .nodeSilent }
+        let ending = members[.coded].flatMap(Reason.init(decoding:)).map {
+            RunEnding($0, doubt: doubt)
+        }
         self.init(
             run: RunID(run),
             key: key,
             fence: Fence(fence),
             state: state,
             exit: members[.exit]?.string.flatMap(ExitStatus.init),
-            reason: members.text(.reason)
+            ending: ending ?? RunEnding(legacyText: members.text(.reason))
         )
         isSilent = members[.silent] == true
         hasNoPod = members[.noPod] == true

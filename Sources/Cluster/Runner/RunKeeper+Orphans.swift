@@ -11,10 +11,10 @@ extension RunKeeper {
 
     static let survivorNote = "the runner was started again meanwhile; some output may be missing"
 
-    /// The last line of the log of a run that a previous life began, and that ends with `reason`.
-    static func orphanNote(for reason: String) -> String {
+    /// The last line of the log of a run that a previous life began.
+    static func orphanNote(for ending: RunEnding) -> String {
         "the runner was started again; "
-            + (UnconfirmedEnd(notedIn: reason)?.note ?? "what was left of this run has been ended")
+            + (ending.doubt?.note?.text ?? "what was left of this run has been ended")
     }
 
     /// Takes over what a previous life left: makes its reports again, ends every process of its
@@ -39,7 +39,7 @@ extension RunKeeper {
         for entry in entries {
             guard let order = entry.order, let report = entry.report else { continue }
             keep(report, of: order)
-            let doubt = UnconfirmedEnd(notedIn: report.reason)?.note.map { "; " + $0 } ?? ""
+            let doubt = report.ending.doubt?.note.map { "; \($0)" } ?? ""
             endLog(
                 leftOpenBy: order,
                 saying: "the runner was ended before it had written all of this log" + doubt
@@ -71,9 +71,9 @@ extension RunKeeper {
         // A note without an order was cut short: nothing was started by it.
         guard let order = entry.order else { return journal.forget(entry.run) }
         guard order.spec.pod == nil else {
-            let reason = "\(RunMachine.runnerEndedWords); \(Reasons.endings.podUnwatched())"
-            conclude(RunReport(order.grant, .returned, nil, reason), of: order)
-            return endLog(leftOpenBy: order, saying: reason)
+            let reason = Reasons.endings.runnerEnded().adding(note: Reasons.endings.podUnwatched())
+            conclude(RunReport(order.grant, .returned, nil, RunEnding(reason)), of: order)
+            return endLog(leftOpenBy: order, saying: reason.text)
         }
         let isOfThisBoot = journal.isOfThisBoot(entry)
         if case .worker(let task) = order.spec.task {
@@ -83,12 +83,12 @@ extension RunKeeper {
                 return inherit(order, task, diedBy: death, isSuccessBarred: isSuccessBarred)
             }
         }
-        var reason =
-            isOfThisBoot ? RunMachine.runnerEndedWords : Reasons.endings.machineRestarted().text
+        let reason =
+            isOfThisBoot ? Reasons.endings.runnerEnded() : Reasons.endings.machineRestarted()
         let doubt = hasSurvivors ? .survivedKill : Self.doubt(ofOrphan: order.spec.task)
-        if let note = doubt?.note { reason += "; " + note }
-        conclude(RunReport(order.grant, .lost, nil, reason), of: order)
-        endLog(leftOpenBy: order, saying: Self.orphanNote(for: reason))
+        let ending = RunEnding(reason, doubt: doubt).adding(note: doubt?.note)
+        conclude(RunReport(order.grant, .lost, nil, ending), of: order)
+        endLog(leftOpenBy: order, saying: Self.orphanNote(for: ending))
     }
 
     /// Who may go on with `task` when its runner and all its processes are gone.

@@ -111,7 +111,7 @@ extension RunKeeper {
         loop.call { [weak self] in
             self?.assumeIsolated {
                 $0.giveBack(run)
-                if endsNow { $0.handle(.ended(.told(.lost, reason)), for: run) }
+                if endsNow { $0.handle(.ended(.told(.lost, .relaying(reason))), for: run) }
             }
         }
     }

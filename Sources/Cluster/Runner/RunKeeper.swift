@@ -339,7 +339,7 @@ package actor RunKeeper {
             case .wake(let due):
                 runs[run]?.wakes.append(due)
                 arm(for: due)
-            case .finish(let state, let exit, let reason): finish(run, state, exit, reason)
+            case .finish(let state, let exit, let ending): finish(run, state, exit, ending)
             }
         }
     }
@@ -410,13 +410,16 @@ package actor RunKeeper {
         }
     }
 
-    private func finish(_ run: RunID, _ state: RunState, _ exit: ExitStatus?, _ reason: String) {
+    private func finish(_ run: RunID, _ state: RunState, _ exit: ExitStatus?, _ told: RunEnding) {
         guard let entry = runs.removeValue(forKey: run) else { return }
         entry.task?.release()
-        let words = [reason, logs[run]?.loss ?? ""].filter { !$0.isEmpty }.joined(separator: "; ")
-        let reason = logs[run]?.covered(words) ?? words
-        log.debug("run.finished", ["run": run.text, "state": state.rawValue, "reason": reason])
-        var report = RunReport(entry.order.grant, state, exit, reason)
+        let whole = told.adding(note: logs[run]?.loss.map(Reason.relaying))
+        let ending = whole.replacingText(with: logs[run]?.covered(whole.text) ?? whole.text)
+        log.debug(
+            "run.finished",
+            ["run": run.text, "state": state.rawValue, "reason": ending.text]
+        )
+        var report = RunReport(entry.order.grant, state, exit, ending)
         report.hasNoPod = entry.machine.hasNoPod
         report.isSilent = state.wentWell && logs[run]?.isHeldBack == true
         if report.isSilent { logs[run] = nil }
@@ -430,7 +433,7 @@ package actor RunKeeper {
         }
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         if entry.lease?.isInherited == true {
-            note(state.wentWell ? Self.survivorNote : Self.orphanNote(for: reason), in: run)
+            note(state.wentWell ? Self.survivorNote : Self.orphanNote(for: ending), in: run)
         }
         endLog(of: run)
         conclude(report, of: entry.order)

@@ -85,17 +85,17 @@ extension RunMachine {
     package enum Ending: Equatable, Sendable {
         case exit(ExitStatus)
         /// A limit ended it; the sentence says which.
-        case limited(ExitStatus, String)
+        case limited(ExitStatus, Reason)
         /// Without a status: the request got no answer.
-        case failed(String)
+        case failed(Reason)
         /// Whoever ran the task knows by itself what to make of it; `nil`: it succeeded.
         case judged(ExitStatus?, failure: String?)
         /// A statement has found and changed no row, and its job calls that nothing to do.
         case noRows
         /// As an application has told it, or its silence.
-        case told(RunState, String)
+        case told(RunState, Reason?)
         /// An application has said that it stopped the handler; a told `lost` leaves that open.
-        case cancelled(String)
+        case cancelled(Reason?)
         /// A request or statement was given up, and its server may go on with the work.
         case abandoned(String)
         /// Whoever ran the task has ended it at this time limit.
@@ -104,6 +104,9 @@ extension RunMachine {
         case vanished
         /// This node cannot reach it; another may.
         case unreachable(String)
+
+        /// A failure in words that have no code, such as those of a library.
+        package static func failed(_ text: String) -> Self { .failed(.relaying(text)) }
     }
 
     /// What happened to the run.
@@ -154,6 +157,6 @@ extension RunMachine {
         case note(String)
         case wake(at: MonotonicInstant)
         /// The last action, once: report it and forget the run.
-        case finish(RunState, ExitStatus?, reason: String)
+        case finish(RunState, ExitStatus?, RunEnding)
     }
 }

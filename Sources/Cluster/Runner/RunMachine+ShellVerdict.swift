@@ -3,10 +3,10 @@
 internal import Vocabulary
 
 extension RunMachine.Rules {
-    func verdict(forExitCode code: Int32) -> (RunState, String) {
+    func verdict(forExitCode code: Int32) -> (RunState, Reason?) {
         let isSuccess = successCodes.isEmpty ? code == 0 : successCodes.contains(code)
-        guard !isSuccess else { return (.succeeded, "") }
-        let exit = Reasons.endings.exited(Int(code)).text
+        guard !isSuccess else { return (.succeeded, nil) }
+        let exit = Reasons.endings.exited(Int(code))
         // What a shell answers for a command of its own; sh(1), "Exit status".
         let meaning: String? =
             switch code {
@@ -15,10 +15,10 @@ extension RunMachine.Rules {
             case 129...192: limitWords(forSignal: code - 128)
             case _: nil
             }
-        if let meaning { return (.failed, "\(exit): \(meaning)") }
+        if let meaning { return (.failed, .relaying("\(exit): \(meaning)")) }
         guard !successCodes.isEmpty else { return (.failed, exit) }
         let wanted = successCodes.map { "\($0)" }.joined(separator: ", ")
-        return (.failed, "\(exit); what counts as success is \(wanted)")
+        return (.failed, exit.adding(note: .relaying("what counts as success is \(wanted)")))
     }
 
     func words(forSignal number: Int32) -> String {

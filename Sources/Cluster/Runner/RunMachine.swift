@@ -71,7 +71,7 @@ package struct RunMachine: Equatable, Sendable {
 
     /// Why Rota is ending the run, and how long it gives it.
     var cancellation: (reason: String, grace: Duration)? {
-        stop.map { (words(for: $0), givenGrace ?? rules.grace) }
+        stop.map { (reason(for: $0).text, givenGrace ?? rules.grace) }
     }
 
     /// Whether the main process has not exited.
@@ -123,24 +123,24 @@ package struct RunMachine: Equatable, Sendable {
     /// Lets go of a task that outlives this node, if `event` would end another.
     private mutating func leave(at event: Event) -> [Action]? {
         guard rules.outlivesNode else { return nil }
-        let cause: String
+        let cause: Reason
         switch event {
-        case .sessionLost: cause = words(for: .sessionLost)
-        case .shutdown: cause = words(for: .shutdown)
-        case .handOver: cause = "its node is drained, or may watch it no longer"
-        case .ended(.unreachable(let why)): cause = why
-        case .startFailed(let why) where rules.isAdopted: cause = why
+        case .sessionLost: cause = reason(for: .sessionLost)
+        case .shutdown: cause = reason(for: .shutdown)
+        case .handOver: cause = .relaying("its node is drained, or may watch it no longer")
+        case .ended(.unreachable(let why)): cause = .relaying(why)
+        case .startFailed(let why) where rules.isAdopted: cause = .relaying(why)
         case .granted, .started, .inherited, .startFailed, .ended, .outputClosed, .treeGone,
             .treeAlive, .leftovers, .kill, .deadlineReached:
             return nil
         }
         phase = .finished
         hasNoPod = !rules.isAdopted && !isGateOpened
-        let reason =
+        let whole =
             hasNoPod
-            ? "\(Reasons.endings.podNotBegun()); \(cause)"
-            : "\(cause); \(Reasons.endings.podUnwatched())"
-        return [.note(reason), .finish(.returned, nil, reason: reason)]
+            ? Reasons.endings.podNotBegun().adding(note: cause)
+            : cause.adding(note: Reasons.endings.podUnwatched())
+        return [.note(whole.text), .finish(.returned, nil, RunEnding(whole))]
     }
 
     private mutating func started(at now: MonotonicInstant) -> [Action] {
@@ -199,7 +199,7 @@ package struct RunMachine: Equatable, Sendable {
         if state(for: cause) != .lost { isUnwanted = true }
         switch phase {
         case .idle:
-            return [.note(words(for: cause))] + finish()
+            return [.note(reason(for: cause).text)] + finish()
         case .starting:
             pendingGrace = min(pendingGrace ?? grace, grace)
             return []
@@ -220,7 +220,7 @@ package struct RunMachine: Equatable, Sendable {
     }
 
     private mutating func terminate(grace: Duration, at now: MonotonicInstant) -> [Action] {
-        let note = stop.map { [Action.note(words(for: $0))] } ?? []
+        let note = stop.map { [Action.note(reason(for: $0).text)] } ?? []
         if stop != nil { givenGrace = grace }
         guard grace > .zero else { return note + kill(at: now) }
         let until = now.advanced(by: grace)
@@ -289,7 +289,7 @@ package struct RunMachine: Equatable, Sendable {
             return [.note(note)] + kill(at: now)
         case .killing:
             survivedKill = true
-            return [.closeOutput, .note(UnconfirmedEnd.survivalNote)] + finish()
+            return [.closeOutput, .note(Reasons.endings.survivedKill().text)] + finish()
         }
     }
 
@@ -321,16 +321,21 @@ package struct RunMachine: Equatable, Sendable {
     private mutating func finish() -> [Action] {
         phase = .finished
         hasNoPod = ending == .vanished
-        var (state, reason) = verdict
-        if let doubtNote { reason += "; " + doubtNote }
-        if state == .lost, stop != nil, rules.isRemote, hasHandlerStopped {
-            reason += "; " + UnconfirmedEnd.stoppedNote
-        }
-        if let leftoverNote { reason += (reason.isEmpty ? "" : "; ") + leftoverNote }
-        if survivedKill { reason += (reason.isEmpty ? "" : "; ") + UnconfirmedEnd.survivalNote }
-        // Also in the log: after a takeover the store takes no reason.
-        let notes = doubtNote.map { [Action.note($0)] } ?? []
-        return notes + [.finish(state, status, reason: reason)]
+        let (state, reason) = verdict
+        let isLostInApp = state == .lost && rules.isRemote
+        let silence: UnconfirmedEnd? = isLostInApp && !hasHandlerStopped ? .handlerSilent : nil
+        let notes: [Reason?] = [
+            remoteDoubt?.note,
+            isLostInApp && stop != nil && hasHandlerStopped
+                ? Reasons.endings.handlerStopped() : nil,
+            leftoverNote.map(Reason.relaying),
+            survivedKill ? Reasons.endings.survivedKill() : nil,
+        ]
+        let whole = notes.reduce(RunEnding(reason)) { $0.adding(note: $1) }.reason
+        let doubt = survivedKill ? .survivedKill : remoteDoubt ?? silence
+        // Masters of earlier releases look for this line in the log of a lost run.
+        let logLines = remoteDoubt?.note.map { [Action.note($0.text)] } ?? []
+        return logLines + [.finish(state, status, RunEnding(whole, doubt: doubt))]
     }
 }
 
@@ -338,7 +343,6 @@ package struct RunMachine: Equatable, Sendable {
 
 extension RunMachine {
     static let ever = Duration.seconds(100 * 365 * 86_400)
-    static let runnerEndedWords = Reasons.endings.runnerEnded().text
 
     private var status: ExitStatus? {
         switch ending {
@@ -348,11 +352,11 @@ extension RunMachine {
         }
     }
 
-    /// What is said of work on another machine that may go on.
-    private var doubtNote: String? {
+    /// Why work on another machine may go on.
+    private var remoteDoubt: UnconfirmedEnd? {
         switch ending {
-        case .told(let state, _): state == .lost ? UnconfirmedEnd.handlerNote : nil
-        case .abandoned, .vanished, .unreachable: UnconfirmedEnd.serverNote
+        case .told(let state, _): state == .lost ? .handlerSilent : nil
+        case .abandoned, .vanished, .unreachable: .serverSilent
         case .exit, .limited, .failed, .judged, .noRows, .cancelled, .overdue, nil: nil
         }
     }
@@ -367,7 +371,7 @@ extension RunMachine {
         }
     }
 
-    private var verdict: (RunState, String) {
+    private var verdict: (RunState, Reason?) {
         // Neither what never began is lost with its node, nor what a handler has completed.
         if case .told(let told, let why) = ending,
             told == .returned || told.wentWell && !isUnwanted,
@@ -380,26 +384,28 @@ extension RunMachine {
         }
         if let stop {
             if state(for: stop) == .timedOut, let fallback = rules.unanswered {
-                return fallback.verdict
+                return (fallback.verdict.0, .relaying(fallback.verdict.1))
             }
-            let tail =
-                ignoredTerm ? "; \(Reasons.endings.termIgnored(givenGrace ?? rules.grace))" : ""
-            return (state(for: stop), words(for: stop) + tail)
+            guard ignoredTerm else { return (state(for: stop), reason(for: stop)) }
+            let note = Reasons.endings.termIgnored(givenGrace ?? rules.grace)
+            return (state(for: stop), reason(for: stop).adding(note: note))
         }
         if let status, rules.skips.contains(status) {
-            return (.skipped, Reasons.endings.nothingToDo(status.description).text)
+            return (.skipped, Reasons.endings.nothingToDo(status.description))
         }
         return switch ending {
-        case .noRows: (.skipped, Reasons.endings.noRows().text)
+        case .noRows: (.skipped, Reasons.endings.noRows())
         case .exit(let status): verdict(for: status)
         case .told(let state, let why): (state, why)
-        case .overdue(_, let limit): (.timedOut, words(for: .timeout(limit)))
-        case .vanished: (.lost, Reasons.endings.podGone().text)
-        case .cancelled(let why), .unreachable(let why): (.lost, why)
-        case .limited(_, let why): (.failed, why)
-        case .failed(let why), .abandoned(let why): (.failed, why)
-        case .judged(_, failure: let why): (why == nil ? .succeeded : .failed, why ?? "")
-        case nil: (.failed, Reasons.endings.neverStarted().text)
+        case .overdue(_, let limit): (.timedOut, reason(for: .timeout(limit)))
+        case .vanished: (.lost, Reasons.endings.podGone())
+        case .cancelled(let why): (.lost, why)
+        case .unreachable(let why): (.lost, .relaying(why))
+        case .limited(_, let why), .failed(let why): (.failed, why)
+        case .abandoned(let why): (.failed, .relaying(why))
+        case .judged(_, failure: let why):
+            (why == nil ? .succeeded : .failed, why.map(Reason.relaying))
+        case nil: (.failed, Reasons.endings.neverStarted())
         }
     }
 
@@ -411,34 +417,34 @@ extension RunMachine {
         }
     }
 
-    private func words(for stop: Stop) -> String {
+    private func reason(for stop: Stop) -> Reason {
         switch stop {
-        case .timeout(let limit): Reasons.endings.timedOut(limit).text
+        case .timeout(let limit): Reasons.endings.timedOut(limit)
         // An answer ends the wait of an approval as a kill does.
         case .killed(let author) where rules.unanswered != nil:
-            Reasons.endings.waitEnded(author).text
-        case .killed(let author): Reasons.endings.killed(author).text
-        case .sessionLost: Reasons.endings.sessionLost().text
-        case .shutdown: Reasons.endings.nodeStopped().text
-        case .runnerEnded: Self.runnerEndedWords
+            Reasons.endings.waitEnded(author)
+        case .killed(let author): Reasons.endings.killed(author)
+        case .sessionLost: Reasons.endings.sessionLost()
+        case .shutdown: Reasons.endings.nodeStopped()
+        case .runnerEnded: Reasons.endings.runnerEnded()
         }
     }
 
-    private func verdict(for status: ExitStatus) -> (RunState, String) {
+    private func verdict(for status: ExitStatus) -> (RunState, Reason?) {
         switch status {
         case .code(let code): rules.verdict(forExitCode: code)
-        case .signal(let number): (.failed, rules.words(forSignal: number))
+        case .signal(let number): (.failed, .relaying(rules.words(forSignal: number)))
         case .httpStatus(let number): verdict(forHTTPStatus: number)
         }
     }
 
-    private func verdict(forHTTPStatus number: Int) -> (RunState, String) {
+    private func verdict(forHTTPStatus number: Int) -> (RunState, Reason?) {
         let expected = rules.expectedStatus
         let ranges = expected.isEmpty ? [200...299] : expected
-        guard !ranges.contains(where: { $0.contains(number) }) else { return (.succeeded, "") }
+        guard !ranges.contains(where: { $0.contains(number) }) else { return (.succeeded, nil) }
         let wanted = ranges.map {
             $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound) to \($0.upperBound)"
         }.joined(separator: ", ")
-        return (.failed, "HTTP \(number); what counts as success is \(wanted)")
+        return (.failed, .relaying("HTTP \(number); what counts as success is \(wanted)"))
     }
 }

@@ -48,8 +48,7 @@ package struct RunReport: Equatable, Sendable {
     /// Never ``RunState/open``.
     package let state: RunState
     package let exit: ExitStatus?
-    /// Why it ended as it did, in words; empty for a success.
-    package let reason: String
+    package let ending: RunEnding
     /// What its task has printed with `::set`.
     package var results: [String: String] = [:]
     /// Those that are not among them.
@@ -67,25 +66,28 @@ package struct RunReport: Equatable, Sendable {
         fence: Fence,
         state: RunState,
         exit: ExitStatus?,
-        reason: String
+        ending: RunEnding
     ) {
         self.run = run
         self.key = key
         self.fence = fence
         self.state = state
         self.exit = exit
-        self.reason = reason
+        self.ending = ending
     }
 
+    /// Why it ended as it did, in words; empty for a success.
+    package var reason: String { ending.text }
+
     /// The report of `grant`.
-    package init(_ grant: Grant, _ state: RunState, _ exit: ExitStatus?, _ reason: String) {
+    package init(_ grant: Grant, _ state: RunState, _ exit: ExitStatus?, _ ending: RunEnding) {
         self.init(
             run: grant.run,
             key: grant.key,
             fence: grant.fence,
             state: state,
             exit: exit,
-            reason: reason
+            ending: ending
         )
     }
 }

@@ -72,8 +72,8 @@ extension Operations {
         let endings = Reasons.endings
         let words =
             reason.isEmpty
-            ? (approving ? endings.approved : endings.refused)(caller.name).text
-            : (approving ? endings.approvedFor : endings.refusedFor)(caller.name, reason.plain).text
+            ? (approving ? endings.approved : endings.refused)(caller.name)
+            : (approving ? endings.approvedFor : endings.refusedFor)(caller.name, reason.plain)
         _ = try await steer(
             .decide(run.key.job, id, approving ? .succeeded : .failed, reason: words),
             approving ? "run.approve" : "run.refuse",
@@ -81,8 +81,8 @@ extension Operations {
             caller
         )
         let ended = try await self.run(id, of: caller)
-        guard ended.reason == words else {
-            throw Refusals.starts.runEnded(id, ended.ending)
+        guard ended.ending.reason == words else {
+            throw Refusals.starts.runEnded(id, ended.ending.reason ?? .relaying(""))
         }
         // Its node frees the slot; if this gets lost, at the deadline.
         await fleet.tell(
@@ -94,7 +94,7 @@ extension Operations {
 
     /// Has another node ask what `run` asks; that costs the approval nothing.
     func move(approval run: RunRecord, as caller: Caller) async throws(Problem) {
-        let reason = Reasons.endings.approvalMoved(run.node).text
+        let reason = Reasons.endings.approvalMoved(run.node)
         _ = try await steer(
             .decide(run.key.job, run.id, .returned, reason: reason),
             "run.move",

@@ -287,7 +287,9 @@ package struct WhyReport: Equatable, Sendable {
             verdict = delay > Self.punctual ? .late : .ran
         }
         lateness = max(.zero, delay)
-        if last.state == .skipped, !last.cause.isPart { say(.ran, last.ending) }
+        if last.state == .skipped, !last.cause.isPart, let reason = last.ending.reason {
+            say(.ran, reason)
+        }
         if Self.isLost(last, facts) { verdict = .lost }
         if verdict == .late, let turn = Self.turn(first, facts) { say(.turn, turn) }
     }
@@ -309,7 +311,7 @@ package struct WhyReport: Equatable, Sendable {
             run.cause.isPart ? nil : run.cause.detail,
             end.isOpen ? nil : end.rawValue,
             run.exit?.description,
-            run.reason.isEmpty ? nil : run.ending
+            run.ending.reason
         )
     }
 

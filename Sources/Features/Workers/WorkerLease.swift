@@ -19,7 +19,7 @@ package struct WorkerLease: Sendable {
     /// How a run has ended.
     package struct End: Equatable, Sendable {
         package let state: RunState
-        package let reason: String
+        package let reason: Reason?
         package var retry: Duration?
     }
 
@@ -67,12 +67,12 @@ package struct WorkerLease: Sendable {
     package var expiry: End {
         guard !isUnstarted else {
             let reason = Reasons.endings.noWorkerTookIt(app.name)
-            return End(state: .returned, reason: reason.text, retry: .zero)
+            return End(state: .returned, reason: reason, retry: .zero)
         }
         let reason =
             owner.map { Reasons.endings.workerSilent($0.name) }
             ?? Reasons.endings.unnamedWorkerSilent()
-        return End(state: .lost, reason: reason.text)
+        return End(state: .lost, reason: reason)
     }
 
     /// Renews it no more: ``deadline`` is then when its worker has surely cancelled the handler.
@@ -117,22 +117,20 @@ package struct WorkerLease: Sendable {
     private func end(of item: WorkReport.Item, _ worker: WorkerID) -> End? {
         switch item.state {
         case .started, .running: return nil
-        case .succeeded: return End(state: .succeeded, reason: "")
-        case .skipped: return End(state: .skipped, reason: item.why)
+        case .succeeded: return End(state: .succeeded, reason: nil)
+        case .skipped: return End(state: .skipped, reason: .relaying(item.why))
         case .cancelled:
             let words =
                 item.why == Self.stop ? Reasons.endings.workerStopped : Reasons.endings.workerGaveUp
-            return End(state: .lost, reason: words(worker.name).text)
+            return End(state: .lost, reason: words(worker.name))
         // The cancellation may be what it has failed of.
         case .failed where isInherited && hasToldCancellation:
-            return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name).text)
+            return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
         case .failed:
-            let why = item.why.isEmpty ? Reasons.endings.handlerFailed().text : item.why
-            return End(
-                state: .failed,
-                reason: why + (item.retry ?? .zero < .zero ? RunRecord.finalNote : ""),
-                retry: item.retry
-            )
+            let why = item.why.isEmpty ? Reasons.endings.handlerFailed() : .relaying(item.why)
+            let isFinal = item.retry ?? .zero < .zero
+            let reason = isFinal ? .relaying(why.text + RunRecord.finalNote) : why
+            return End(state: .failed, reason: reason, retry: item.retry)
         }
     }
 }

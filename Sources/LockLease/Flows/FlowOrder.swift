@@ -9,7 +9,7 @@ package enum FlowOrder: Equatable, Sendable {
     /// Ends what runs of an instant, from `job` on, and lets nothing more of it start.
     case kill(UID, Instant, by: String)
     /// Closes an open run of a job without waiting for its node.
-    case decide(UID, RunID, RunState, reason: String)
+    case decide(UID, RunID, RunState, reason: Reason)
     /// Gives an instant of any job its next attempt; the jobs after it wait for that.
     case rerun(Rerun)
     /// Records an attempt that a person has made by other means; the jobs after it go on.

@@ -7,9 +7,9 @@ internal import Vocabulary
 
 extension StoreModel {
     /// Keeps `run` open for another node, if only its node has left; answers whether it did.
-    mutating func leavePod(of run: StoredRun, _ ending: RunEnding, at now: Instant) -> Bool {
-        guard run.record.outlivesNode, ending.state == .lost || ending.state == .returned,
-            !ending.hasNoPod
+    mutating func leavePod(of run: StoredRun, _ end: Completion, at now: Instant) -> Bool {
+        guard run.record.outlivesNode, end.state == .lost || end.state == .returned,
+            !end.hasNoPod
         else { return false }
         runs[run.record.id]?.record.session = .nobody
         runs[run.record.id]?.record.values.pod?.leftAt = now
@@ -18,10 +18,10 @@ extension StoreModel {
 
     /// Closes `run`, whose Pod nobody watches, as lost.
     mutating func giveUp(_ run: StoredRun, at now: Instant) {
-        let reason = Reasons.endings.podGone().text + "; " + UnconfirmedEnd.serverNote
-        var ending = RunEnding(state: .lost, exit: nil, reason: reason, retryDelay: .zero)
-        ending.hasNoPod = true
-        _ = close(run, ending, at: now)
+        let ending = RunEnding(Reasons.endings.podGone(), doubt: .serverSilent)
+        var end = Completion(closing: run, as: .lost, ending.adding(note: ending.doubt?.note))
+        end.hasNoPod = true
+        _ = close(run, end, at: now)
     }
 
     /// Hands the Pod of `former` to a new run, with its start and its kill; no limit counts that.
@@ -60,12 +60,8 @@ extension StoreModel {
         }
         var closed = former
         closed.record.values.pod?.successor = id
-        let reason = Reasons.endings.podTakenOver(id, node).text
-        record(
-            RunEnding(state: .returned, exit: nil, reason: reason, retryDelay: .zero),
-            of: closed,
-            now
-        )
+        let ending = RunEnding(Reasons.endings.podTakenOver(id, node))
+        record(Completion(closing: closed, as: .returned, ending), of: closed, now)
         amend(endOf: former.record.id, to: .attempt)
         runs[id] = StoredRun(record: next, lineage: former.lineage)
         openRuns.insert(id)

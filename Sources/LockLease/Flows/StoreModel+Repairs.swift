@@ -151,7 +151,7 @@ extension StoreModel {
         tell(.claimed(run), at: now)
         run.state = order.state
         run.finishedAt = now
-        run.reason = order.reason
+        run.ending = RunEnding(.relaying(order.reason))
         run.values = step.values(for: run.key)
         run.values.results = step.results
         run.values.isMark = true

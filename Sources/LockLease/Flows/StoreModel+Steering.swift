@@ -15,11 +15,7 @@ extension StoreModel {
             guard has(.work(uid)), let job = jobs[uid]?.cursor, let run = runs[id],
                 run.record.state.isOpen
             else { break }
-            _ = close(
-                run,
-                RunEnding(state: state, exit: nil, reason: reason, retryDelay: .zero),
-                at: now
-            )
+            _ = close(run, Completion(closing: run, as: state, RunEnding(reason)), at: now)
             outcome.jobs = [job.name.name]
         case .adopt(let job, let run, let successor, let node, let session):
             guard has(.work(job)), let former = runs[run], former.record.isUnwatched else { break }

@@ -47,7 +47,7 @@ extension StoreModel {
                 return .early(clock: now)
             }
             let outcome = decide(item, for: claim, &hasKilled)
-            for run in item.runIDs { valueBytes += runs[run]?.record.values.bytes.count ?? 0 }
+            for run in item.runIDs { valueBytes += runs[run]?.record.details.count ?? 0 }
             return outcome
         }
         guard outcomes.contains(where: \.isWon) else {

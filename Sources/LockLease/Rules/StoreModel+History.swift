@@ -44,7 +44,7 @@ extension StoreModel {
 /// What accepting a restored store writes down.
 package enum StoreHistory {
     /// Of every run that was open.
-    package static let reason = Reasons.endings.storeAccepted().text
+    package static let reason = Reasons.endings.storeAccepted()
 
     /// Where the numbers of a later epoch begin: fences, sessions, triggers.
     ///

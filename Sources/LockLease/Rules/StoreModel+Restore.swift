@@ -60,7 +60,7 @@ extension StoreModel {
         var run = saved
         if run.state.isOpen {
             run.state = .lost
-            run.reason = Reasons.endings.openInBackup().text
+            run.ending = RunEnding(Reasons.endings.openInBackup(), doubt: .nodeSilent)
             run.finishedAt = max(now, run.claimedAt)
         }
         add(StoredRun(record: run, lineage: Lineage()))

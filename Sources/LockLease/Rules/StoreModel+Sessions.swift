@@ -2,32 +2,22 @@
 
 package import Vocabulary
 
-/// How a run ends.
-struct RunEnding {
-    var state: RunState
-    var exit: ExitStatus?
-    var reason: String
-    var retryDelay: Duration
-    var results: [String: String] = [:]
-    var dropped: [String: ResultLoss] = [:]
-    var isFinal = false
-    var hasNoPod = false
-}
-
 extension Completion {
-    /// Traps on a completion that completes nothing.
-    fileprivate var ending: RunEnding {
-        precondition(!state.isOpen, "run \(run) was finished as open")
-        return RunEnding(
+    /// An end that the store itself gives to `run`.
+    init(closing run: StoredRun, as state: RunState, _ ending: RunEnding) {
+        self.init(
+            run: run.record.id,
+            fence: run.record.fence,
             state: state,
-            exit: exit,
-            reason: reason,
-            retryDelay: retryDelay,
-            results: results,
-            dropped: dropped,
-            isFinal: isFinal,
-            hasNoPod: hasNoPod
+            exit: nil,
+            ending: ending,
+            retryDelay: .zero
         )
+    }
+
+    /// The end of a run whose node cannot be asked whether the work has stopped.
+    init(losing run: StoredRun, because reason: Reason) {
+        self.init(closing: run, as: .lost, RunEnding(reason, doubt: .nodeSilent))
     }
 }
 
@@ -101,7 +91,7 @@ extension StoreModel {
         end(session, at: now)
         var moved = false
         for run in open(where: { $0.session == session }) {
-            let reason = Reasons.endings.sessionClosed(run.record.node).text
+            let reason = Reasons.endings.sessionClosed(run.record.node)
             moved = lose(run, because: reason, at: now) || moved
         }
         count(triggers: moved)
@@ -120,7 +110,7 @@ extension StoreModel {
         var moved = false
         for run in lost {
             moved =
-                lose(run, because: Reasons.endings.nodeLost(run.record.node).text, at: now) || moved
+                lose(run, because: Reasons.endings.nodeLost(run.record.node), at: now) || moved
         }
         count(triggers: moved)
         return lost.compactMap { runs[$0.record.id]?.record }
@@ -134,7 +124,7 @@ extension StoreModel {
         var moved = false
         var hasChanged = false
         let outcomes = completions.map { completion -> FinishOutcome in
-            let ending = completion.ending
+            precondition(!completion.state.isOpen, "run \(completion.run) was finished as open")
             guard let run = runs[completion.run] else { return .noSuchRun }
             guard run.record.fence == completion.fence, run.record.session == session else {
                 return .stale(run.record.state)
@@ -143,7 +133,7 @@ extension StoreModel {
                 let isRepeated = run.record.state == completion.state
                 return isRepeated ? .recorded(retry: run.retry) : .stale(run.record.state)
             }
-            let (retry, hasMoved) = close(run, ending, at: now)
+            let (retry, hasMoved) = close(run, completion, at: now)
             moved = moved || hasMoved
             hasChanged = true
             return .recorded(retry: retry)
@@ -170,33 +160,38 @@ extension StoreModel {
         sessions[session]?.endedAt = now
     }
 
-    mutating func loseWithoutNext(_ run: StoredRun, because reason: String, at now: Instant) {
+    mutating func loseWithoutNext(_ run: StoredRun, because reason: Reason, at now: Instant) {
         jobs[run.record.key.job]?.cursor.open -= 1
-        record(RunEnding(state: .lost, exit: nil, reason: reason, retryDelay: .zero), of: run, now)
+        // The SQL stores close all these runs in one statement, which writes only the sentence.
+        record(
+            Completion(closing: run, as: .lost, RunEnding(legacyText: reason.text)),
+            of: run,
+            now
+        )
     }
 
     private mutating func lose(
         _ run: StoredRun,
-        because reason: String,
+        because reason: Reason,
         at now: Instant
     ) -> Bool {
-        let ending = RunEnding(state: .lost, exit: nil, reason: reason, retryDelay: .zero)
-        return close(run, ending, at: now).hasMovedTriggers
+        let completion = Completion(losing: run, because: reason)
+        return close(run, completion, at: now).hasMovedTriggers
     }
 
     mutating func close(
         _ run: StoredRun,
-        _ ending: RunEnding,
+        _ completion: Completion,
         at now: Instant
     ) -> (retry: TriggerID?, hasMovedTriggers: Bool) {
         var run = run
         let key = run.record.key
         facts?.subject = key.job
-        if leavePod(of: run, ending, at: now) { return (nil, false) }
+        if leavePod(of: run, completion, at: now) { return (nil, false) }
         jobs[key.job]?.cursor.open -= 1
-        if let job = jobs[key.job]?.cursor, !job.isDeleted, !ending.isFinal,
+        if let job = jobs[key.job]?.cursor, !job.isDeleted, !completion.isFinal,
             let next = run.lineage.next(
-                after: ending.state,
+                after: completion.state,
                 of: run.record.id,
                 isKilled: run.record.kill != nil,
                 gate: job.gate
@@ -211,24 +206,25 @@ extension StoreModel {
                         attempt: key.attempt + 1
                     ),
                     of: job.name,
-                    run.record.cause.isKept(after: ending.state) ? run.record.cause : next.cause,
+                    run.record.cause.isKept(after: completion.state)
+                        ? run.record.cause : next.cause,
                     next.lineage,
-                    notBefore: now.advanced(by: max(.zero, ending.retryDelay))
+                    notBefore: now.advanced(by: max(.zero, completion.retryDelay))
                 ).id
         }
-        record(ending, of: run, now)
-        if ending.state != .returned { beginCooldown(after: run.record, at: now) }
+        record(completion, of: run, now)
+        if completion.state != .returned { beginCooldown(after: run.record, at: now) }
         usePool(of: key.job, freeingAt: now)
         if run.retry == nil {
             // Only a kill or a deletion keeps a returned run from its next attempt.
-            let state = ending.state == .returned ? .killed : ending.state
+            let state = completion.state == .returned ? .killed : completion.state
             conclude(
                 key,
                 run.record.cause,
                 as: state,
                 by: run.record.id,
-                results: ending.results,
-                dropped: ending.dropped,
+                results: completion.results,
+                dropped: completion.dropped,
                 at: now
             )
             if run.record.cause.isPart { tellOfParts(behind: run.record) }
@@ -236,20 +232,20 @@ extension StoreModel {
         return (run.retry, hasPending(key.job))
     }
 
-    mutating func record(_ ending: RunEnding, of run: StoredRun, _ now: Instant) {
+    mutating func record(_ completion: Completion, of run: StoredRun, _ now: Instant) {
         var run = run
-        run.record.state = ending.state
-        run.record.exit = ending.exit
-        run.record.reason = ending.reason
+        run.record.state = completion.state
+        run.record.exit = completion.exit
+        run.record.ending = completion.ending
         run.record.finishedAt = now
-        if !ending.results.isEmpty || !ending.dropped.isEmpty {
+        if !completion.results.isEmpty || !completion.dropped.isEmpty {
             let isFollowed = jobs[run.record.key.job]?.cursor.flow.followers.isEmpty == false
-            if isFollowed { run.record.values.results = ending.results }
-            run.record.values.dropped = ending.dropped.filter { isFollowed || $1 != .total }
+            if isFollowed { run.record.values.results = completion.results }
+            run.record.values.dropped = completion.dropped.filter { isFollowed || $1 != .total }
         }
         runs[run.record.id] = run
         openRuns.remove(run.record.id)
-        tell(.ended(run.record, run.retry == nil ? .over(ending.state) : .attempt), at: now)
+        tell(.ended(run.record, run.retry == nil ? .over(completion.state) : .attempt), at: now)
     }
 
     /// Has the end of `part`, which this call has told, say how its instant stands.

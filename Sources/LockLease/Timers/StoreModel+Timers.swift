@@ -162,7 +162,7 @@ extension StoreModel {
     private mutating func restore(_ saved: TimerRecord, _ call: inout TimerCall) {
         var timer = saved
         if let run = timer.run, run.state.isOpen {
-            let reason = Reasons.endings.openInBackup().text
+            let reason = Reasons.endings.openInBackup()
             timer.end(Completion(losing: run, because: reason), under: nil, at: call.now)
         }
         if timer.state == .waiting, timer.at <= call.now { timer.doubt(at: call.now) }
@@ -187,13 +187,13 @@ struct TimerCall {
 
 extension Completion {
     /// The end of a timer's run that its node cannot tell of.
-    package init(losing run: TimerAttempt, as state: RunState = .lost, because reason: String) {
+    package init(losing run: TimerAttempt, as state: RunState = .lost, because reason: Reason) {
         self.init(
             run: run.run,
             fence: run.fence,
             state: state,
             exit: nil,
-            reason: reason,
+            ending: RunEnding(reason, doubt: state == .lost ? .nodeSilent : nil),
             retryDelay: .zero
         )
     }

@@ -62,7 +62,7 @@ package struct RunningTimers: Sendable {
     /// The ends of those whose node is gone.
     package var lost: [TimerEnd] {
         runs.filter { !living.contains($1.session) }.map { key, attempt in
-            let reason = Reasons.endings.nodeLost(attempt.node).text
+            let reason = Reasons.endings.nodeLost(attempt.node)
             return TimerEnd(Completion(losing: attempt, because: reason), of: key)
         }
     }

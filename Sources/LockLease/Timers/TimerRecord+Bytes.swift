@@ -35,12 +35,14 @@ extension TimerRecord {
         writer.put(isInDoubt)
         writer.put(stamp)
         writer.put(UInt64(epoch))
-        let hasLinks = plan.link != nil || next?.link != nil
+        let hasFacts = attempts.contains { $0.ending.facts != nil }
+        let hasLinks = hasFacts || plan.link != nil || next?.link != nil
         if hasLinks || !formerStamps.isEmpty { writer.put(each: formerStamps) { $0.put($1) } }
         if hasLinks {
             writer.put(link: plan.link)
             writer.put(link: next?.link)
         }
+        if hasFacts { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
         return writer.bytes
     }
 
@@ -69,7 +71,11 @@ extension TimerRecord {
         }
         if !reader.isAtEnd {
             plan.link = try reader.link()
-            next?.link = try reader.link()
+            let nextLink = try reader.link()
+            next?.link = nextLink
+        }
+        for index in attempts.indices where !reader.isAtEnd {
+            attempts[index].ending = try reader.ending(saying: attempts[index].ending.text)
         }
         guard started >= 0, state != .running || run?.state == .open else {
             throw UnreadableValue()
@@ -104,7 +110,7 @@ extension CompactWriter {
         put(attempt.claimedAt)
         put(attempt.finishedAt) { $0.put($1) }
         put(attempt.exit) { $0.put($1) }
-        put(attempt.reason)
+        put(attempt.ending.text)
         put(attempt.kill) { $0.put($1) }
         put(each: attempt.places) { $0.put($1) }
     }
@@ -137,7 +143,7 @@ extension CompactReader {
         attempt.claimedAt = try instant()
         attempt.finishedAt = try optional { reader throws(UnreadableValue) in try reader.instant() }
         attempt.exit = try optional { reader throws(UnreadableValue) in try reader.exit() }
-        attempt.reason = try text()
+        attempt.ending = RunEnding(legacyText: try text())
         attempt.kill = try optional { reader throws(UnreadableValue) in
             try reader.killOrder(of: run)
         }

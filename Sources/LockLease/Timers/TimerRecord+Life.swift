@@ -86,9 +86,9 @@ extension TimerRecord {
         guard var attempt = attempts.popLast() else { return }
         attempt.state = completion.state
         attempt.exit = completion.exit
-        attempt.reason = String(
-            decoding: completion.reason.utf8.prefix(Self.reasonBytes),
-            as: UTF8.self
+        let shortened = completion.ending.text.utf8.prefix(Self.reasonBytes)
+        attempt.ending = completion.ending.replacingText(
+            with: String(decoding: shortened, as: UTF8.self)
         )
         attempt.finishedAt = now
         attempt.places = []

@@ -104,7 +104,8 @@ extension StoredRun {
         writer.put(record.kill) { $0.put($1) }
         writer.put(retry?.rawValue) { $0.put($1) }
         // Behind where members before 0.3.0 stop reading.
-        if !record.values.isEmpty { writer.put(record.values.bytes) }
+        let details = record.details
+        if !details.isEmpty { writer.put(details) }
         return writer.bytes
     }
 
@@ -135,14 +136,14 @@ extension StoredRun {
             }
         )
         record.exit = try reader.optional { reader throws(UnreadableValue) in try reader.exit() }
-        record.reason = try reader.text()
+        record.ending = RunEnding(legacyText: try reader.text())
         record.kill = try reader.optional { reader throws(UnreadableValue) in
             try reader.killOrder(of: id)
         }
         retry = try reader.optional { reader throws(UnreadableValue) in
             TriggerID(try reader.number())
         }
-        if !reader.isAtEnd { record.values = RunValues(try reader.data()) }
+        if !reader.isAtEnd { record.read(details: try reader.data()) }
     }
 }
 

@@ -161,8 +161,7 @@ package struct RunRecord: Equatable, Sendable {
     package var claimedAt: Instant
     package var finishedAt: Instant?
     package var exit: ExitStatus?
-    /// Why it ended as it did, in words; empty when the state says it all.
-    package var reason: String
+    package var ending: RunEnding
     /// Set once a kill has been recorded for it.
     package var kill: KillOrder?
     /// Events leave these out.
@@ -181,7 +180,7 @@ package struct RunRecord: Equatable, Sendable {
         claimedAt: Instant,
         finishedAt: Instant? = nil,
         exit: ExitStatus? = nil,
-        reason: String = "",
+        ending: RunEnding = .unexplained,
         kill: KillOrder? = nil
     ) {
         self.id = id
@@ -196,9 +195,12 @@ package struct RunRecord: Equatable, Sendable {
         self.claimedAt = claimedAt
         self.finishedAt = finishedAt
         self.exit = exit
-        self.reason = reason
+        self.ending = ending
         self.kill = kill
     }
+
+    /// Why it ended as it did, in words; empty when the state says it all.
+    package var reason: String { ending.text }
 }
 
 /// A durable order to end one run.

@@ -13,67 +13,30 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
     /// The kernel has not ended all of its processes, as when they wait for a disk.
     case survivedKill = "survived-kill"
 
-    /// Part of the reason of a run whose processes were still there after KILL.
-    package static let survivalNote = Reasons.endings.survivedKill().text
-    /// Part of the reason of a run whose server may go on with the work.
-    package static let serverNote = Reasons.endings.serverUnconfirmed().text
-    /// Part of the reason of a run whose handler fell silent.
-    package static let handlerNote = Reasons.endings.handlerUnconfirmed().text
-    /// Part of the reason of a lost run whose application has said that the handler is over.
-    package static let stoppedNote = Reasons.endings.handlerStopped().text
-
-    /// How a runner begins the reason of a lost run, once it has ended the run's processes itself.
-    private static let reasonsOfRunners = [
-        "its node lost its session", "its node was stopped", "the runner of its node was ended",
-        "the machine of its node was restarted",
-    ]
-
-    /// The doubt that a runner has noted in `text`, a run's reason or a line of its log.
-    package init?(notedIn text: String) {
-        if text.contains(Self.survivalNote) {
-            self = .survivedKill
-        } else if text.contains(Self.handlerNote) {
-            self = .handlerSilent
-        } else if text.contains(Self.serverNote) {
-            self = .serverSilent
-        } else {
-            return nil
-        }
-    }
-
-    /// What a runner writes for ``init(notedIn:)`` to find; `nil`: only others can doubt this.
-    package var note: String? {
+    /// How a runner says this in a run's reason and log; `nil`: only others can have this doubt.
+    package var note: Reason? {
         switch self {
         case .nodeSilent: nil
-        case .handlerSilent: Self.handlerNote
-        case .serverSilent: Self.serverNote
-        case .survivedKill: Self.survivalNote
+        case .handlerSilent: Reasons.endings.handlerUnconfirmed()
+        case .serverSilent: Reasons.endings.serverUnconfirmed()
+        case .survivedKill: Reasons.endings.survivedKill()
         }
     }
 
     /// What the record of `run` leaves in doubt; `nil` if it runs, or is known to be over.
-    ///
-    /// It goes by the reason, since that is all that nodes of every release record.
     ///
     /// - Parameters:
     ///   - run: As the store has it.
     ///   - isLost: Whether it is lost, also if it is still open and its session is gone.
     ///   - task: That of its job; `nil` if the job is gone.
     package init?(of run: RunRecord, isLost: Bool, task: TaskSpec?) {
-        let reason = run.reason
-        if let noted = Self(notedIn: reason) {
-            self = noted
-        } else if reason.contains(Self.stoppedNote) {
-            return nil
-        } else if !isLost || reason.hasPrefix("not started") || reason.contains("has given it up") {
-            return nil
-        } else if task?.app != nil || reason.hasPrefix("its worker") {
-            self = .handlerSilent
-        } else if task != nil, Self.reasonsOfRunners.contains(where: reason.hasPrefix) {
-            return nil
-        } else {
-            self = .nodeSilent
-        }
+        let ending = run.ending
+        let doubt =
+            ending.facts == nil
+            ? LegacyEndings.doubt(ofReason: ending.text, isLost: isLost, task: task) : ending.doubt
+        guard let doubt else { return nil }
+        // The store does not know where the work of a lost node is done.
+        self = doubt == .nodeSilent && task?.app != nil ? .handlerSilent : doubt
     }
 
     /// What is not known of a run of `node`.

@@ -188,7 +188,7 @@ extension DispatchMachine {
                     .close(
                         job,
                         TimerEnd(
-                            Completion(losing: attempt, as: state, because: reason.text),
+                            Completion(losing: attempt, as: state, because: reason),
                             of: key
                         )
                     )

@@ -436,7 +436,7 @@ package struct DispatchMachine: Sendable {
             fence: grant.fence,
             state: state,
             exit: nil,
-            reason: Reasons.endings.notStarted(why.rawValue).text
+            ending: RunEnding(Reasons.endings.notStarted(why.rawValue))
         )
         return [.refuse(grant, why)] + end(report, at: now)
     }
@@ -477,7 +477,7 @@ package struct EndedRun: Sendable {
             fence: report.fence,
             state: report.state,
             exit: report.exit,
-            reason: report.reason,
+            ending: report.ending,
             retryDelay: report.retry
                 ?? retries.delay(beforeAttempt: report.key.attempt + 1, chance: chance)
         )

@@ -13,7 +13,7 @@ extension JobSpec {
             let why = withheldInput(of: grant)
                 ?? misfit(of: grant.inputs, areOfTimer: grant.cause.timer != nil)
         else { return nil }
-        var report = RunReport(grant, .failed, nil, Reasons.endings.notStarted(why).text)
+        var report = RunReport(grant, .failed, nil, RunEnding(Reasons.endings.notStarted(why)))
         report.retry = .seconds(-1)
         return report
     }

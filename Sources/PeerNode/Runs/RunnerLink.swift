@@ -139,22 +139,26 @@ package actor RunnerLink {
     /// A runner of an older release would drop an order that it cannot read.
     private func hand(_ order: RunOrder) {
         guard isReady else { return }
-        if let lag, refusesRuns { return fail(order, lag.refusal(at: order.node)) }
+        if let lag, refusesRuns {
+            return fail(order, Reasons.endings.notStarted(lag.refusal(at: order.node)))
+        }
         // The line to the runner has a limit, so this is not left to it.
-        if let why = SecretMask.refusal(of: order.secrets.values.values) { return fail(order, why) }
+        if let why = SecretMask.refusal(of: order.secrets.values.values) {
+            return fail(order, .relaying(why))
+        }
         var order = order
         if !knowsFlows { order.spec.mailTo = [] }
         let isTooNew =
             !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || !knowsVersion3 && order.spec.needsVersion3
         guard isTooNew else { return queue.add(order) }
-        let why = "not started: the runner of \(order.node) is of an older release; restart it"
-        fail(order, why)
+        let why = "the runner of \(order.node) is of an older release; restart it"
+        fail(order, Reasons.endings.notStarted(why))
     }
 
-    private func fail(_ order: RunOrder, _ why: String) {
+    private func fail(_ order: RunOrder, _ why: Reason) {
         let state: RunState = order.adoptedPod == nil ? .failed : .returned
-        receive(.report(RunReport(order.grant, state, nil, why)))
+        receive(.report(RunReport(order.grant, state, nil, RunEnding(why))))
     }
 
     /// Whether the host's rule keeps tenants apart, and the runner would not.
@@ -173,7 +177,7 @@ package actor RunnerLink {
         guard let waiting = ordered[order.run], queue.remove(waiting) else {
             return send(.kill(order))
         }
-        let why = "killed by \(order.author)"
+        let why = RunEnding(Reasons.endings.killed(order.author))
         receive(.report(RunReport(waiting.grant, .killed, nil, why)))
         sendFollowers()
     }
@@ -390,10 +394,10 @@ package actor RunnerLink {
             guard line.bytes.count <= LineChannel.lineLimit else {
                 // The runner would hang up, and be given the same order again.
                 let why = """
-                    not started: job and inputs come to \(line.bytes.count) bytes on their way to \
+                    job and inputs come to \(line.bytes.count) bytes on their way to \
                     the runner, which takes \(LineChannel.lineLimit). Make them smaller
                     """
-                fail(line.order, why)
+                fail(line.order, Reasons.endings.notStarted(why))
                 continue
             }
             channel.gather(line.bytes)

@@ -51,7 +51,7 @@ struct ForgottenRuns: Sendable {
                 continue
             }
             for record in found where suspects.contains(record.id) {
-                report(record, of: session, "not started: its node has not heard of its claim")
+                report(record, of: session, "its node has not heard of its claim")
             }
             suspects = Set(found.map(\.id))
         }
@@ -78,7 +78,7 @@ struct ForgottenRuns: Sendable {
     private func report(
         _ record: RunRecord,
         of session: SessionID,
-        _ reason: String = "not started: its node was restarted just after claiming it"
+        _ reason: String = "its node was restarted just after claiming it"
     ) {
         log.warning("run.forgotten", ["run": record.id.text, "job": record.name.name])
         var completion = Completion(
@@ -86,7 +86,7 @@ struct ForgottenRuns: Sendable {
             fence: record.fence,
             state: .lost,
             exit: nil,
-            reason: reason,
+            ending: RunEnding(Reasons.endings.notStarted(reason)),
             retryDelay: .zero
         )
         // A record does not tell whether other jobs follow.

@@ -134,7 +134,7 @@ final class SpanExporter: Sendable {
     private func span(of id: RunID) async throws -> RunSpan? {
         do {
             guard let run = try await read(id),
-                run.reason != Reasons.endings.nodeLost(run.node).text
+                run.ending.reason?.code != Reasons.endings.nodeLost.code
             else { return nil }
             return RunSpan(run)
         } catch StoreError.corrupt { return nil }

@@ -64,7 +64,7 @@ struct DeltaWriter {
         writer.putCursors()
         writer.putRuns()
         writer.putRestoredRuns()
-        writer.putRunValues()
+        writer.putRunDetails()
         writer.putTriggers()
         writer.putSkips()
         writer.steps += delta.timerSteps(from: slice.model)
@@ -253,9 +253,9 @@ struct DeltaWriter {
     }
 
     /// Apart from the types of runs, which older releases send as well; most runs have none.
-    private mutating func putRunValues() {
+    private mutating func putRunDetails() {
         let changed = delta.runs.put.lazy.map(\.value.record).filter { [before] run in
-            !run.values.isEmpty && run.values != before.runs[run.id]?.record.values
+            run.details != before.runs[run.id]?.record.details ?? []
         }
         for (isOpen, table) in [(true, "open_run"), (false, "closed_run")] {
             let runs = Array(changed.filter { $0.state.isOpen == isOpen })
@@ -266,7 +266,7 @@ struct DeltaWriter {
                 FROM unnest($1::text[], $2::bytea[]) AS v(id, given)
                 WHERE \(table).id=v.id AND \(table).id=ANY($1)
                 """,
-                [.texts(runs.map(\.id)), .blobs(runs.map(\.values.bytes))]
+                [.texts(runs.map(\.id)), .blobs(runs.map(\.details))]
             )
         }
     }

@@ -187,10 +187,10 @@ extension StoredRun {
         )
         let kind = columns.optionalText()
         record.exit = ExitStatus(kind: kind, number: columns.optionalInteger() ?? 0)
-        record.reason = columns.text()
+        record.ending = RunEnding(legacyText: columns.text())
         record.kill = KillOrder(of: id, &columns)
         let retry = columns.optionalInteger().map(TriggerID.init)
-        record.values = RunValues(columns.optionalBytes() ?? [])
+        record.read(details: columns.optionalBytes() ?? [])
         self.init(record: record, lineage: lineage, retry: retry)
     }
 }

@@ -93,7 +93,7 @@ extension PostgresLeaseStore {
             Step("UPDATE session SET live=false, ended_at=$1 WHERE live", [.instant(now)]),
             Step(
                 "INSERT INTO closed_run(\(columns)) SELECT \(ended) FROM open_run",
-                [.text(RunState.lost.rawValue), .text(StoreHistory.reason), .instant(now)]
+                [.text(RunState.lost.rawValue), .text(StoreHistory.reason.text), .instant(now)]
             ),
             Step("DELETE FROM open_run"),
             Step(

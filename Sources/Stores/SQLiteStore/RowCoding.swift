@@ -286,10 +286,10 @@ extension StoredRun {
         )
         let kind = columns.optionalText(row)
         record.exit = ExitStatus(kind: kind, number: columns.integer(row))
-        record.reason = columns.text(row)
+        record.ending = RunEnding(legacyText: columns.text(row))
         record.kill = KillOrder(of: id, &columns, row)
         let retry = columns.optionalInteger(row).map(TriggerID.init)
-        record.values = RunValues(columns.blob(row))
+        record.read(details: columns.blob(row))
         self.init(record: record, lineage: lineage, retry: retry)
     }
 }

@@ -24,7 +24,7 @@ extension SQLiteLeaseStore {
             )
             try file.run(
                 "UPDATE run SET state=?, reason=?, finished_at=? WHERE state='open'",
-                [.text(RunState.lost.rawValue), .text(StoreHistory.reason), .instant(now)]
+                [.text(RunState.lost.rawValue), .text(StoreHistory.reason.text), .instant(now)]
             )
             try file.run(
                 "INSERT OR REPLACE INTO ledger VALUES(?, ?)",

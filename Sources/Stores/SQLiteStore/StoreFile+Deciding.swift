@@ -85,8 +85,9 @@ extension StoreFile {
                 let values: [SQLValue] = [.integer(record.session.rawValue), .text(record.id.text)]
                 try run("UPDATE run SET session=? WHERE id=?", values)
             }
-            if !record.values.isEmpty, record.values != before.runs[record.id]?.record.values {
-                let values: [SQLValue] = [.blob(record.values.bytes), .text(record.id.text)]
+            let details = record.details
+            if details != before.runs[record.id]?.record.details ?? [] {
+                let values: [SQLValue] = [.blob(details), .text(record.id.text)]
                 try run("UPDATE run SET given=? WHERE id=?", values)
             }
         }

@@ -111,7 +111,10 @@ final class PostOffice {
             state: state,
             claimedAt: now,
             finishedAt: now,
-            reason: state == .lost ? Reasons.endings.nodeLost(NodeName("n2")).text : "exit 1"
+            ending: RunEnding(
+                legacyText: state == .lost
+                    ? Reasons.endings.nodeLost(NodeName("n2")).text : "exit 1"
+            )
         )
     }
 

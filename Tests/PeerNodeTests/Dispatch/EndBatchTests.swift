@@ -7,7 +7,7 @@ import Vocabulary
 @testable import PeerNode
 
 @Suite struct `The end of a run` {
-    private let report = RunReport(RunOrder.shell("true").grant, .succeeded, nil, "")
+    private let report = RunReport(RunOrder.shell("true").grant, .succeeded, nil, .unexplained)
 
     @Test(arguments: [(0, 64), (63, 64), (999, 1), (999, 5)])
     func `does not wait without a backlog, or with few slots`(waiting: Int, slots: Int) {

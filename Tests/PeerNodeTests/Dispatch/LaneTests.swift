@@ -180,7 +180,7 @@ import Vocabulary
             fence: Fence(1),
             state: .succeeded,
             exit: nil,
-            reason: ""
+            ending: .unexplained
         )
         #expect(at(3, .ended([end])).map(\.jobs) == [["shop-p"]])
     }
@@ -211,7 +211,7 @@ import Vocabulary
             fence: Fence(1),
             state: state,
             exit: nil,
-            reason: "",
+            ending: .unexplained,
             retryDelay: .zero
         )
         completion.lane = lane

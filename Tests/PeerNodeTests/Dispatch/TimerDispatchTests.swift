@@ -152,7 +152,7 @@ import Vocabulary
         try strict.set(in: .zero)
         #expect(
             strict.started.isEmpty
-                && strict.timers(.failed).first?.run?.reason.contains("shop") == true
+                && strict.timers(.failed).first?.run?.ending.text.contains("shop") == true
         )
     }
 }

@@ -127,7 +127,7 @@ struct TimerNode {
     }
 
     mutating func end(_ order: RunOrder, as state: RunState = .succeeded) throws {
-        try handle(.ended([RunReport(order.grant, state, nil, "")]))
+        try handle(.ended([RunReport(order.grant, state, nil, .unexplained)]))
     }
 
     mutating func handle(_ event: DispatchMachine.Event) throws {

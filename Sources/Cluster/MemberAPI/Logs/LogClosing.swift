@@ -22,7 +22,7 @@ enum LogClosing {
             }
             for stretch in page.stretches where stretch.stream == .note {
                 let text = String(decoding: stretch.text, as: UTF8.self)
-                if let noted = UnconfirmedEnd(notedIn: text) { return noted }
+                if let noted = LegacyEndings.doubt(notedIn: text) { return noted }
             }
             offset = page.next
         }

@@ -37,7 +37,7 @@ extension TimerRecord {
                         words.timerAttemptEnded(
                             run.number,
                             run.state.rawValue,
-                            run.reason.isEmpty ? nil : run.reason
+                            run.ending.text.isEmpty ? nil : run.ending.text
                         )
                     ]
             } ?? []

@@ -204,7 +204,7 @@ extension AlertMachine {
         let fence = Int(run.fence.rawValue)
         var incident = Incident(topic, since: end.time, reason: reason, run: run, job: job)
         incident.failures = [end.lane: fence]
-        if run.ending.code == Reasons.endings.nodeLost.code {
+        if run.ending.reason?.code == Reasons.endings.nodeLost.code {
             incident.cause = Incident.Topic(.nodeDown, run.node.text, in: topic.tenant)
         }
         guard let known = self[topic] else { return raise(incident, at: end.time) }

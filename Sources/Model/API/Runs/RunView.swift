@@ -73,7 +73,7 @@ package struct RunView: Payload {
         durationMilliseconds = run.finishedAt.map { run.claimedAt.duration(to: $0).milliseconds }
         exit = run.exit.map(Exit.init)
         reason = run.reason
-        ending = run.reason.isEmpty ? nil : run.ending
+        ending = run.ending.reason
         kill = run.kill.map(Kill.init)
         self.isLost = isLost
         mark = Mark(run)

@@ -4,7 +4,7 @@ extension Reasons {
     package static let endings = EndingReasons()
 }
 
-/// The store keeps these as sentences, so their wording stays; see ``StoredSentences``.
+/// ``LegacyEndings`` recognises old records by these sentences.
 package final class EndingReasons: Catalogue {
     package let exited = Sentence<Int>("exited", "exit {status}")
     package let noRows = PlainSentence("no-rows", "the task had nothing to do (no rows)")
@@ -130,11 +130,4 @@ package final class EndingReasons: Catalogue {
         "survived-kill",
         "processes of this run did not end after KILL"
     )
-}
-
-extension RunRecord {
-    private static let endings = StoredSentences(of: Reasons.endings)
-
-    /// Its ``reason`` with a code; what a task or a handler has said is relayed.
-    package var ending: Reason { Self.endings.reason(saying: reason) }
 }

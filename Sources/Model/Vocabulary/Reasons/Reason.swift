@@ -21,6 +21,16 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
 
     package var description: String { text }
 
+    /// This reason with `note` behind it, and behind any notes that it has.
+    package func adding(note: Self) -> Self {
+        let withNote = Reasons.general.withNote
+        guard code == withNote.code, let first = values["reason"].flatMap(Self.init(decoding:)),
+            let rest = values["note"].flatMap(Self.init(decoding:))
+        else { return withNote(self, note) }
+        let joined = withNote(first, rest.adding(note: note))
+        return Self(code: code, values: joined.values, text: withNote(self, note).text)
+    }
+
     /// The same with a text of at most `limit` bytes.
     package func cut(to limit: Int) -> Self {
         text.utf8.count > limit ? Self(code: code, values: values, text: text.cut(to: limit)) : self
@@ -37,6 +47,14 @@ extension Reason: ReasonValue {
 
     /// The member of ``asValue`` that has the sentence.
     static let textKey = "text"
+
+    /// Reads ``asValue``.
+    package init?(decoding value: Value) {
+        guard let code = value["code"]?.string, let text = value[Self.textKey]?.string else {
+            return nil
+        }
+        self.init(code: code, values: value["values"]?.object ?? [:], text: text)
+    }
 
     package var asValue: Value {
         ["code": .string(code), "values": .object(values), Self.textKey: .string(text)]

@@ -76,7 +76,7 @@ package struct TimerAttempt: Equatable, Sendable {
     package var claimedAt = Instant.epoch
     package var finishedAt: Instant?
     package var exit: ExitStatus?
-    package var reason = ""
+    package var ending = RunEnding.unexplained
     package var kill: KillOrder?
     /// While it is open: the keys of the ledger under which it is counted.
     package var places: [String] = []
@@ -171,7 +171,7 @@ package struct TimerRecord: Equatable, Sendable {
             claimedAt: attempt.claimedAt,
             finishedAt: attempt.finishedAt,
             exit: attempt.exit,
-            reason: attempt.reason,
+            ending: attempt.ending,
             kill: attempt.kill
         )
         if attempts.suffix(started).contains(attempt) {

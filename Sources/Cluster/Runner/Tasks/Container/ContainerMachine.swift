@@ -145,7 +145,7 @@ struct ContainerMachine: Equatable, Sendable {
     }
 
     private mutating func fail(_ reason: Reason) -> [Action] {
-        (isStopped ? [] : [.note(reason.text)]) + end(.failed(reason.text))
+        (isStopped ? [] : [.note(reason.text)]) + end(.failed(reason))
     }
 
     private mutating func end(_ ending: RunMachine.Ending) -> [Action] {

@@ -100,7 +100,10 @@ final class ExecutorRun: ProcesslessTask {
             }
             await pause.value
         }
-        return .told(.lost, "\(executor.address) is gone or idle, and has not told the end")
+        return .told(
+            .lost,
+            .relaying("\(executor.address) is gone or idle, and has not told the end")
+        )
     }
 
     private func copyLog(_ copy: inout Copy, pages: Int, from executor: ExecutorCall.Executor) async

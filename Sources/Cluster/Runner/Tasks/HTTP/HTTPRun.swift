@@ -315,7 +315,7 @@ extension HTTPRun {
         receive(.outputClosed)
         // Once the request is sent, the work may go on without it; only a callback tells its end.
         if case .failed(let why) = ending, task.isAsynchronous, state.withLock(\.isEnding) {
-            receive(.ended(.abandoned(why)))
+            receive(.ended(.abandoned(why.text)))
         } else {
             receive(.ended(ending))
         }

@@ -85,7 +85,7 @@ struct PodMachine: Sendable {
             mayCreate = false
             return []
         case (.create, .refused(let why)):
-            return say("") + [.end(.failed(Reasons.endings.podRefused(why).text))]
+            return say("") + [.end(.failed(Reasons.endings.podRefused(why)))]
         case (_, .missing): return say("") + [.end(.vanished)]
         case (_, .exists): return [.pause(.seconds(1))]
         case (_, .refused(let why)), (_, .unanswered(let why)):
@@ -137,7 +137,7 @@ struct PodMachine: Sendable {
     }
 
     private func unstarted(_ why: String) -> RunMachine.Ending {
-        .failed(Reasons.endings.podNotStarted(startWithin, why).text)
+        .failed(Reasons.endings.podNotStarted(startWithin, why))
     }
 
     private mutating func say(_ words: String) -> [Action] {

@@ -94,7 +94,7 @@ final class PodRun: ProcesslessTask {
                 case .end(let ending):
                     state.withLock { $0.hasEnded = true }
                     if let copying, ending != .vanished { await wait(for: copying) }
-                    if case .failed(let why) = ending { note(why) }
+                    if case .failed(let why) = ending { note(why.text) }
                     return tell(.ended(ending))
                 }
             }

@@ -75,7 +75,7 @@ package struct PodState: Equatable, Sendable {
         let step = failedStep.map {
             "the init container \($0.name) ended with exit \($0.end?.exitCode ?? 0)"
         }
-        return .failed(Reasons.endings.podFailed(disruption ?? step ?? wait).text)
+        return .failed(Reasons.endings.podFailed(disruption ?? step ?? wait))
     }
 
     private func ending(by end: PodDocument.End) -> RunMachine.Ending {
@@ -87,12 +87,12 @@ package struct PodState: Equatable, Sendable {
         let cuts = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
         let isEvictedUndated = pod.status.evictedAt == nil && pod.status.remark.code == .evicted
         if let disruption, isEvictedUndated || cuts.contains(where: { $0 <= end.time }) {
-            return .limited(exit, Reasons.endings.podFailed(disruption).text)
+            return .limited(exit, Reasons.endings.podFailed(disruption))
         }
         guard end.exitCode != 0, ![.completed, .error, .unsaid].contains(end.remark.code) else {
             return .exit(exit)
         }
-        return .limited(exit, Reasons.endings.podFailed(end.remark.words).text)
+        return .limited(exit, Reasons.endings.podFailed(end.remark.words))
     }
 
     private var own: PodDocument.Container? { pod.status.containers.first { $0.name == container } }

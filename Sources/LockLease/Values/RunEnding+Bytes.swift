@@ -1,0 +1,73 @@
+// The facts of a run's ending as bytes. Its sentence is stored where earlier releases read it.
+
+internal import Vocabulary
+
+private enum ValueTag: UInt64 { case null, bool, integer, number, string, array, object }
+
+extension CompactWriter {
+    mutating func put(factsOf ending: RunEnding) {
+        put(ending.facts) { writer, facts in
+            writer.put(facts.doubt?.rawValue ?? "")
+            writer.put(facts.reason.code)
+            // A relayed text can be long, and its only value is the sentence itself.
+            let isRelayed = facts.reason.code == Reasons.general.relayed.code
+            writer.put(named: isRelayed ? [:] : facts.reason.values) { $0.put(tagged: $1) }
+        }
+    }
+
+    private mutating func put(tagged value: Value) {
+        switch value {
+        case .null: put(ValueTag.null.rawValue)
+        case .bool(let flag): put(.bool) { $0.put(flag) }
+        case .integer(let number): put(.integer) { $0.put(number) }
+        case .number(let number): put(.number) { $0.put(number.bitPattern) }
+        case .string(let text): put(.string) { $0.put(text) }
+        case .array(let items): put(.array) { $0.put(each: items) { $0.put(tagged: $1) } }
+        case .object(let members): put(.object) { $0.put(named: members) { $0.put(tagged: $1) } }
+        }
+    }
+
+    private mutating func put(_ tag: ValueTag, content: (inout Self) -> Void) {
+        put(tag.rawValue)
+        content(&self)
+    }
+}
+
+extension CompactReader {
+    /// Deeper than any reason with its notes, and shallow enough for the stack.
+    private static let nestingLimit = 32
+
+    /// Reads the facts of the ending whose sentence is `sentence`.
+    mutating func ending(saying sentence: String) throws(UnreadableValue) -> RunEnding {
+        guard try flag() else { return RunEnding(legacyText: sentence) }
+        let word = try text()
+        // A doubt that only a later release knows is still a doubt.
+        let doubt = word.isEmpty ? nil : UnconfirmedEnd(rawValue: word) ?? .nodeSilent
+        let reason = Reason(code: try text(), values: try members(depth: 0), text: sentence)
+        let isRelayed = reason.code == Reasons.general.relayed.code
+        return RunEnding(isRelayed ? .relaying(sentence) : reason, doubt: doubt)
+    }
+
+    private mutating func members(depth: Int) throws(UnreadableValue) -> [String: Value] {
+        try named { reader throws(UnreadableValue) in try reader.taggedValue(depth: depth + 1) }
+    }
+
+    private mutating func taggedValue(depth: Int) throws(UnreadableValue) -> Value {
+        guard depth < Self.nestingLimit, let tag = ValueTag(rawValue: try unsigned()) else {
+            throw UnreadableValue()
+        }
+        switch tag {
+        case .null: return .null
+        case .bool: return .bool(try flag())
+        case .integer: return .integer(try number())
+        case .number: return .number(Double(bitPattern: try unsigned()))
+        case .string: return .string(try text())
+        case .object: return .object(try members(depth: depth))
+        case .array:
+            let items = try list { reader throws(UnreadableValue) in
+                try reader.taggedValue(depth: depth + 1)
+            }
+            return .array(items)
+        }
+    }
+}

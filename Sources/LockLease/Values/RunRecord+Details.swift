@@ -1,0 +1,81 @@
+// What a run was given, what it has set, and the facts of its ending, as bytes.
+
+package import Vocabulary
+
+extension RunRecord {
+    private static let noOrigin = ChainOrigin(first: UID(""), run: nil)
+
+    /// What has no column of its own in a store; empty for most runs.
+    ///
+    /// Each release appends to this, and stops reading where its knowledge ends.
+    package var details: [UInt8] {
+        let hasFacts = ending.facts != nil
+        guard !values.isEmpty || hasFacts else { return [] }
+        var writer = CompactWriter()
+        for texts in [values.inputs, values.startParameters, values.results] {
+            writer.put(named: texts) { $0.put($1) }
+        }
+        writer.put(losses: values.dropped)
+        writer.put(values.isMark)
+        guard values.origin != nil || values.pod != nil || hasFacts else { return writer.bytes }
+        writer.put(values.origin ?? Self.noOrigin)
+        guard values.pod != nil || hasFacts else { return writer.bytes }
+        writer.put(values.pod?.site.description ?? "")
+        if let pod = values.pod {
+            writer.put(pod.name)
+            writer.put(pod.successor) { $0.put($1.text) }
+            writer.put(pod.leftAt) { $0.put($1) }
+        }
+        guard hasFacts else { return writer.bytes }
+        writer.put(factsOf: ending)
+        return writer.bytes
+    }
+
+    /// Adds ``details`` to a record whose ending has its sentence already.
+    ///
+    /// Bytes that make no sense count as none, so that the rest of the record stays readable.
+    package mutating func read(details bytes: [UInt8]) {
+        guard !bytes.isEmpty else { return }
+        var reader = CompactReader(bytes)
+        do throws(UnreadableValue) {
+            values.inputs = try reader.namedTexts()
+            values.startParameters = try reader.namedTexts()
+            values.results = try reader.namedTexts()
+            values.dropped = try reader.losses()
+            values.isMark = try reader.flag()
+            if !reader.isAtEnd { values.origin = try reader.chainOrigin() }
+            if values.origin == Self.noOrigin { values.origin = nil }
+            if !reader.isAtEnd, let site = PodSite(try reader.text()) {
+                values.pod = PodTie(site: site, name: try reader.text())
+                values.pod?.successor = try reader.flag() ? RunID(reader.text()) : nil
+                values.pod?.leftAt = try reader.flag() ? reader.instant() : nil
+            }
+            guard !reader.isAtEnd else { return }
+            ending = try reader.ending(saying: ending.text)
+        } catch { values = RunValues() }
+    }
+}
+
+extension CompactWriter {
+    mutating func put(_ origin: ChainOrigin) {
+        put(origin.first.text)
+        put(origin.run) { $0.put($1.text) }
+    }
+
+    mutating func put(losses: [String: ResultLoss]) { put(named: losses) { $0.put($1.rawValue) } }
+}
+
+extension CompactReader {
+    mutating func chainOrigin() throws(UnreadableValue) -> ChainOrigin {
+        ChainOrigin(first: UID(try text()), run: try flag() ? RunID(text()) : nil)
+    }
+
+    mutating func namedTexts() throws(UnreadableValue) -> [String: String] {
+        try named { reader throws(UnreadableValue) in try reader.text() }
+    }
+
+    /// Those that only a later release knows are left out.
+    mutating func losses() throws(UnreadableValue) -> [String: ResultLoss] {
+        try namedTexts().compactMapValues(ResultLoss.init)
+    }
+}
