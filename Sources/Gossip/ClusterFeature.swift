@@ -65,6 +65,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case executorsByHand
     /// Tasks of the kinds `container` and `pod`.
     case containers
+    /// Pauses are stored with their parts and owners.
+    case pauseOwners
 
     package var since: Release {
         switch self {
@@ -73,6 +75,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks,
             .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers:
             Release(0, 3, 0)
+        case .pauseOwners: Release(0, 4, 0)
         }
     }
 
@@ -84,7 +87,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
         case .storedSecrets: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
             .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
-            .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers:
+            .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers,
+            .pauseOwners:
             false
         }
     }

@@ -50,7 +50,7 @@ extension ClusterFeature {
         case .broughtFiles: !job.brought.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty
         case .runEvents, .runQuotas, .laterQuotas, .remadeTenants, .applySets, .channelFields,
-            .troubleKinds, .plannedQuiet, .executorsByHand:
+            .troubleKinds, .plannedQuiet, .executorsByHand, .pauseOwners:
             false
         }
     }

@@ -688,6 +688,7 @@ export default {
   'ping-key-too-weak': '密钥需要操作员角色',
   'callbacks-malformed': '请求体不是回调列表。',
   'callback-node-silent': '{node} 没有响应；请重新调用。',
+  'paused-by-others': ['{job} 已启用，但被其他人暂停[[：{reason}]]。', '结束所有暂停：rota job resume {job}'],
   'executor-fields-too-large': 'executorParam 和 addressList 最多 64 KiB。',
   'no-job-with-id': '没有 id 为 "{id}" 的任务。',
   'app-name-invalid': '请写 {form}',

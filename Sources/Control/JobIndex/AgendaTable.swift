@@ -100,7 +100,7 @@ package struct SharedPauses {
         var shared: [Key: [(name: String, since: Instant)]] = [:]
         for job in jobs {
             let present = job.pause.map { pause in
-                PauseParts(pause).all.map {
+                pause.parts.map {
                     Pause(reason: $0.reason, since: min(now, pause.since), until: $0.until)
                 }
             }

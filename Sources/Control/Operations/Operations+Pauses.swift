@@ -50,7 +50,7 @@ extension Operations {
                     guard let start, start > moment else {
                         return job.paused(reason: reason, until: end, at: moment)
                     }
-                    let pause = Pause(reason: reason, since: start, until: end)
+                    let pause = Pause([Pause.Part(reason: reason, until: end)], since: start)
                     return try job.admitting(pause, as: name, at: moment)
                 }
             } catch {
@@ -79,6 +79,26 @@ extension Operations {
                     ? nil : job.resumed(from: reason, at: moment)
             }
         }
+    }
+
+    /// Adds or removes the pause that belongs to clients of other schedulers; other pauses stay.
+    ///
+    /// - Returns: The pause that holds the job afterwards, if any.
+    @discardableResult
+    package func setDisabled(
+        _ isDisabled: Bool,
+        job name: String,
+        as caller: Caller
+    ) async throws(Problem) -> Pause? {
+        try caller.demand(isDisabled ? .pauseJob : .resumeJob)
+        let record = try await rebased(.anything) { () async throws(Problem) in
+            let moment = await clock.moment()
+            return try await editPause(of: name, .anything, caller, .once) { job in
+                let changed = job.setting(.disabledByClient, to: isDisabled, at: moment)
+                return changed == job ? nil : changed
+            }
+        }
+        return try Editor.salvage(record).0.pause(at: clock.now)
     }
 
     /// Takes back the pauses of a job that have not begun, or only those for `reason`.

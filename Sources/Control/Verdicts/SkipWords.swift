@@ -95,7 +95,7 @@ struct SkipWords: Equatable, Sendable {
         let time = facts.step?.cutAt ?? facts.at
         var reason = Reasons.skips.skippedInPause(nil, isCut ? nil : facts.clock.until, "")
         if let pause = facts.job.pause(at: time), time > pause.since {
-            reason = Reasons.skips.skippedInPause(pause.since, pause.until, PauseParts(pause).words)
+            reason = Reasons.skips.skippedInPause(pause.since, pause.until, pause.summary)
         }
         let remedy =
             if isCut { facts.continuing } else if facts.job.isPaused(at: facts.now) {

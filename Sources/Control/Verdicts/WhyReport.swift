@@ -26,7 +26,7 @@ package struct WhyReport: Equatable, Sendable {
         }
         for calendar in facts.calendars { say(.calendar, calendar) }
         if let pause = facts.job.pause(at: facts.now), !facts.isDeleted {
-            say(.paused, Reasons.why.pausedSince(pause.since, pause.until, PauseParts(pause).words))
+            say(.paused, Reasons.why.pausedSince(pause.since, pause.until, pause.summary))
         }
         decide(facts)
         if let timers = facts.timers { tell(of: timers, facts) }

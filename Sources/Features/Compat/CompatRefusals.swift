@@ -91,6 +91,12 @@ package final class CompatRefusals: Catalogue {
         .nodeDown,
         "{node} does not answer; call again."
     )
+    package let pausedByOthers = Refusal<String, String>(
+        "paused-by-others",
+        .conflict,
+        "{job} is enabled, but somebody else has paused it[[: {reason}]].",
+        hint: "to end every pause: rota job resume {job}"
+    )
     package let executorFieldsTooLarge = PlainRefusal(
         "executor-fields-too-large",
         .tooLarge,

@@ -42,45 +42,6 @@ extension Job {
     }
 }
 
-/// Why and until when a job is paused.
-package struct Pause: Hashable, Sendable {
-    package var reason: String
-    package var since: Instant
-    /// `nil`: until somebody resumes it.
-    package var until: Instant?
-
-    package init(reason: String, since: Instant, until: Instant? = nil) {
-        self.reason = reason
-        self.since = since
-        self.until = until
-    }
-
-    /// The longest of those that hold at `instant`; one that is `present` has begun by any clock.
-    package static func inForce(_ present: Self?, planned: [Self], at instant: Instant) -> Self? {
-        var longest = present.flatMap { instant <= $0.end ? $0 : nil }
-        for pause in planned.map(\.begun) where pause.since < instant && instant <= pause.end {
-            if longest.map({ $0.end < pause.end }) ?? true { longest = pause }
-        }
-        return longest
-    }
-
-    /// A planned pause as one in force, which holds after `since` and through `until`.
-    ///
-    /// What is due at the beginning of planned maintenance must not start, and what is due at its
-    /// end has to.
-    package var begun: Self {
-        let step = Duration.milliseconds(-1)
-        return Self(
-            reason: reason,
-            since: since.advanced(by: step),
-            until: until?.advanced(by: step)
-        )
-    }
-
-    /// Its last instant.
-    package var end: Instant { until ?? .endOfTime }
-}
-
 /// One past stretch of a job's life, up to and including `until`.
 package struct Era: Hashable, Sendable {
     /// `nil`: nothing was due in this stretch.

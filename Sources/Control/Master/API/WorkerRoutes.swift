@@ -49,11 +49,9 @@ struct WorkerRoutes: Sendable {
         let listed = request.query.page.slice(of: wanted) { "\($0.app) \($0.name)" }
         var items = listed.items
         let pauses = items.isEmpty ? [] : try await master.jobs(in: tenant).compactMap(\.pause)
-        let reasons = Set(pauses.flatMap { PauseParts($0).all.map(\.reason) })
+        let owners = Set(pauses.flatMap { $0.parts.map(\.owner) })
         for index in items.indices {
-            items[index].isAppPaused = reasons.contains(
-                Operations.pauseReason(of: items[index].app)
-            )
+            items[index].isAppPaused = owners.contains(Pause.Owner(.app, name: items[index].app))
         }
         return listed.listing(of: items)
     }

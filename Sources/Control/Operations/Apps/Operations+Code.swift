@@ -155,7 +155,7 @@ private struct CodePlan {
                 present[name] = (record, try Editor.decode(record))
             }
         }
-        let appPause = Operations.pauseReason(of: app)
+        let appPause = Pause.Part.ofApp(app)
         for name in names where specs[name] != nil || !named.contains(name) {
             if let (record, job) = present[name] {
                 try await change(job, record, to: specs[name], editor, caller)
@@ -165,8 +165,8 @@ private struct CodePlan {
                     continue
                 }
                 var job = Job(spec: try await editor.spec(spec, tenant: caller.tenant))
-                if present.values.contains(where: { $0.job.isPaused(for: appPause) }) {
-                    job.pause = Pause(reason: appPause, since: moment)
+                if present.values.contains(where: { $0.job.isHeld(by: appPause.owner) }) {
+                    job.pause = Pause([appPause], since: moment)
                 }
                 edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
                 results.append(Outcome(name, .create))
@@ -183,7 +183,7 @@ private struct CodePlan {
         _ editor: Editor,
         _ caller: Caller
     ) async throws(Problem) {
-        let (name, reason) = (record.key.name, "the code of \(app) no longer names it")
+        let name = record.key.name
         guard case .worker(let task) = job.spec.task, task.app == app else {
             if spec == nil { said[name] = said[name]?.with(["dropped": true]) }
             guard said[name] != nil else {
@@ -213,13 +213,13 @@ private struct CodePlan {
             )
             let merged = try await editor.spec(merge.spec, tenant: record.key.tenant)
             if merged != job.spec { changed = job.edited(with: merged, at: moment) }
-            changed = changed.with(pause: false, reason, at: moment)
+            changed = changed.setting(.undeclared(by: app), to: false, at: moment)
             said[name] = ["spec": spec]
             results.append(
                 Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept)
             )
         } else if said[name]?["dropped"] == nil {
-            changed = job.with(pause: true, reason, at: moment)
+            changed = job.setting(.undeclared(by: app), to: true, at: moment)
             said[name] = said[name]?.with(["dropped": true])
             results.append(Outcome(name, .pause))
         }

@@ -16,7 +16,7 @@ extension Operations {
     ///   - value: Its spec.
     ///   - fields: Those of a present job's spec that `value` replaces; its others stay. `nil`:
     ///     there must be no such job.
-    ///   - isPaused: `nil`: as it is.
+    ///   - isPaused: Whether the client's own pause is to hold; `nil`: as it is.
     ///   - original: The document that it came as, for ``originals(of:)``.
     ///   - password: A new value of its ``URLSecret``, for the same commit.
     ///   - caller: Who edits it.
@@ -52,11 +52,7 @@ extension Operations {
                 let moment = await clock.moment()
                 var job =
                     present.map { Editor.job($0, replacedBy: spec, at: moment) } ?? Job(spec: spec)
-                if let isPaused, isPaused != (job.pause(at: moment) != nil) {
-                    job =
-                        isPaused
-                        ? job.paused(reason: "disabled", at: moment) : job.resumed(at: moment)
-                }
+                if let isPaused { job = job.setting(.disabledByClient, to: isPaused, at: moment) }
                 let origin = original.map {
                     JSON.bytes(["document": $0, "spec": JobDocument.encodeSpec(spec)])
                 }

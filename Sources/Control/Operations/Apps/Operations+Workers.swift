@@ -52,7 +52,7 @@ extension Operations {
         var edits: [ObjectEdit] = []
         var budget = CommitBudget()
         for (record, job) in found.jobs {
-            let changed = job.with(pause: isPaused, Self.pauseReason(of: app), at: moment)
+            let changed = job.setting(.ofApp(app), to: isPaused, at: moment)
             guard changed != job else { continue }
             let edit = Editor.put(changed, as: record.key, expecting: .version(record.version))
             let bytes = edit.body?.count ?? 0
@@ -67,9 +67,6 @@ extension Operations {
         if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
         return (found.jobs.map(\.record.key.name), found.fits)
     }
-
-    /// What the pause of an app is told from others by.
-    package static func pauseReason(of app: String) -> String { "the app \(app) is paused" }
 
     /// Drains or undrains the workers and executors on `host`, which may also name one of them.
     ///
@@ -131,17 +128,5 @@ extension Operations {
             found.append((record, job))
         }
         return (found, fits)
-    }
-}
-
-extension Job {
-    /// The job with or without the pause that has `reason`; other pauses stay.
-    func with(pause isPaused: Bool, _ reason: String, at moment: Instant) -> Job {
-        guard isPaused != self.isPaused(for: reason) else { return self }
-        return isPaused ? paused(reason: reason, at: moment) : resumed(from: reason, at: moment)
-    }
-
-    func isPaused(for reason: String) -> Bool {
-        pause.map { PauseParts($0).all.contains { $0.reason == reason } } ?? false
     }
 }

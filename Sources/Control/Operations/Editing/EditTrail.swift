@@ -89,7 +89,9 @@ package struct EditTrail {
     /// What differs in the specs, pauses and sets of two objects.
     static func diff(from old: Value, to new: Value) -> [String] {
         let planned = Job.name(of: \.plannedPauses)
-        func fields(_ object: Value) -> Value {
+        func fields(_ stored: Value) -> Value {
+            // The reason of a pause has all its parts in a form that people can read.
+            let object = JobDocument.removingPauseParts(from: stored)
             let followers = object["links"]?["followers"]?.object.map { Value.of($0.keys.sorted()) }
             return (object["spec"] ?? object).with(
                 [

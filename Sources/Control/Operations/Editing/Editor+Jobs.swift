@@ -111,6 +111,25 @@ extension Editor {
         try await holdBackSecrets(in: steps)
     }
 
+    /// Leaves the parts of pauses out while a member is too old for them.
+    ///
+    /// Unlike other features they are not refused: a pause cannot wait for an upgrade to end.
+    func withPausesThatAllRead(_ edits: [ObjectEdit]) -> [ObjectEdit] {
+        guard !fleet.lacking(.pauseOwners).isEmpty else { return edits }
+        return edits.map { edit in
+            guard edit.key.kind == .job, case .put(let body, let gate) = edit.change,
+                let job = try? JSON.parse(body)
+            else { return edit }
+            let legacy = JSON.bytes(JobDocument.removingPauseParts(from: job))
+            return ObjectEdit(
+                key: edit.key,
+                expecting: edit.expecting,
+                uid: edit.uid,
+                change: .put(body: legacy, gate: gate)
+            )
+        }
+    }
+
     private func holdBackSecrets(in steps: [Replacement]) async throws(Problem) {
         guard steps.contains(where: { $0.key.kind == .secret && $1 == nil }) else { return }
         var blind: [NodeName] = []

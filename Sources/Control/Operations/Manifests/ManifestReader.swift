@@ -159,7 +159,7 @@ struct ManifestReader {
         }
         var edited = Editor.job(present, replacedBy: spec, at: moment)
         if let pause {
-            edited = edited.paused(reason: pause.reason, until: pause.until, at: moment)
+            edited = edited.paused(by: pause.parts, at: moment)
         }
         return ManifestStep(
             .job,
@@ -168,7 +168,7 @@ struct ManifestReader {
             diff: SpecDiff.lines(
                 from: ObjectDocument.spec(of: present) ?? [:],
                 to: JobDocument.encodeSpec(spec)
-            ) + (pause.map { ["paused: \(PauseParts($0).words)"] } ?? []),
+            ) + (pause.map { ["paused: \($0.summary)"] } ?? []),
             warnings: spec.warnings(ofJob: present.uid),
             edit: Editor.put(edited, as: key, expecting: .version(present.version))
         )

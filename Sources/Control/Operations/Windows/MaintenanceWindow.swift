@@ -18,7 +18,6 @@ package struct MaintenanceWindow: Equatable, Sendable {
     static let nameLimit = 50
     /// A backfill needs the record of a skip, which the store keeps for 30 days.
     static let dayLimit = 28
-    private static let catchUpMark = ", catches up)"
 
     package var id = ""
     var tenant = ""
@@ -37,15 +36,18 @@ package struct MaintenanceWindow: Equatable, Sendable {
     /// What is due in here is taken out.
     package var span: Range<Instant> { min(plan.from ?? plan.until, plan.until)..<plan.until }
 
-    /// The id tells it from every other pause of a job, whatever reason that has.
-    package var pause: Pause {
-        let label = "(window \(id)" + (plan.catchesUp ? Self.catchUpMark : ")")
-        let reason = plan.reason.isEmpty ? label : "\(plan.reason) \(label)"
-        return Pause(reason: reason, since: span.lowerBound, until: span.upperBound)
-    }
+    var owner: Pause.Owner { Pause.Owner(.window, name: id) }
 
-    /// Whether that is the reason of any window that catches up, which may be forgotten by now.
-    static func catchesUp(pausedFor reason: String) -> Bool { reason.hasSuffix(catchUpMark) }
+    /// The pause that each of its jobs gets.
+    package var pause: Pause {
+        let part = Pause.Part.ofWindow(
+            id,
+            reason: plan.reason,
+            until: span.upperBound,
+            catchesUp: plan.catchesUp
+        )
+        return Pause([part], since: span.lowerBound)
+    }
 
     func names(_ job: String) -> Bool { plan.jobs.contains(where: job.fits) }
 
@@ -67,15 +69,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
 
     /// The job without the window's pause; `nil` if it does not have that.
     func releasing(_ job: Job, at moment: Instant) -> Job? {
-        let reason = pause.reason
-        guard
-            job.isPaused(for: reason) || job.plannedPauses.contains(where: { $0.reason == reason })
-        else { return nil }
-        return job.withoutPlannedPauses(for: reason, at: moment).with(
-            pause: false,
-            reason,
-            at: moment
-        )
+        job.isHeld(by: owner) ? job.released(by: owner, at: moment) : nil
     }
 
     /// As the API has it.

@@ -8,7 +8,7 @@ internal import Vocabulary
 /// The reasons for which a job was paused, which its eras do not keep.
 struct PauseHistory {
     private struct Hold {
-        let reason: String
+        let part: Pause.Part
         let from: Instant
         var until: Instant
     }
@@ -29,9 +29,9 @@ struct PauseHistory {
         let planned = version[Job.name(of: \.plannedPauses)]?.array ?? []
         let present = version[Job.name(of: \.pause)].map { [Pause(lenient: $0)] } ?? []
         for pause in present + planned.map({ Pause(lenient: $0).begun }) {
-            holds += PauseParts(pause).all.map { part in
+            holds += pause.parts.map { part in
                 Hold(
-                    reason: part.reason,
+                    part: part,
                     from: max(start, pause.since.advanced(by: tick)),
                     until: part.until?.advanced(by: tick) ?? .endOfTime
                 )
@@ -41,7 +41,7 @@ struct PauseHistory {
 
     /// The times of the pauses that nothing catches up, by their beginnings.
     var skippedSpans: [Range<Instant>] {
-        holds.filter { $0.from < $0.until && !MaintenanceWindow.catchesUp(pausedFor: $0.reason) }
+        holds.filter { $0.from < $0.until && !$0.part.catchesUp }
             .map { $0.from..<$0.until }
             .sorted { $0.lowerBound < $1.lowerBound }
     }
@@ -55,7 +55,7 @@ struct PauseHistory {
     ///
     /// None if the job has never been in it.
     func spans(owedBy window: MaintenanceWindow) -> [Range<Instant>] {
-        guard holds.contains(where: { $0.reason == window.pause.reason }) else { return [] }
+        guard holds.contains(where: { $0.part.owner == window.owner }) else { return [] }
         let end = window.span.upperBound
         var spans: [Range<Instant>] = []
         var start = gap(in: window).upperBound

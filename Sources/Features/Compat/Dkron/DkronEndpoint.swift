@@ -84,11 +84,7 @@ struct DkronEndpoint: Endpoint {
         case ("POST", []), ("POST", ["run"]): _ = try await operations.start(name, as: caller)
         case ("POST", ["toggle"]):
             let isPaused = entry.job.pause(at: SystemClock.wall) != nil
-            _ =
-                try await
-                (isPaused
-                ? operations.resume(name, as: caller)
-                : operations.pause(name, reason: "disabled", as: caller))
+            try await operations.setDisabled(!isPaused, job: name, as: caller)
             entry = try await operations.editor.job(name, tenant: caller.tenant)
         case ("GET", _) where path.first == "executions" && path.count <= 2:
             let all = try await member.runs(of: entry.record.uid, limit: Self.keptRuns).reversed()

@@ -64,8 +64,12 @@ struct XXLJobForms: Sendable {
         let name = entry.record.key.name
         switch call.path[1] {
         case "remove", "delete": try await operations.removeAdopted(entry.record, as: caller)
-        case "start": _ = try await operations.resume(name, as: caller)
-        case "stop": _ = try await operations.pause(name, reason: "disabled", as: caller)
+        case "start":
+            // The answer has no other place to say that the job still does not run.
+            if let other = try await operations.setDisabled(false, job: name, as: caller) {
+                throw Refusals.compat.pausedByOthers(name, other.summary)
+            }
+        case "stop": try await operations.setDisabled(true, job: name, as: caller)
         case "trigger":
             var inputs: [String: String] = [:]
             inputs[ExecutorTask.paramInput] = form.text("executorParam")

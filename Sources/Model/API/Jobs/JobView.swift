@@ -109,6 +109,8 @@ extension JobView {
     }
 }
 
+extension Pause.Owner.Kind: Worded {}
+
 /// Why and until when a job is paused.
 ///
 /// Only `since` is described as required: a stored pause may have no more.
@@ -117,17 +119,20 @@ package struct PauseView: Payload {
     package struct Part: Payload {
         package var reason = ""
         package var until: Instant?
+        package var owner: Word<Pause.Owner.Kind>?
 
         package init() {}
 
-        init(_ part: PauseParts.Part) {
+        init(_ part: Pause.Part) {
             reason = part.reason
             until = part.until
+            owner = Word(part.owner.kind)
         }
 
         package static let table = FieldTable<Self>([
             .always("reason", \.reason, "By which it is resumed alone.", as: "moving the disk"),
             .always("until", \.until, "When it ends by itself; null: when it is resumed."),
+            .optional("owner", \.owner, "Who has paused the job."),
         ])
     }
 
@@ -142,7 +147,7 @@ package struct PauseView: Payload {
         reason = pause.reason
         since = pause.since
         until = pause.until
-        parts = PauseParts(pause).all.map(Part.init)
+        parts = pause.parts.map(Part.init)
     }
 
     /// As a job has it.

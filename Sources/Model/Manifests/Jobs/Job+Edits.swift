@@ -23,17 +23,45 @@ extension Job {
     /// Without an end, the pause lasts until somebody ends it. A job that is paused already runs
     /// when both have ended.
     package func paused(reason: String, until end: Instant? = nil, at instant: Instant) -> Job {
+        paused(by: [Pause.Part(reason: reason, until: end)], at: instant)
+    }
+
+    /// The job with further pauses; one that it has already lasts until the later of both ends.
+    package func paused(by added: [Pause.Part], at instant: Instant) -> Job {
         var job = self
         job.advance(to: instant)
-        if let pause = job.pause {
-            var parts = PauseParts(pause)
-            parts.removeEnded(by: instant)
-            parts.add(reason, until: end)
-            job.pause = parts.pause(since: pause.since)
-        } else {
-            job.closeEra(until: instant, isPaused: false)
-            job.pause = Pause(reason: reason, since: instant, until: end)
+        if job.pause == nil { job.closeEra(until: instant, isPaused: false) }
+        var parts = job.pauseParts(after: instant)
+        for part in added {
+            guard let index = parts.firstIndex(where: part.isSame) else {
+                parts.append(part)
+                continue
+            }
+            if parts[index].until ?? .endOfTime < part.until ?? .endOfTime {
+                parts[index].until = part.until
+            }
         }
+        job.pause = Pause(parts, since: job.pause?.since ?? instant)
+        return job
+    }
+
+    /// The job with or without the pause of one owner; all other pauses stay.
+    package func setting(_ part: Pause.Part, to isPaused: Bool, at instant: Instant) -> Job {
+        guard isPaused else {
+            return isHeld(by: part.owner) ? released(by: part.owner, at: instant) : self
+        }
+        return pause?.parts.contains(part) == true ? self : paused(by: [part], at: instant)
+    }
+
+    /// Whether `owner` has a present or a planned pause.
+    package func isHeld(by owner: Pause.Owner) -> Bool {
+        pause?.isHeld(by: owner) == true || plannedPauses.contains { $0.isHeld(by: owner) }
+    }
+
+    /// The job without the present and planned pauses of `owner`.
+    package func released(by owner: Pause.Owner, at instant: Instant) -> Job {
+        var job = resumed(at: instant) { $0.owner == owner }
+        job.plannedPauses.removeAll { $0.isHeld(by: owner) }
         return job
     }
 
@@ -67,21 +95,21 @@ extension Job {
     ///
     /// `reason`: Ends only the pause that has it; others keep the job paused. `nil`: ends all.
     package func resumed(from reason: String? = nil, at instant: Instant) -> Job {
+        resumed(at: instant) { reason.map($0.hasReason) ?? true }
+    }
+
+    private func resumed(at instant: Instant, ending isEnded: (Pause.Part) -> Bool) -> Job {
         var job = self
         job.advance(to: instant)
         guard let pause = job.pause else { return job }
-        if let reason {
-            var parts = PauseParts(pause)
-            parts.remove(reason)
-            parts.removeEnded(by: instant)
-            if let rest = parts.pause(since: pause.since) {
-                job.pause = rest
-                return job
-            }
-        }
-        job.closeEra(until: instant, isPaused: true)
-        job.pause = nil
+        let rest = job.pauseParts(after: instant).filter { !isEnded($0) }
+        if rest.isEmpty { job.closeEra(until: instant, isPaused: true) }
+        job.pause = rest.isEmpty ? nil : Pause(rest, since: pause.since)
         return job
+    }
+
+    private func pauseParts(after instant: Instant) -> [Pause.Part] {
+        pause?.parts.filter { $0.until ?? .endOfTime > instant } ?? []
     }
 
     /// Has planned pauses begin, and pauses end, as if somebody had been there at their times.
@@ -89,7 +117,7 @@ extension Job {
         let begun = plannedPauses.filter { $0.since <= instant }.map(\.begun)
         plannedPauses.removeAll { $0.since <= instant }
         for pause in begun {
-            self = paused(reason: pause.reason, until: pause.until, at: pause.since)
+            self = paused(by: pause.parts, at: pause.since)
         }
         endPauseIfOver(by: instant)
     }

@@ -48,10 +48,28 @@ extension Pause: Document {
             help: "When it ends by itself. Without this, it lasts until somebody resumes the job.",
             example: "2036-01-01T00:00:00Z"
         ),
+        Field(
+            "parts",
+            \.storedParts,
+            .list(of: .document, count: 64),
+            help: "The pauses that it is made of, unless it is a single pause by a user."
+        ),
     ])
 
     /// A pause as a manifest asks for it: it begins when that is applied.
-    package static let asked = table.without([\.since]).format
+    package static let asked = table.without([\.since, \.storedParts]).format
+}
+
+extension Pause.Part: Document {
+    package static let blank = Self(reason: "")
+
+    package static let table = FieldTable<Self>([
+        Field("owner", \.owner.kind, .word, help: "Who has paused the job."),
+        Field("name", \.owner.name, .text(bytes: Limits.reasonBytes), help: "Which app or window."),
+        Field("reason", \.reason, .text(bytes: Limits.reasonBytes), help: "Why."),
+        Field("until", \.until, .instant, help: "When it ends by itself."),
+        Field("catches_up", \.catchesUp, .flag, help: "Whether skipped times run afterwards."),
+    ])
 }
 
 extension Era: Document {

@@ -80,4 +80,19 @@ package enum JobDocument {
         }
         return JSON.bytes(.object(members))
     }
+
+    /// A stored job without the parts of its pauses, which releases up to 0.3.0 cannot read.
+    package static func removingPauseParts(from job: Value) -> Value {
+        guard var members = job.object else { return job }
+        func withoutParts(_ pause: Value) -> Value {
+            pause.object.map { .object($0.filter { $0.key != Pause.name(of: \.storedParts) }) }
+                ?? pause
+        }
+        let (present, planned) = (Job.name(of: \.pause), Job.name(of: \.plannedPauses))
+        members[present] = members[present].map(withoutParts)
+        if let pauses = members[planned]?.array {
+            members[planned] = .array(pauses.map(withoutParts))
+        }
+        return .object(members)
+    }
 }

@@ -1,0 +1,72 @@
+// Several pauses as one text, which is all that manifests and releases up to 0.3.0 have.
+
+/// Writes the parts of a pause as the lines of one reason, and reads pauses that have only that.
+enum LegacyPauseText {
+    /// The longest reason that earlier releases read.
+    private static let byteLimit = 1_024
+    private static let mark = "(until "
+    private static let endless = "resumed"
+
+    /// A line for each of several `parts`; the longest reasons are shortened until all fit.
+    static func text(of parts: [Pause.Part]) -> String {
+        guard parts.count != 1 else { return parts[0].reason }
+        var text = ""
+        for limit in stride(from: byteLimit, through: 16, by: -16) {
+            let lines = parts.map {
+                line(Pause.Part(reason: $0.reason.cut(to: limit), until: $0.until))
+            }
+            text = lines.joined(separator: "\n")
+            if text.utf8.count <= byteLimit { break }
+        }
+        return text
+    }
+
+    static func parts(of text: String, until: Instant?) -> [Pause.Part] {
+        let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        let parts = lines.compactMap(part(inLine:))
+        return parts.count > 1 && parts.count == lines.count ? parts : [part(text, until: until)]
+    }
+
+    static func inOneLine(_ reason: String) -> String {
+        reason.split(whereSeparator: \.isNewline).joined(separator: " ")
+    }
+
+    /// One pause among several, as in `wrong amounts (until resumed)`.
+    static func line(_ part: Pause.Part) -> String {
+        let end = "\(mark)\(part.until?.description ?? endless))"
+        return part.reason.isEmpty ? end : "\(inOneLine(part.reason)) \(end)"
+    }
+
+    private static func part(inLine line: Substring) -> Pause.Part? {
+        guard let end = ending(of: line, after: mark) else { return nil }
+        let until = Instant(rfc3339: String(end))
+        guard until != nil || end == endless else { return nil }
+        let reason = line[..<end.startIndex].dropLast(mark.count)
+        return part(String(reason.hasSuffix(" ") ? reason.dropLast() : reason), until: until)
+    }
+
+    /// Earlier releases told the owner of a pause by its reason.
+    private static func part(_ reason: String, until: Instant?) -> Pause.Part {
+        var part = Pause.Part(reason: reason, until: until)
+        if let label = ending(of: reason[...], after: "(window ") {
+            part.owner = Pause.Owner(.window, name: String(label.prefix { $0 != "," }))
+            part.catchesUp = label.hasSuffix(", catches up")
+            return part
+        }
+        let names = reason.split(separator: " ", maxSplits: 4).dropFirst(2).prefix(2).map(
+            String.init
+        )
+        let known =
+            names.map(Pause.Part.ofApp) + names.map(Pause.Part.undeclared) + [.disabledByClient]
+        part.owner = known.first { $0.reason == reason }?.owner ?? .user
+        return part
+    }
+
+    /// The rest of the parenthesis at the end of `text`, if that begins with `opening`.
+    private static func ending(of text: Substring, after opening: String) -> Substring? {
+        guard text.hasSuffix(")"), let bracket = text.lastIndex(of: "("),
+            text[bracket...].hasPrefix(opening)
+        else { return nil }
+        return text[bracket...].dropFirst(opening.count).dropLast()
+    }
+}

@@ -1,0 +1,79 @@
+import Manifests
+import Synchronization
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `The pauses of a job` {
+    private static let end = Workshop.start.advanced(by: .seconds(3_600))
+    private static let owned: [Pause.Part] = [
+        .disabledByClient, .ofApp("billing"), .undeclared(by: "billing"),
+        .ofWindow("w1", reason: "new disks", until: end, catchesUp: true),
+        .ofWindow("w2", reason: "", until: end, catchesUp: false),
+    ]
+
+    private let shop: Workshop
+
+    init() async throws {
+        shop = try Workshop()
+        try await post(disabled: false)
+    }
+
+    private func post(disabled: Bool) async throws {
+        _ = try await shop.operations.adopt(
+            "pay",
+            ["shell": "true"],
+            replacing: ["shell"],
+            isPaused: disabled,
+            as: .editor
+        )
+    }
+
+    private var parts: [Pause.Part] {
+        get async throws { try await shop.pause(of: "pay")?.parts ?? [] }
+    }
+
+    @Test(arguments: ["wrong amounts", "disabled", "x (window w1, catches up)"], [nil, end])
+    func `of a user are left alone by a client, whatever they say`(
+        reason: String,
+        until: Instant?
+    ) async throws {
+        let users = Pause.Part(reason: reason, until: until)
+        _ = try await shop.operations.pause("pay", reason: reason, until: until, as: .editor)
+        try await post(disabled: false)
+        #expect(try await parts == [users])
+        try await post(disabled: true)
+        #expect(try await parts == [users, .disabledByClient])
+        let rest = try await shop.operations.setDisabled(false, job: "pay", as: .editor)
+        #expect(rest?.parts == [users])
+    }
+
+    @Test func `each have room for a long reason`() async throws {
+        let reasons = ["a", "b", "c"].map { String(repeating: $0, count: 1_000) }
+        for reason in reasons {
+            _ = try await shop.operations.pause("pay", reason: reason, as: .editor)
+        }
+        _ = try await shop.operations.resume("pay", from: reasons[1], as: .editor)
+        #expect(try await parts.map(\.reason) == [reasons[0], reasons[2]])
+    }
+
+    @Test func `are stored as text while a member is too old for their owners`() async throws {
+        shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        _ = try await shop.operations.pause("pay", reason: "wrong amounts", as: .editor)
+        try await post(disabled: true)
+        #expect(try await shop.pause(of: "pay")?.storedParts == [])
+        try await post(disabled: false)
+        #expect(try await parts == [Pause.Part(reason: "wrong amounts")])
+    }
+
+    @Test(arguments: owned.map { [$0] } + [owned])
+    func `keep their owners in the list, and get them back from old text`(all: [Pause.Part]) throws
+    {
+        var pause = Pause(all, since: Workshop.start)
+        let job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))), pause: pause)
+        #expect(try JobDocument.decodeBody(JobDocument.encodeBody(job)).pause?.storedParts == all)
+        pause.storedParts = []
+        #expect(pause.parts == all)
+    }
+}
