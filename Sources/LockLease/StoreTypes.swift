@@ -291,7 +291,7 @@ package struct Grant: Equatable, Sendable {
 package struct Completion: Equatable, Sendable {
     package let run: RunID
     package let fence: Fence
-    package let state: RunState
+    package var state: RunState
     package let exit: ExitStatus?
     package let ending: RunEnding
     /// How long to wait before the next attempt, if the job's policy allows one.

@@ -27,7 +27,7 @@ extension NodeParts {
             let members = gossip.members
             look(at: members, &clock)
             compare(members, &zoneData)
-            lookAtDisk()
+            await lookAtDisk()
             await lookAtTenants(&offer)
             await loop.run {
                 for _ in 0..<Self.roundsPerLookAtHost where !Task.isCancelled {
@@ -68,7 +68,7 @@ extension NodeParts {
         flags[.sessionLost] = doubts.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
         let isOut = flags[.draining] || flags[.runnerSilent] || flags[.sessionLost]
-        await broker.setOpen(!isOut, as: name)
+        await broker.setOpen(dispatcher.isDiskWritable && !isOut, as: name)
     }
 
     /// Lets the dispatcher know who takes part in the race.
@@ -141,9 +141,11 @@ extension NodeParts {
         }
     }
 
-    private func lookAtDisk() {
+    private func lookAtDisk() async {
         let folder = settings.member.dataFolder
-        let isFull = DiskRoom.isScarce(at: folder, owing: DiskRoom.owed(by: "\(folder)/logs.db"))
+        let isScarce = DiskRoom.isScarce(at: folder, owing: DiskRoom.owed(by: "\(folder)/logs.db"))
+        if await !dispatcher.isDiskWritable || isScarce { await probeDisk(at: folder) }
+        let isFull = await !dispatcher.isDiskWritable || isScarce
         guard health.change({ $0.isDiskFull = isFull }).isDiskFull != isFull else { return }
         guard isFull else {
             return log.info("disk.has-room", ["folder": settings.member.dataFolder])
@@ -153,6 +155,24 @@ extension NodeParts {
             "next": "free some space, or have jobs keep less: keep.log, keep.runs",
         ]
         log.error("disk.full", fields)
+    }
+
+    /// Takes the node out of the race for as long as a file cannot be written in `folder`.
+    private func probeDisk(at folder: String) async {
+        let path = folder + "/disk-probe"
+        let wasWritable = await dispatcher.isDiskWritable
+        do throws(SystemError) {
+            defer { try? FileStore.remove(path) }
+            try FileStore.rewrite(path, with: Array(repeating: 1, count: 64 << 10), mode: 0o600)
+            await dispatcher.disk(isWritable: true)
+        } catch {
+            guard wasWritable else { return }
+            await dispatcher.disk(isWritable: false)
+            log.error(
+                "disk.out-of-race",
+                ["error": "\(error)", "effect": "this node takes no runs"]
+            )
+        }
     }
 
     /// Goes by a time zone database that was installed while this node runs.

@@ -259,7 +259,7 @@ struct Inspector {
         claimed[grant.run] = Claimed(record: record, digest: edit.digest, at: world.now)
     }
 
-    // MARK: Ends (I6)
+    // MARK: Ends (I6, I22)
 
     mutating func finished(
         _ completions: [Completion],
@@ -280,7 +280,29 @@ struct Inspector {
                 }
                 continue
             }
+            checkGivenBack(completion, outcome, claim.record, world)
             close(completion.run, completion.state, world)
+        }
+    }
+
+    /// A node gives back the runs that it has not begun, and no others.
+    private func checkGivenBack(
+        _ completion: Completion,
+        _ outcome: FinishOutcome,
+        _ run: RunRecord,
+        _ world: World
+    ) {
+        let hasBegun = startedRuns.contains(run.id)
+        // Nobody else can run a shard that belongs to one node.
+        if completion.state == .lost, !hasBegun, run.cause != .part(on: run.node) {
+            report("I22", run.name.name, "\(run.key) never began, and was dropped", world)
+        }
+        guard completion.state == .returned else { return }
+        if hasBegun { report("I22", run.name.name, "\(run.key) began, and was given back", world) }
+        let isWanted =
+            current(run.key.job)?.job != nil && world.store.model.run(run.id)?.kill == nil
+        if isWanted, outcome == .recorded(retry: nil) {
+            report("I22", run.name.name, "\(run.key) was given back to nobody", world)
         }
     }
 

@@ -82,6 +82,8 @@ package enum Mutant: String, CaseIterable, Sendable {
     case cancelByEarlierLook = "cancel-by-earlier-look"
     /// A timer whose node has died is taken for one that never began.
     case lostTimerReturned = "lost-timer-returned"
+    /// A run that its node has not started is reported as lost.
+    case unstartedRunLost = "unstarted-run-lost"
     /// Nobody looks at the timers that run.
     case timersNotAudited = "timers-not-audited"
 }

@@ -33,7 +33,7 @@ package enum MutationGate {
         case .staleRevisionTaken: [.edits, .delay]
         case .bodyNotCompared: [.forgery]
         case .deadSessionClaims: [.pause, .delay, .rate]
-        case .startWithoutTrust: [.pause, .points]
+        case .startWithoutTrust, .unstartedRunLost: [.pause, .points]
         case .futureTaken: [.wildClock]
         case .queueDropped: []
         case .silentSkip: [.power]

@@ -199,11 +199,9 @@ extension SimulatedNode {
                     let end = Completion(
                         run: grant.run,
                         fence: grant.fence,
-                        state: .lost,
+                        state: .returned,
                         exit: nil,
-                        ending: RunEnding(
-                            legacyText: "not started: its node has not heard of its claim"
-                        ),
+                        ending: RunEnding(Reasons.endings.neverStarted()),
                         retryDelay: .zero
                     )
                     completions.append((session, end))

@@ -228,6 +228,11 @@ extension World {
         _ completions: [Completion]
     ) -> [FinishOutcome] {
         var (session, completions) = (session, completions)
+        if mutant == .unstartedRunLost {
+            for index in completions.indices where completions[index].state == .returned {
+                completions[index].state = .lost
+            }
+        }
         if mutant == .finishWithoutFence {
             for completion in completions { store.model.forgeOpen(completion.run) }
             if let run = completions.first.flatMap({ store.model.run($0.run) }) {

@@ -19,6 +19,7 @@ import Testing
         (.onlyFirstClaims, "", 1),
         (.silentSkip, "", 1),
         (.noTakeover, "", 3),
+        (.unstartedRunLost, "I22", 1),
         (.retryGuessed, "A", 1),
         (.partForWhole, "A", 1),
         (.sendingForgotten, "A", 1),

@@ -177,6 +177,7 @@ export default {
   'no-rows': '任务无事可做（没有数据行）',
   'nothing-to-do': '任务无事可做（{exit}）',
   'never-started': '从未启动',
+  'journal-unwritable': '未启动，因为其节点无法写入磁盘：{why}',
   'not-started': '未启动：{why}',
   'timed-out': '超过了超时时间 {timeout:length}',
   killed: '被 {author} 终止',

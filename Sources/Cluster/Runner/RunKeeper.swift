@@ -257,7 +257,7 @@ package actor RunKeeper {
     }
 
     /// Lets runs start and go on for `grace`, ends the rest, and returns when all are reported
-    /// and their logs closed; orders that come later are reported as `lost`.
+    /// and their logs closed; orders that come later are given back.
     ///
     /// Takes at most `grace`, the longest grace between TERM and KILL, and half a minute.
     /// Logs that are not closed by then are left to the next life.
@@ -347,15 +347,14 @@ package actor RunKeeper {
     private func launch(_ run: RunID) {
         guard let order = runs[run]?.order else { return }
         guard isTrusted(order) else {
-            handle(.sessionLost(grace: nil), for: run)
-            return handle(.startFailed("not started: its session is trusted no longer"), for: run)
+            let why = Reasons.endings.notStarted("its node has not reached the store in time")
+            return handle(.declined(why), for: run)
         }
         do throws(SystemError) {
             try journal.intend(order)
         } catch {
             // Without a note its processes could outlive us unknown.
-            handle(.startFailed("\(error); a run is not started without a note of it"), for: run)
-            return
+            return handle(.declined(Reasons.endings.journalUnwritable("\(error)")), for: run)
         }
         let tenantHost: TenantHost
         let secrets: [String: String]

@@ -117,6 +117,8 @@ extension RunMachine {
         /// Instead of these two: a former runner has started it in an application, and is gone.
         case inherited
         case startFailed(String)
+        /// This node has not tried to start it, for a reason that is not the job's fault.
+        case declined(Reason)
         /// The main process exited, or the request is over.
         case ended(Ending)
         /// Nobody can print any more.

@@ -95,6 +95,8 @@ package struct RunMachine: Equatable, Sendable {
             guard phase == .starting else { return [] }
             ending = .failed(why)
             return [.note(why)] + finish()
+        case .declined(let why):
+            return phase == .starting ? giveBack(because: why) : []
         case .ended(let ending):
             return ended(ending, at: now)
         case .outputClosed:
@@ -120,6 +122,12 @@ package struct RunMachine: Equatable, Sendable {
         }
     }
 
+    /// Finishes a run whose task has not begun, so that any node can start it.
+    private mutating func giveBack(because why: Reason) -> [Action] {
+        phase = .finished
+        return [.note(why.text), .finish(.returned, nil, RunEnding(why))]
+    }
+
     /// Lets go of a task that outlives this node, if `event` would end another.
     private mutating func leave(at event: Event) -> [Action]? {
         guard rules.outlivesNode else { return nil }
@@ -128,6 +136,7 @@ package struct RunMachine: Equatable, Sendable {
         case .sessionLost: cause = reason(for: .sessionLost)
         case .shutdown: cause = reason(for: .shutdown)
         case .handOver: cause = .relaying("its node is drained, or may watch it no longer")
+        case .declined(let why): cause = why
         case .ended(.unreachable(let why)): cause = .relaying(why)
         case .startFailed(let why) where rules.isAdopted: cause = .relaying(why)
         case .granted, .started, .inherited, .startFailed, .ended, .outputClosed, .treeGone,
@@ -198,6 +207,8 @@ package struct RunMachine: Equatable, Sendable {
         if ending == nil, stop == nil { stop = cause }
         if state(for: cause) != .lost { isUnwanted = true }
         switch phase {
+        case .idle where !isUnwanted:
+            return giveBack(because: reason(for: cause))
         case .idle:
             return [.note(reason(for: cause).text)] + finish()
         case .starting:

@@ -115,7 +115,7 @@ package enum RunState: String, CaseIterable, Hashable, Sendable {
     case lost
     /// Its task said that there was nothing to do.
     case skipped
-    /// No worker took it, so nothing ran; the next attempt counts against no limit.
+    /// It was given back before its task began; the next attempt counts against no limit.
     case returned
 
     package var isOpen: Bool { self == .open }

@@ -44,8 +44,8 @@ struct TimerDispatch: Sendable {
     var alarm: MonotonicInstant?
     /// The job of each open run.
     var runs: [RunID: UID] = [:]
-    /// The last claims whose answers never came: what they have won has not been started.
-    var doubts: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
+    /// When a claim last went without an answer: what it has won has not been started.
+    var lastDoubt: MonotonicInstant?
 }
 
 extension DispatchMachine {
@@ -72,9 +72,7 @@ extension DispatchMachine {
         case .claimed(let job, let outcome, let definition):
             return start(outcome, of: job, definition, at: now)
         case .failed(let job, let isUnknown):
-            if isUnknown, let claim = timers.queues.claim(of: job) {
-                timers.doubts = (timers.doubts + [(claim.nonce, now.monotonic)]).suffix(1_000)
-            }
+            if isUnknown, timers.queues.claim(of: job) != nil { timers.lastDoubt = now.monotonic }
             timers.queues.fail(job, at: now)
             return schedule(.slots(free: freeSlots), at: now)
         case .audited(let job, let running): return audit(running, of: job).map(Action.timers)
@@ -145,7 +143,7 @@ extension DispatchMachine {
 
     /// Whether a claim without an answer may have won timers, which only this node can give back.
     func hasDoubts(at now: Moment) -> Bool {
-        timers.doubts.last.map { $0.at.duration(to: now.monotonic) < Self.doubtTime } == true
+        timers.lastDoubt.map { $0.duration(to: now.monotonic) < Self.doubtTime } == true
     }
 
     private mutating func take(_ census: TimerCensus, at now: Moment) -> [Action] {
@@ -180,19 +178,13 @@ extension DispatchMachine {
                 if let order = attempt.kill { actions.append(.kill(order)) }
             } else if nonce != timers.queues.claim(of: job)?.nonce {
                 // If it has ended here meanwhile, its true end is ahead of this one, and stands.
-                let state: RunState =
-                    timers.doubts.contains { $0.nonce == nonce } ? .returned : .lost
-                let reason =
-                    state == .lost ? Reasons.endings.runnerEnded() : Reasons.endings.neverStarted()
-                actions.append(
-                    .close(
-                        job,
-                        TimerEnd(
-                            Completion(losing: attempt, as: state, because: reason),
-                            of: key
-                        )
-                    )
+                // Otherwise it never began, by the reasoning of `ForgottenRuns`.
+                let end = Completion(
+                    losing: attempt,
+                    as: .returned,
+                    because: Reasons.endings.neverStarted()
                 )
+                actions.append(.close(job, TimerEnd(end, of: key)))
             }
         }
         return actions
@@ -230,7 +222,7 @@ extension DispatchMachine {
             if let why = isTrusted
                 ? (grant.digest == definition.digest ? nil : .differs) : Refusal.untrusted
             {
-                actions += refuse(grant, why, as: .returned, at: now)
+                actions += refuse(grant, why, at: now)
             } else if let report = definition.spec.failure(ofInputsOf: grant) {
                 actions += end(report, at: now)
             } else {

@@ -25,6 +25,8 @@ package struct DispatchMachine: Sendable {
         case trusted(SessionID?, until: MonotonicInstant?)
         /// Whether this node takes no new runs.
         case draining(Bool)
+        /// Whether the runner has room for its journal, without which it starts nothing.
+        case disk(isWritable: Bool)
         /// This node is leaving: it is drained, whatever the list says from now on.
         case stopping
         /// Runs of this node's former life that are still under way.
@@ -112,6 +114,7 @@ package struct DispatchMachine: Sendable {
     private var approvals: Set<RunID> = []
     private var sticky = StickyOutlines()
     private var isDraining = false
+    private(set) var isDiskWritable = true
     private(set) var isStopping = false
     package private(set) var session: SessionID?
     private var trustedUntil: MonotonicInstant?
@@ -150,6 +153,9 @@ package struct DispatchMachine: Sendable {
         case .draining(let isDraining):
             self.isDraining = isDraining || isStopping
             return schedule(.slots(free: freeSlots), at: now)
+        case .disk(let isWritable):
+            isDiskWritable = isWritable
+            return schedule(.slots(free: freeSlots), at: now)
         case .stopping:
             isStopping = true
             return take(.draining(true), at: now)
@@ -157,6 +163,10 @@ package struct DispatchMachine: Sendable {
             for order in orders { adopt(order) }
             return schedule(.slots(free: freeSlots), at: now)
         case .ended(let reports):
+            let unwritable = Reasons.endings.journalUnwritable.code
+            if reports.contains(where: { $0.ending.facts?.reason.code == unwritable }) {
+                isDiskWritable = false
+            }
             let ends = reports.compactMap { close($0) }
             return ends.isEmpty ? [] : ends + schedule(.slots(free: freeSlots), at: now)
         case .defined(let id, let found): return define(id, found, at: now)
@@ -215,7 +225,8 @@ package struct DispatchMachine: Sendable {
         triggers.count { scheduler.endOfPause(holding: $0, at: now) != nil }
     }
 
-    var freeSlots: Int { isDraining ? 0 : max(0, slots - takenSlots - timers.queues.reserved) }
+    var freeSlots: Int { takesRuns ? max(0, slots - takenSlots - timers.queues.reserved) : 0 }
+    private var takesRuns: Bool { !isDraining && isDiskWritable }
     private var takenSlots: Int { openRuns.count - min(approvals.count, Self.freeApprovals) }
 
     // MARK: The scheduler's wishes
@@ -344,7 +355,7 @@ package struct DispatchMachine: Sendable {
     private mutating func advance(_ lane: CommitLane, at now: Moment) -> [Action] {
         guard lanes[lane] != nil else { return [] }
         // What it won could not be started.
-        let mayClaim = isTrusted(at: now.monotonic) && !isDraining
+        let mayClaim = isTrusted(at: now.monotonic) && takesRuns
         let dropped = mayClaim ? [] : dropWaiting(in: lane, at: now)
         lanes[lane]?.removeFirst()
         guard let id = lanes[lane]?.first, let next = requests[id] else {
@@ -423,18 +434,18 @@ package struct DispatchMachine: Sendable {
         return isTrusted(at: now) ? nil : .untrusted
     }
 
-    /// Reports a granted run that was never started.
+    /// Gives back a granted run that was never started.
     mutating func refuse(
         _ grant: Grant,
         _ why: Refusal,
-        as state: RunState = .lost,
         at now: Moment
     ) -> [Action] {
         let report = RunReport(
             run: grant.run,
             key: grant.key,
             fence: grant.fence,
-            state: state,
+            // No other node can run the shard of a node that is away.
+            state: why == .ownerAway ? .lost : .returned,
             exit: nil,
             ending: RunEnding(Reasons.endings.notStarted(why.rawValue))
         )
@@ -478,8 +489,7 @@ package struct EndedRun: Sendable {
             state: report.state,
             exit: report.exit,
             ending: report.ending,
-            retryDelay: report.retry
-                ?? retries.delay(beforeAttempt: report.key.attempt + 1, chance: chance)
+            retryDelay: report.retry ?? delay(chance: chance)
         )
         completion.results = report.results
         completion.dropped = report.dropped
@@ -487,6 +497,15 @@ package struct EndedRun: Sendable {
         completion.lane = lane
         completion.isFinal = completion.retryDelay < .zero
         return completion
+    }
+
+    private func delay(chance: Double) -> Duration {
+        let attempt = report.key.attempt
+        guard report.state == .returned else {
+            return retries.delay(beforeAttempt: attempt + 1, chance: chance)
+        }
+        // A node that gives the same run back again and again must not flood the store.
+        return .seconds(min(attempt - 1, 10))
     }
 }
 

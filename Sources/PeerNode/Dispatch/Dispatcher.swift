@@ -157,6 +157,13 @@ package actor Dispatcher: ListHolder {
         handle(.draining(isDraining))
     }
 
+    /// Whether this node claims runs, as far as its disk is concerned.
+    var isDiskWritable: Bool { machine.isDiskWritable }
+
+    func disk(isWritable: Bool) {
+        handle(.disk(isWritable: isWritable))
+    }
+
     /// Stops claiming for good.
     func beginStop() {
         handle(.stopping)

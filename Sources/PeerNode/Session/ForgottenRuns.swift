@@ -4,9 +4,11 @@ internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Reports what was claimed and never ordered, and so was not started.
+/// Gives back what was claimed and never ordered, and so was not started.
 ///
 /// The node's former life may have claimed it, or an error may have hidden that a claim was made.
+/// Such a run has surely not begun: the runner's journal has every run from before its start until
+/// the store has its end, and a session is never resumed after a reboot, which could lose that file.
 struct ForgottenRuns: Sendable {
     let store: any LeaseStore
     /// The session that lives, as far as is known here; `nil`: none yet.
@@ -84,7 +86,7 @@ struct ForgottenRuns: Sendable {
         var completion = Completion(
             run: record.id,
             fence: record.fence,
-            state: .lost,
+            state: .returned,
             exit: nil,
             ending: RunEnding(Reasons.endings.notStarted(reason)),
             retryDelay: .zero

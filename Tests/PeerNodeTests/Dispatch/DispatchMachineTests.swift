@@ -203,7 +203,7 @@ import Vocabulary
         #expect(try !claims(of: .shell(ShellTask(command: "true"))))
     }
 
-    @Test func `what differs from the store's copy is reported as lost, the rest starts`() throws {
+    @Test func `what differs from the store's copy is given back, the rest starts`() throws {
         var node = Node()
         let id = try node.firstClaim()
         _ = node.at(60.1, .defined(id, node.definitions([Self.a, Self.b])))
@@ -221,10 +221,23 @@ import Vocabulary
         #expect(
             told == [
                 "start run \(Self.b.text)", "refuse run \(Self.a.text): differs",
-                "finish run \(Self.a.text) lost",
+                "finish run \(Self.a.text) returned",
             ]
         )
         #expect(node.openCount == 1)
+    }
+
+    @Test func `a node that cannot write its journal claims nothing until it can`() throws {
+        var node = Node { $0.retries.backoff = .seconds(60) }
+        let id = try node.sentClaim()
+        _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
+        let ending = RunEnding(Reasons.endings.journalUnwritable("no space"))
+        let actions = node.at(60.3, .ended([RunReport(grant(Self.a), .returned, nil, ending)]))
+        let ends = actions.compactMap { if case .finish(let run) = $0 { run } else { nil } }
+        #expect(ends.map { $0.completion(chance: 0.5).retryDelay } == [.zero])
+        let whileFull = node.at(120.1, .heard(.deadlineReached)).filter(\.isDefine)
+        let afterwards = node.at(120.2, .disk(isWritable: true)).filter(\.isDefine)
+        #expect(whileFull.isEmpty && !afterwards.isEmpty)
     }
 
     @Test func `what a former session has won is not started`() throws {

@@ -78,7 +78,7 @@ import Vocabulary
         runs.interval = .milliseconds(1)
         await runs.close(of: HeldStore.session)
         #expect(told.withLock { $0.map(\.run) } == [RunID("01FORGOTTEN")])
-        #expect(told.withLock { $0.map(\.state) } == [.lost])
+        #expect(told.withLock { $0.map(\.state) } == [.returned])
     }
 
     @Test func `what ends while it is looked for is not forgotten`() async {

@@ -14,6 +14,10 @@ package final class EndingReasons: Catalogue {
     )
     package let neverStarted = PlainSentence("never-started", "it was never started")
     package let notStarted = Sentence<String>("not-started", "not started: {why}")
+    package let journalUnwritable = Sentence<String>(
+        "journal-unwritable",
+        "not started, because its node cannot write to its disk: {why}"
+    )
     package let pullFailed = Sentence<String, String>(
         "pull-failed",
         "the image {image} could not be pulled: {why}"
