@@ -224,8 +224,8 @@ package protocol LeaseStore: Sendable {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict]
-    /// At most `limit` triggers that may be claimed now, and when the next one comes due.
-    func triggerOutlook(limit: Int) async throws(StoreError) -> TriggerOutlook
+    /// The first triggers of every job that may be claimed now, and when the next one comes due.
+    func triggerOutlook(perJob limit: Int) async throws(StoreError) -> TriggerOutlook
     /// Every trigger of `job` that nobody has claimed, oldest instant first, due or not.
     func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger]
     /// Triggers that nobody has claimed, those that may start soonest first.

@@ -18,10 +18,77 @@ package struct TriggerOutlook: Equatable, Sendable {
     }
 }
 
+/// Starts of one job that wait for the same things, so that the first few stand for all.
+private struct StartQueue: Hashable {
+    enum Kind: Hashable {
+        /// These pass a pause.
+        case manual
+        /// These pass the overlap policy, and may be bound to a node.
+        case shards(on: NodeName?)
+        /// These start one by one.
+        case backfillOfFlow
+        case other
+    }
+
+    let job: UID
+    let kind: Kind
+
+    init(_ cause: Cause, of job: JobCursor) {
+        self.job = job.uid
+        kind =
+            switch cause {
+            case .manual: .manual
+            case .part(let node): .shards(on: node)
+            case .backfill where job.gate.flow != nil: .backfillOfFlow
+            case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill, .after,
+                .timer:
+                .other
+            }
+    }
+
+    /// How many of them could start now.
+    func room(in job: JobCursor) -> Int {
+        switch kind {
+        case .shards: .max
+        case .backfillOfFlow: min(1, job.capacity - job.open)
+        case .manual, .other: job.capacity - job.open
+        }
+    }
+}
+
 extension StoreModel {
-    func triggerOutlook(limit: Int, at now: Instant) -> TriggerOutlook {
+    /// The first due triggers of each queue of each job, as far as the job has room; oldest first.
+    ///
+    /// There is no limit on the total, so no backlog can hide the starts of another job. In a job
+    /// with a flow, further attempts go first, because the other starts may be waiting for them.
+    package func dueTriggers(perJob limit: Int, at now: Instant) -> [Trigger] {
+        guard !pending.isEmpty else { return [] }
+        var queues: [StartQueue: [Trigger]] = [:]
+        for trigger in pending.values.lazy.map(\.trigger) where trigger.notBefore <= now {
+            guard let job = jobs[trigger.key.job]?.cursor, !job.isDeleted, job.admits(trigger.cause)
+            else { continue }
+            queues[StartQueue(trigger.cause, of: job), default: []].append(trigger)
+        }
+        func isOlder(_ one: Trigger, _ other: Trigger) -> Bool {
+            (one.notBefore, one.id) < (other.notBefore, other.id)
+        }
+        var listed: [Trigger] = []
+        for (queue, triggers) in queues {
+            guard let job = jobs[queue.job]?.cursor else { continue }
+            var ordered = triggers.sorted(by: isOlder)
+            if job.gate.flow != nil {
+                ordered =
+                    ordered.filter(\.cause.isFurtherAttempt)
+                    + ordered.filter { !$0.cause.isFurtherAttempt }
+            }
+            listed += ordered.prefix(max(0, min(limit, queue.room(in: job))))
+        }
+        return listed.sorted(by: isOlder)
+    }
+
+    package func triggerOutlook(perJob limit: Int, at now: Instant) -> TriggerOutlook {
         TriggerOutlook(
-            due: dueTriggers(limit: limit, at: now),
+            due: dueTriggers(perJob: limit, at: now),
             next: pending.values.map(\.trigger.notBefore).filter { $0 > now }.min(),
             clock: now
         )
@@ -30,7 +97,7 @@ extension StoreModel {
 
 extension LeaseStore {
     /// The triggers that may be claimed now, for a caller that does not wait for the next.
-    package func dueTriggers(limit: Int) async throws(StoreError) -> [Trigger] {
-        try await triggerOutlook(limit: limit).due
+    package func dueTriggers(perJob limit: Int) async throws(StoreError) -> [Trigger] {
+        try await triggerOutlook(perJob: limit).due
     }
 }

@@ -26,7 +26,7 @@ extension World {
 
     private func look(at trigger: Trigger, number: Int) {
         guard !triggerWaits.known.contains(trigger.id),
-            store.model.triggerOutlook(limit: .max, at: storeClock).due.contains(trigger)
+            store.model.triggerOutlook(perJob: .max, at: storeClock).due.contains(trigger)
         else { return }
         guard number == Self.looks else {
             return after(1_000, "unheard") { [unowned self] in

@@ -89,10 +89,10 @@ extension World {
     }
 
     private func triggerOutlook() -> TriggerOutlook {
-        var outlook = store.model.triggerOutlook(limit: TriggerMachine.limit, at: storeClock)
+        var outlook = store.model.triggerOutlook(perJob: TriggerMachine.limit, at: storeClock)
         if mutant == .triggersByTwoClocks {
             let later = storeClock.advanced(by: .milliseconds(2 * draw(store.latency)))
-            outlook.next = store.model.triggerOutlook(limit: 0, at: later).next
+            outlook.next = store.model.triggerOutlook(perJob: 0, at: later).next
         }
         return outlook
     }

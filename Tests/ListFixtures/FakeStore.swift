@@ -122,7 +122,9 @@ extension FakeStore {
         author: String,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> [BackfillVerdict] { throw nothing }
-    package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook { throw nothing }
+    package func triggerOutlook(perJob limit: Int) throws(StoreError) -> TriggerOutlook {
+        throw nothing
+    }
     package func waitingTriggers(of _: UID) throws(StoreError) -> [Trigger] { throw nothing }
     package func waitingTriggers(in _: String?, limit _: Int) throws(StoreError) -> [Trigger] {
         throw nothing

@@ -210,7 +210,7 @@ final class Bench: Sendable {
         )
     }
 
-    func due() async throws -> [Trigger] { try await store.dueTriggers(limit: 100) }
+    func due() async throws -> [Trigger] { try await store.dueTriggers(perJob: 100) }
 
     func order(_ run: RunID) -> KillOrder {
         KillOrder(run: run, author: "ann", grace: .seconds(3), requestedAt: clock.now)

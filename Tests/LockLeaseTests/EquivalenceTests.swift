@@ -314,7 +314,7 @@ private struct Pair {
     }
 
     private mutating func claimTrigger() async throws -> (String, Call) {
-        let all = await model.triggerOutlook(limit: 100).due
+        let all = await model.triggerOutlook(perJob: 100).due
         let id = TriggerID(Int64.random(in: 1...30, using: &random))
         let chosen = all.randomElement(using: &random)
         guard let job = jobs.first(where: { $0.uid == chosen?.key.job }) ?? jobs.first else {
@@ -430,7 +430,7 @@ private struct Pair {
             filter.limit = 10_000
             parts.append("\(try await store.runs(filter))")
             parts.append("\(try await store.lastFailures(in: "default"))")
-            parts.append("\(try await store.triggerOutlook(limit: 1_000))")
+            parts.append("\(try await store.triggerOutlook(perJob: 1_000))")
             parts.append("\(try await store.pulse())")
             let head = list.position.revision
             let floor = Revision(epoch: head.epoch, sequence: max(10, head.sequence) - 10)

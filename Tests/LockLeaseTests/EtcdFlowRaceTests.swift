@@ -170,7 +170,7 @@ import Vocabulary
             )
             _ = try await fast.commit([edit], id: flows.bench.request(), author: "ann")
         }
-        let due = try await flows.bench.store.dueTriggers(limit: 1_000).map(\.name.name)
+        let due = try await flows.bench.store.dueTriggers(perJob: 1_000).map(\.name.name)
         #expect(due.count == count + 1 && !due.contains(last.key.name))
         #expect(try await flows.skips(last.key.name) == [.paused])
     }

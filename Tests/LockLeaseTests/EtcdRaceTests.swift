@@ -265,7 +265,7 @@ import Vocabulary
         let ids = [try #require(first).id, second.id]
         #expect(ids[0] != ids[1])
         #expect(try await fast.pulse().triggers >= 2)
-        #expect(try await fast.dueTriggers(limit: 10).map(\.id) == ids.sorted())
+        #expect(try await fast.dueTriggers(perJob: 10).map(\.id) == ids.sorted())
     }
 
     @Test func `expires no session that has renewed by then`() async throws {

@@ -65,7 +65,7 @@ struct FlowBench {
     /// Claims all triggers that are due, or those of one job.
     @discardableResult
     func take(_ name: String? = nil) async throws -> [Grant] {
-        let due = try await bench.store.dueTriggers(limit: 1_000).filter {
+        let due = try await bench.store.dueTriggers(perJob: 1_000).filter {
             $0.name.name == name ?? $0.name.name
         }
         return try await claim(due.map { bench.item(try #require(jobs[$0.name.name]), $0) })

@@ -206,6 +206,26 @@ import Vocabulary
         bench.clock.advance(by: .milliseconds(1))
         _ = try await bench.store.trigger(one.key, id: bench.request(), author: "ann")
         try await bench.finish(session, grant)
-        #expect(try await bench.store.dueTriggers(limit: 2).map(\.name) == [many.key, one.key])
+        #expect(try await bench.store.dueTriggers(perJob: 2).map(\.name) == [many.key, one.key])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is listed behind a backlog that the store sees no reason for`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let bench = try Bench(backEnd)
+        var expected: [Trigger] = []
+        for (name, count) in [("stuck", 5), ("also-stuck", 3), ("new", 1)] {
+            let job = try await bench.put(name, gate: Bench.gate(.allow(limit: nil)))
+            for number in 1...count {
+                let start = try await bench.store.trigger(
+                    job.key,
+                    id: bench.request(),
+                    author: "ann"
+                )
+                if number <= 2 { expected.append(start) }
+            }
+        }
+        #expect(try await bench.store.dueTriggers(perJob: 2) == expected)
     }
 }

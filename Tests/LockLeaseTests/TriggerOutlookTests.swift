@@ -17,7 +17,7 @@ import Vocabulary
         bench.clock.step = .milliseconds(1)
         for early in 0...4 {
             bench.clock.set(to: due.advanced(by: .milliseconds(-early)))
-            let outlook = try await bench.store.triggerOutlook(limit: 10)
+            let outlook = try await bench.store.triggerOutlook(perJob: 10)
             #expect(outlook.due.count == (outlook.clock < due ? 0 : 1), "\(early) ms early")
             #expect(outlook.next == (outlook.clock < due ? due : nil), "\(early) ms early")
         }

@@ -237,7 +237,7 @@ extension ClusterYard {
             try await chain.pass(.succeeded, .failed)
             async let waited = desk.rota("run retry load --graph --wait")
             try await requireEventually {
-                try await !desk.yard.store.dueTriggers(limit: 9).isEmpty
+                try await !desk.yard.store.dueTriggers(perJob: 9).isEmpty
             }
             try await chain.pass(.succeeded)
             #expect(await waited.code == .runFailed)
@@ -287,7 +287,7 @@ extension ClusterYard {
             }
             for _ in 1...2 {
                 try await requireEventually {
-                    try await !desk.yard.store.dueTriggers(limit: 9).isEmpty
+                    try await !desk.yard.store.dueTriggers(perJob: 9).isEmpty
                 }
                 try await chain.pass(.succeeded)
             }

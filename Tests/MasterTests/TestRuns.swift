@@ -66,7 +66,7 @@ struct TestRuns {
         var items: [ClaimItem] = []
         var chance = SystemRandomNumberGenerator()
         let now = yard.master.parts.clock.now
-        for trigger in try await yard.store.dueTriggers(limit: 100) {
+        for trigger in try await yard.store.dueTriggers(perJob: 100) {
             let job = try await yard.master.parts.operations.editor.current(trigger.name)
             let subject = ClaimItem.Subject.trigger(trigger.id, run: .make(at: now, using: &chance))
             let revision = try #require(job?.revision)

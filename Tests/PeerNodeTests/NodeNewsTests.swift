@@ -158,7 +158,7 @@ private final class SlowStore: PartialStore {
     /// How often it was asked for triggers.
     var asked: Int { count.withLock { $0 } }
 
-    func triggerOutlook(limit: Int) async -> TriggerOutlook {
+    func triggerOutlook(perJob limit: Int) async -> TriggerOutlook {
         count.withLock { $0 += 1 }
         await gate.opened()
         return TriggerOutlook(due: [], next: nil, clock: .epoch)

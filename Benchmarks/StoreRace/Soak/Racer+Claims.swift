@@ -40,7 +40,7 @@ extension Racer {
             items.append(item)
             for run in item.plannedRuns { plans[run] = job }
         }
-        for trigger in try await store.dueTriggers(limit: 20) {
+        for trigger in try await store.dueTriggers(perJob: 20) {
             guard let job = jobs.first(where: { $0.uid == trigger.key.job }) else { continue }
             let run = RunID.make(at: now, using: &random)
             plans[run] = job

@@ -1,7 +1,7 @@
 // Claims: which, when, how many; and what follows from their outcomes.
 
 internal import LockLease
-package import Vocabulary
+internal import Vocabulary
 
 extension SchedulerMachine {
     /// So often a start that a pause holds back looks whether that has been ended early.
@@ -158,7 +158,7 @@ extension SchedulerMachine {
     }
 
     /// The end of the pause that holds `trigger` back; the store knows only of pauses without one.
-    package func endOfPause(holding trigger: Trigger, at now: Instant) -> Instant? {
+    private func endOfPause(holding trigger: Trigger, at now: Instant) -> Instant? {
         guard trigger.cause.waitsInPause, let slot = jobs.slot(of: trigger.key.job) else {
             return nil
         }

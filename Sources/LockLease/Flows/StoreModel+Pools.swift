@@ -213,7 +213,7 @@ extension StoreModel {
         let free = members.reduce(limit) { $0 - (jobs[$1]?.cursor.open ?? 0) }
         guard free > 0 else { return (free, [], use) }
         use.lapsed = use.lapsed.filter { $1.duration(to: now) < PoolUse.lapse }
-        let ahead = dueTriggers(limit: .max, at: now).filter { rival in
+        let ahead = dueTriggers(perJob: .max, at: now).filter { rival in
             members.contains(rival.key.job) && use.lapsed[rival.key.job.text] == nil
                 && goesFirst(rival, jobs[rival.key.job]?.cursor.flow.priority ?? 0)
         }

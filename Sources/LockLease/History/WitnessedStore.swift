@@ -280,9 +280,9 @@ extension WitnessedStore {
         }
     }
 
-    package func triggerOutlook(limit: Int) async throws(StoreError) -> TriggerOutlook {
+    package func triggerOutlook(perJob limit: Int) async throws(StoreError) -> TriggerOutlook {
         try await reading { store async throws(StoreError) in
-            try await store.triggerOutlook(limit: limit)
+            try await store.triggerOutlook(perJob: limit)
         }
     }
 

@@ -175,8 +175,8 @@ package actor InMemoryLeaseStore: LeaseStore {
         }
     }
 
-    package func triggerOutlook(limit: Int) -> TriggerOutlook {
-        model.triggerOutlook(limit: limit, at: clock())
+    package func triggerOutlook(perJob limit: Int) -> TriggerOutlook {
+        model.triggerOutlook(perJob: limit, at: clock())
     }
 
     package func waitingTriggers(of job: UID) -> [Trigger] {

@@ -168,8 +168,8 @@ package struct ModelStore: Sendable {
         try model.backfill(order, id: id, author: author, at: now)
     }
 
-    package func triggerOutlook(limit: Int, at now: Instant) -> TriggerOutlook {
-        model.triggerOutlook(limit: limit, at: now)
+    package func triggerOutlook(perJob limit: Int, at now: Instant) -> TriggerOutlook {
+        model.triggerOutlook(perJob: limit, at: now)
     }
 
     package mutating func carryOut(

@@ -282,41 +282,6 @@ extension StoreModel {
         return instant
     }
 
-    /// Of each job no more than it has room for, the oldest first.
-    ///
-    /// A start may be held back for long: by a pause with an end, or while another instant is in
-    /// its job's chain. So starts by hand are counted apart from the others. Of a job with a flow,
-    /// further attempts go first, and one start of its backfills is listed apart as well.
-    package func dueTriggers(limit: Int, at now: Instant) -> [Trigger] {
-        guard !pending.isEmpty else { return [] }
-        let due = pending.values.map(\.trigger).filter { $0.notBefore <= now }
-            .sorted { ($0.notBefore, $0.id) < ($1.notBefore, $1.id) }
-        func goesFirst(_ trigger: Trigger) -> Bool {
-            trigger.cause.isFurtherAttempt && jobs[trigger.key.job]?.cursor.gate.flow != nil
-        }
-        var places: [UID: Int] = [:]
-        var placesByHand: [UID: Int] = [:]
-        var backfilled: Set<UID> = []
-        let listed = (due.filter(goesFirst) + due.filter { !goesFirst($0) }).filter { trigger in
-            guard let job = jobs[trigger.key.job]?.cursor, job.admits(trigger.cause) else {
-                return false
-            }
-            if trigger.cause.isPart { return true }
-            let room = job.capacity - job.open
-            if trigger.cause.isBackfill, job.gate.flow != nil {
-                return backfilled.insert(job.uid).inserted && room > 0
-            }
-            if case .manual = trigger.cause {
-                placesByHand[job.uid, default: 0] += 1
-                return placesByHand[job.uid, default: 0] <= room
-            }
-            places[job.uid, default: 0] += 1
-            return places[job.uid, default: 0] <= room
-        }
-        let ids = Set(listed.map(\.id))
-        return Array(due.filter { ids.contains($0.id) }.prefix(max(0, limit)))
-    }
-
     package func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {
         let waiting = pending.values.map(\.trigger)
             .filter { tenant == nil || $0.name.tenant == tenant }

@@ -221,10 +221,6 @@ package struct DispatchMachine: Sendable {
     package var scheduling: SchedulerStatus { scheduler.status }
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
-    package func countHeldByPauses(_ triggers: [Trigger], at now: Instant) -> Int {
-        triggers.count { scheduler.endOfPause(holding: $0, at: now) != nil }
-    }
-
     var freeSlots: Int { takesRuns ? max(0, slots - takenSlots - timers.queues.reserved) : 0 }
     private var takesRuns: Bool { !isDraining && isDiskWritable }
     private var takenSlots: Int { openRuns.count - min(approvals.count, Self.freeApprovals) }

@@ -129,11 +129,8 @@ package actor Dispatcher: ListHolder {
         handle(.heard(.workers(slots)))
     }
 
-    /// Answers how many of them wait for a pause to end.
-    @discardableResult
-    package func triggers(_ triggers: [Trigger]) -> Int {
+    package func triggers(_ triggers: [Trigger]) {
         handle(.heard(.triggers(triggers)))
-        return machine.countHeldByPauses(triggers, at: SystemClock.wall)
     }
 
     package func settled(_ notes: [SettledNote]) {

@@ -18,7 +18,7 @@ package struct TriggerMachine: Sendable {
     }
 
     package enum Action: Equatable, Sendable {
-        /// Ask the store for its outlook, with ``TriggerMachine/wanted``.
+        /// Ask the store for its outlook, with ``TriggerMachine/limit``.
         case ask
         /// Hand the scheduler all that may be claimed.
         case list([Trigger])
@@ -30,27 +30,17 @@ package struct TriggerMachine: Sendable {
         case asking(since: MonotonicInstant, isOutdated: Bool)
     }
 
-    /// How many triggers are asked for at once, while pauses hold none back.
-    package static let limit = 1_000
+    /// How many triggers of each job are asked for at once.
+    package static let limit = 250
     private static let pauseAfterFailure = Duration.milliseconds(200)
     /// After an answer that could not hold all: the rest comes up as these are done with.
     private static let pauseAfterFullAnswer = Duration.seconds(1)
     /// While any trigger waits, since nothing tells of a step of the store's clock.
     private static let longestPause = Duration.seconds(10)
 
-    /// How many triggers the next question is to ask for.
-    package private(set) var wanted = Self.limit
     private var phase = Phase.idle(alarm: nil)
 
     package init() {}
-
-    /// Notes how many of the triggers just listed wait for a pause to end.
-    ///
-    /// The store knows nothing of a pause with an end, and lists the oldest first. So the question
-    /// grows until it reaches what stands behind them.
-    package mutating func note(heldByPauses count: Int) {
-        wanted = Self.limit + 2 * count
-    }
 
     /// Takes in what happened at `now`, and says what the shell is to do, in this order.
     package mutating func handle(_ event: Event, at now: MonotonicInstant) -> [Action] {
@@ -91,7 +81,9 @@ package struct TriggerMachine: Sendable {
     /// How long `outlook` holds if the store tells of no change; `nil`: for ever.
     private func pause(after outlook: TriggerOutlook) -> Duration? {
         guard !outlook.due.isEmpty || outlook.next != nil else { return nil }
-        let most = outlook.due.count < wanted ? Self.longestPause : Self.pauseAfterFullAnswer
+        let counts = Dictionary(outlook.due.lazy.map { ($0.key.job, 1) }, uniquingKeysWith: +)
+        let isWhole = counts.values.allSatisfy { $0 < Self.limit }
+        let most = isWhole ? Self.longestPause : Self.pauseAfterFullAnswer
         return outlook.next.map { min(most, outlook.clock.duration(to: $0)) } ?? most
     }
 }

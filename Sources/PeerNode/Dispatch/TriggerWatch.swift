@@ -15,13 +15,11 @@ struct TriggerWatch: Sendable {
     func end() { events.close() }
 
     /// Watches until ``end()``, or until the surrounding task is cancelled.
-    ///
-    /// `list` answers how many of the triggers wait for a pause to end.
     func run(
         asking store: any LeaseStore,
         on loop: EventLoop,
         log: DaemonLog,
-        list: ([Trigger]) async -> Int
+        list: ([Trigger]) async -> Void
     ) async {
         var machine = TriggerMachine()
         await withDiscardingTaskGroup { group in
@@ -29,9 +27,8 @@ struct TriggerWatch: Sendable {
                 for action in machine.handle(event, at: SystemClock.monotonic) {
                     switch action {
                     case .ask:
-                        let limit = machine.wanted
-                        group.addImmediateTask { events.post(await ask(store, for: limit, log)) }
-                    case .list(let triggers): machine.note(heldByPauses: await list(triggers))
+                        group.addImmediateTask { events.post(await ask(store, log)) }
+                    case .list(let triggers): await list(triggers)
                     case .wake(let alarm): loop.call(at: alarm) { events.post(.deadlineReached) }
                     }
                 }
@@ -41,11 +38,10 @@ struct TriggerWatch: Sendable {
 
     private func ask(
         _ store: any LeaseStore,
-        for limit: Int,
         _ log: DaemonLog
     ) async -> TriggerMachine.Event {
         do throws(StoreError) {
-            return .answered(try await store.triggerOutlook(limit: limit))
+            return .answered(try await store.triggerOutlook(perJob: TriggerMachine.limit))
         } catch {
             log.debug("triggers.unavailable", ["error": "\(error)"])
             return .failed

@@ -83,12 +83,13 @@ extension PostgresLeaseStore {
         coalesce($1, floor(extract(epoch FROM transaction_timestamp()) * 1000)::int8)
         """
 
-    package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook {
+    package func triggerOutlook(perJob limit: Int) throws(StoreError) -> TriggerOutlook {
         // As `StoreModel.dueTriggers` has it: a long queue of one job must not hide the others.
         let sql = """
             SELECT \(PendingTrigger.postgresColumns.names("due.")) FROM (
                 SELECT *, row_number() OVER (
-                    PARTITION BY uid, cause='part', cause='manual', has_flow AND cause='backfill'
+                    PARTITION BY uid, CASE cause WHEN 'part' THEN detail END, cause='manual',
+                        has_flow AND cause='backfill'
                     ORDER BY NOT (has_flow AND cause IN ('retry', 'node-loss')), not_before, id
                 ) AS place FROM (
                     SELECT pending.*, coalesce(length(flow), 0)>0 AS has_flow, row_number() OVER (
@@ -99,7 +100,8 @@ extension PostgresLeaseStore {
                     WHERE not_before<=\(Self.fixedClock)
                         AND (enabled OR cause IN ('manual', 'part'))) AS admitted
                 WHERE NOT (has_flow AND cause='backfill' AND in_cause>1)) AS due
-            WHERE room IS NULL OR place<=room OR cause='part' ORDER BY not_before, id LIMIT $2
+            WHERE place<=$2 AND (room IS NULL OR place<=room OR cause='part')
+            ORDER BY not_before, id
             """
         let times = """
             SELECT \(Self.fixedClock), min(not_before) FROM pending

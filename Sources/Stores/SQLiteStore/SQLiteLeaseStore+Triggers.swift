@@ -27,12 +27,13 @@ extension SQLiteLeaseStore {
         }
     }
 
-    package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook {
+    package func triggerOutlook(perJob limit: Int) throws(StoreError) -> TriggerOutlook {
         // As `StoreModel.dueTriggers` has it: a long queue of one job must not hide the others.
         let sql = """
             SELECT \(PendingTrigger.columns) FROM (
                 SELECT *, row_number() OVER (
-                    PARTITION BY uid, cause='part', cause='manual', has_flow AND cause='backfill'
+                    PARTITION BY uid, CASE cause WHEN 'part' THEN detail END, cause='manual',
+                        has_flow AND cause='backfill'
                     ORDER BY NOT (has_flow AND cause IN ('retry', 'node-loss')), not_before, id
                 ) AS place FROM (
                     SELECT pending.*, coalesce(length(flow), 0)>0 AS has_flow, row_number() OVER (
@@ -42,8 +43,8 @@ extension SQLiteLeaseStore {
                     FROM pending JOIN cursor ON cursor.uid=pending.uid
                     WHERE not_before<=? AND (enabled=1 OR cause IN ('manual', 'part')))
                 WHERE NOT (has_flow AND cause='backfill' AND in_cause>1))
-            WHERE room IS NULL OR place<=room OR cause='part'
-            ORDER BY not_before, id LIMIT ?
+            WHERE place<=? AND (room IS NULL OR place<=room OR cause='part')
+            ORDER BY not_before, id
             """
         let file = try file()
         let now = settings.clock()

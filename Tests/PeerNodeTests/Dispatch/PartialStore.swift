@@ -62,7 +62,9 @@ extension PartialStore {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict] { throw nothing }
-    func triggerOutlook(limit: Int) async throws(StoreError) -> TriggerOutlook { throw nothing }
+    func triggerOutlook(perJob limit: Int) async throws(StoreError) -> TriggerOutlook {
+        throw nothing
+    }
     func waitingTriggers(of _: UID) async throws(StoreError) -> [Trigger] { throw nothing }
     func waitingTriggers(
         in _: String?,

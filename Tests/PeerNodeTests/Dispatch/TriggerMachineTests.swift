@@ -84,15 +84,11 @@ import Vocabulary
         )
     }
 
-    @Test mutating func `asks past the triggers that pauses hold back`() {
+    @Test mutating func `asks again soon while a job may have more than was listed`() {
         let held = Array(repeating: trigger, count: TriggerMachine.limit)
         _ = handle(.changed, at: 0)
         #expect(handle(answer(held), at: 5).last == .wake(at: time(1_000)))
-        machine.note(heldByPauses: held.count)
-        #expect(machine.wanted > held.count + TriggerMachine.limit)
         _ = handle(.deadlineReached, at: 1_000)
-        #expect(handle(answer(held), at: 1_005).last == .wake(at: time(11_000)))
-        machine.note(heldByPauses: 0)
-        #expect(machine.wanted == TriggerMachine.limit)
+        #expect(handle(answer([trigger]), at: 1_005).last == .wake(at: time(11_000)))
     }
 }

@@ -22,7 +22,7 @@ import Vocabulary
         async throws
     {
         try FileStore.makeFolder(folder)
-        let store = ManyTriggers(count: 1_001)
+        let store = ManyTriggers(count: 251)
         let replica = try Replica(ReplicaSettings(path: folder + "/list.db"))
         let told = Mutex<[TriggerID]>([])
         let log = DaemonLog(name: "test", lowest: .error)
@@ -43,14 +43,13 @@ import Vocabulary
             await triggers.run(asking: store, on: loop, log: log) { due in
                 told.withLock { $0 += due.map(\.id) }
                 store.finish(due)
-                return 0
             }
             await pulsing
         }
-        try await requireEventually { told.withLock { $0.contains(TriggerID(1_001)) } }
+        try await requireEventually { told.withLock { $0.contains(TriggerID(251)) } }
         watching.cancel()
         await watching.value
-        #expect(told.withLock { $0 } == (1...1_001).map { TriggerID($0) })
+        #expect(told.withLock { $0 } == (1...251).map { TriggerID($0) })
         #expect(store.asked == 2)
         await replica.close()
     }
@@ -85,7 +84,7 @@ private final class ManyTriggers: PartialStore {
 
     func pulse() -> StorePulse { StorePulse(head: .start, triggers: 1, kills: 0) }
 
-    func triggerOutlook(limit: Int) -> TriggerOutlook {
+    func triggerOutlook(perJob limit: Int) -> TriggerOutlook {
         count.withLock { $0 += 1 }
         let due = waiting.withLock { Array($0.prefix(limit)) }
         return TriggerOutlook(due: due, next: nil, clock: .epoch)

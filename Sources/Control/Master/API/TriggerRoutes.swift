@@ -39,7 +39,7 @@ struct TriggerRoutes: Sendable {
             }
         }
         let due = try await master.ask { store async throws(StoreError) in
-            Set(try await store.dueTriggers(limit: .max).map(\.id))
+            Set(try await store.dueTriggers(perJob: .max).map(\.id))
         }
         let now = master.clock.now
         var page = ListPage<Written<TriggerView>>(limit: limit)

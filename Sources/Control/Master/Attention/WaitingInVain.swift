@@ -62,7 +62,7 @@ struct WaitingInVain: Sendable {
         }
         let uids = records.map(\.uid)
         let (cursors, triggers) = try await master.ask { store async throws(StoreError) in
-            (try await store.cursors(of: uids), try await store.dueTriggers(limit: Self.lookLimit))
+            (try await store.cursors(of: uids), try await store.dueTriggers(perJob: 1))
         }
         var jobs: [Waiting] = []
         for record in records {

@@ -32,7 +32,7 @@ extension MasterParts {
         let (starts, due) = try await ask { store async throws(StoreError) in
             (
                 try await store.waitingTriggers(in: tenant, limit: .max),
-                Set(try await store.dueTriggers(limit: .max).map(\.id))
+                Set(try await store.dueTriggers(perJob: .max).map(\.id))
             )
         }
         // As a claim decides it: among those that are due, by priority and then by age.

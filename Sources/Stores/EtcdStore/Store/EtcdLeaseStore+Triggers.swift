@@ -116,36 +116,24 @@ extension EtcdLeaseStore {
 
     // MARK: What waits
 
-    package func triggerOutlook(limit: Int) async throws(StoreError) -> TriggerOutlook {
+    package func triggerOutlook(perJob limit: Int) async throws(StoreError) -> TriggerOutlook {
         try await ready()
         let now = gateway.clock
-        let limit = bounded(limit)
-        var range = KeyRange.all(under: keys.due, limit: settings.pageSize)
-        range.end = keys.due(after: now).bytes
-        let later = KeyRange.all(under: keys.due, from: keys.due(after: now), limit: 1, .keysOnly)
-        let first = try await read([range, later])
-        var outlook = TriggerOutlook(due: [], next: nil, clock: now)
-        if let entry = first.answers[1].entries.first { outlook.next = try dueTime(of: entry) }
         var slice = slice()
-        var page = first.answers[0]
-        while true {
-            try await load(due: page.entries, at: first.revision, into: &slice)
-            outlook.due = slice.model.dueTriggers(limit: limit, at: now)
-            // Later pages hold later triggers only, and take no room from these.
-            guard outlook.due.count < limit, page.hasMore, let last = page.entries.last else {
-                return outlook
+        let revision = try await pages(under: keys.waiting, size: settings.pageSize * 10) {
+            page throws(StoreError) in
+            for entry in page { try add(waiting: entry, in: &slice) }
+            return true
+        }
+        let due = slice.model.pending.values.lazy.map(\.trigger).filter { $0.notBefore <= now }
+        let jobs = Set(due.map(\.key.job)).sorted()
+        let rooms = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
+        for (uid, answer) in zip(jobs, rooms.answers) {
+            try reading("job \(uid)") { () throws(UnreadableValue) in
+                try slice.add(job: uid, answer)
             }
-            range.start = EtcdKey(last.key.bytes + [0])
-            page = try await read([range], at: first.revision).answers[0]
         }
-    }
-
-    private func dueTime(of entry: KeyEntry) throws(StoreError) -> Instant {
-        try reading("the index of triggers") { () throws(UnreadableValue) in
-            let end = entry.key.bytes.lastIndex(of: UInt8(ascii: "/")) ?? 0
-            let time = EtcdKey(Array(entry.key.bytes[..<end]))
-            return Instant(unixMilliseconds: try keys.lastNumber(time))
-        }
+        return slice.model.triggerOutlook(perJob: bounded(limit), at: now)
     }
 
     /// Loads the triggers of one page of the index, and their jobs.
