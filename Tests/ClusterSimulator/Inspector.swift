@@ -259,7 +259,7 @@ struct Inspector {
         claimed[grant.run] = Claimed(record: record, digest: edit.digest, at: world.now)
     }
 
-    // MARK: Ends (I6, I22)
+    // MARK: Ends (I6, I22, I23)
 
     mutating func finished(
         _ completions: [Completion],
@@ -268,6 +268,7 @@ struct Inspector {
     ) {
         world.evidence.finishes += 1
         for (completion, outcome) in zip(completions, outcomes) {
+            if outcome == .stale(.lost), completion.state.wentWell { checkLate(completion, world) }
             guard case .recorded = outcome, let claim = claimed[completion.run] else { continue }
             let name = claim.record.name.name
             if completion.fence != claim.record.fence {
@@ -283,6 +284,14 @@ struct Inspector {
             checkGivenBack(completion, outcome, claim.record, world)
             close(completion.run, completion.state, world)
         }
+    }
+
+    /// A success that is reported after a takeover is recorded, and is not repeated afterwards.
+    private func checkLate(_ success: Completion, _ world: World) {
+        guard let run = world.store.model.run(success.run) else { return }
+        let isRepeated = world.store.model.waiting.contains { $0.cause == .nodeLoss(of: run.id) }
+        guard isRepeated || run.ending.doubt != nil else { return }
+        report("I23", run.name.name, "the late success of \(run.key) was thrown away", world)
     }
 
     /// A node gives back the runs that it has not begun, and no others.

@@ -84,6 +84,8 @@ package enum Mutant: String, CaseIterable, Sendable {
     case lostTimerReturned = "lost-timer-returned"
     /// A run that its node has not started is reported as lost.
     case unstartedRunLost = "unstarted-run-lost"
+    /// The store takes no notice of what a node reports after its run was taken over.
+    case lateReportDropped = "late-report-dropped"
     /// Nobody looks at the timers that run.
     case timersNotAudited = "timers-not-audited"
 }

@@ -19,7 +19,7 @@ package enum MutationGate {
         case .trustFromAnswer: [.points, .slowStore]
         case .expireWithoutBeat: [.points, .slowStore]
         case .fenceNotRaised: [.crash]
-        case .finishWithoutFence: [.pause, .cutStore]
+        case .finishWithoutFence, .lateReportDropped: [.pause, .cutStore]
         case .newIDForUnknown, .unknownIsRefused: [.calls]
         case .unknownIsRead: [.failover, .calls]
         case .editWithoutEras: [.edits]

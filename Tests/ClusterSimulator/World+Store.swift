@@ -240,7 +240,13 @@ extension World {
             }
             completions = completions.filter { store.model.run($0.run)?.session == session }
         }
-        let outcomes = store.model.finish(session, completions: completions, at: storeClock)
+        let isDropped =
+            mutant == .lateReportDropped
+            && completions.allSatisfy { store.model.run($0.run)?.state == .lost }
+        let outcomes =
+            isDropped
+            ? completions.map { _ in FinishOutcome.stale(.lost) }
+            : store.model.finish(session, completions: completions, at: storeClock)
         inspector.finished(completions, outcomes, self)
         return outcomes
     }

@@ -20,6 +20,7 @@ import Testing
         (.silentSkip, "", 1),
         (.noTakeover, "", 3),
         (.unstartedRunLost, "I22", 1),
+        (.lateReportDropped, "I23", 1),
         (.retryGuessed, "A", 1),
         (.partForWhole, "A", 1),
         (.sendingForgotten, "A", 1),

@@ -178,6 +178,7 @@ export default {
   'nothing-to-do': '任务无事可做（{exit}）',
   'never-started': '从未启动',
   'journal-unwritable': '未启动，因为其节点无法写入磁盘：{why}',
+  'reported-late': '其节点后来报告：{state}',
   'not-started': '未启动：{why}',
   'timed-out': '超过了超时时间 {timeout:length}',
   killed: '被 {author} 终止',

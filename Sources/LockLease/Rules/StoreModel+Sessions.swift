@@ -130,6 +130,7 @@ extension StoreModel {
                 return .stale(run.record.state)
             }
             guard run.record.state.isOpen else {
+                hasChanged = recordLate(completion, of: run, at: now) || hasChanged
                 let isRepeated = run.record.state == completion.state
                 return isRepeated ? .recorded(retry: run.retry) : .stale(run.record.state)
             }

@@ -139,6 +139,8 @@ extension StoreModel {
             let attempt = timer.attempts.last(where: { $0.run == completion.run })
         else { return call.outcome.ends.append(.noSuchRun) }
         guard attempt.state.isOpen else {
+            timer.recordLate(completion, at: call.now)
+            save(timer, &call)
             let isRepeated = attempt.state == completion.state
             return call.outcome.ends.append(
                 isRepeated ? .recorded(retry: nil) : .stale(attempt.state)

@@ -86,10 +86,7 @@ extension TimerRecord {
         guard var attempt = attempts.popLast() else { return }
         attempt.state = completion.state
         attempt.exit = completion.exit
-        let shortened = completion.ending.text.utf8.prefix(Self.reasonBytes)
-        attempt.ending = completion.ending.replacingText(
-            with: String(decoding: shortened, as: UTF8.self)
-        )
+        attempt.ending = Self.shortened(completion.ending)
         attempt.finishedAt = now
         attempt.places = []
         attempts.append(attempt)
@@ -109,6 +106,25 @@ extension TimerRecord {
         retries = further.lineage.retries
         losses = further.lineage.losses
         enter(.waiting, at: now.advanced(by: max(.zero, completion.retryDelay)))
+    }
+
+    /// Takes the `report` of an attempt that others have closed as lost.
+    ///
+    /// A success completes the timer, unless another attempt or round has begun since.
+    mutating func recordLate(_ report: Completion, at now: Instant) {
+        guard let index = attempts.lastIndex(where: { $0.run == report.run }),
+            let ending = attempts[index].ending.amended(by: report)
+        else { return }
+        attempts[index].ending = Self.shortened(ending)
+        guard report.state.wentWell, run?.run == report.run, state == .waiting || state == .failed
+        else { return }
+        enter(.done, at: now)
+    }
+
+    private static func shortened(_ ending: RunEnding) -> RunEnding {
+        ending.replacingText(
+            with: String(decoding: ending.text.utf8.prefix(reasonBytes), as: UTF8.self)
+        )
     }
 
     mutating func kill(_ order: KillOrder, cancelling: Bool) {

@@ -178,7 +178,7 @@ package actor Completions {
                 ]
             )
         case .stale(let state):
-            // The verdict was given while we were cut off; ours comes too late to change it.
+            // The verdict was given while we were cut off; ours is only recorded beside it.
             log.warning(
                 "run.ended-too-late",
                 ["run": run, "ours": completion.state.rawValue, "verdict": state.rawValue]

@@ -253,6 +253,8 @@ struct DeltaWriter {
     }
 
     /// Apart from the types of runs, which older releases send as well; most runs have none.
+    ///
+    /// The reason goes with them, because a late report changes both for a run that is closed.
     private mutating func putRunDetails() {
         let changed = delta.runs.put.lazy.map(\.value.record).filter { [before] run in
             run.details != before.runs[run.id]?.record.details ?? []
@@ -262,11 +264,11 @@ struct DeltaWriter {
             guard !runs.isEmpty else { continue }
             add(
                 """
-                UPDATE \(table) SET given=v.given
-                FROM unnest($1::text[], $2::bytea[]) AS v(id, given)
+                UPDATE \(table) SET given=v.given\(isOpen ? "" : ", reason=v.reason")
+                FROM unnest($1::text[], $2::bytea[], $3::text[]) AS v(id, given, reason)
                 WHERE \(table).id=v.id AND \(table).id=ANY($1)
                 """,
-                [.texts(runs.map(\.id)), .blobs(runs.map(\.details))]
+                [.texts(runs.map(\.id)), .blobs(runs.map(\.details)), .texts(runs.map(\.reason))]
             )
         }
     }

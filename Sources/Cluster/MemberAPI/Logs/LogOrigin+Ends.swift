@@ -7,8 +7,8 @@ package import Vocabulary
 extension LogOrigin {
     /// Why `run` may still be at work; `nil` if it runs, or is known to be over.
     ///
-    /// The store refuses what a lost node reports later. So that node confirms the end by the way
-    /// it closes the run's log; see `LogClosing`.
+    /// A lost node confirms the end by its late report. One that cannot reach the store, or is of
+    /// an earlier release, does so by the way it closes the run's log; see `LogClosing`.
     ///
     /// `isLost`: Also if the run is still open and its session is gone.
     package func unconfirmedEnd(

@@ -77,6 +77,7 @@ package final class EndingReasons: Catalogue {
         "it did not end on TERM within {grace} and was sent KILL"
     )
     package let nodeLost = Sentence<NodeName>("node-lost", "node {node} was lost")
+    package let reportedLate = Sentence<String>("reported-late", "its node later reported: {state}")
     package let sessionClosed = Sentence<NodeName>(
         "session-closed",
         "node {node} ended its session"

@@ -95,8 +95,8 @@ extension EtcdSlice {
         let (id, record) = (run.key, run.value.record)
         write.operations.append(.put(keys.run(id), run.value.bytes))
         guard record.state.isOpen else {
-            // A mark is closed from the first.
-            if !run.isNew { cursor.open.remove(id) }
+            // A mark is closed from the first, and a late report changes a run that was closed.
+            if model.runs[id]?.record.state.isOpen == true { cursor.open.remove(id) }
             write.closed.append(id)
             write.operations.append(.delete(keys.open(id, by: record.session)))
             write.operations.append(

@@ -1,0 +1,71 @@
+import Testing
+import Vocabulary
+
+@testable import LockLease
+
+@Suite struct `The report of a run that was taken over` {
+    @Test(arguments: BackEnd.allCases)
+    func `shows beside the loss, and only a success withdraws the repetition`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let bench = try Bench(backEnd)
+        let (silent, heir) = try await (bench.session("a"), bench.session("b"))
+        var jobs: [ObjectRecord] = []
+        for name in ["done", "failed", "repeated"] {
+            jobs.append(try await bench.put(name, gate: Bench.gate(nodeLoss: .retry(limit: 1))))
+        }
+        var grants: [Grant] = []
+        for job in jobs { grants.append(try await bench.run(silent, job)) }
+        try await bench.expire(silent)
+        let lost = try await bench.store.takeOver(silent, by: heir, limit: 10)
+        #expect(lost.map(\.ending.doubt) == [.nodeSilent, .nodeSilent, .nodeSilent])
+        let third = try #require(try await bench.due().first { $0.name == jobs[2].key })
+        let repetition = try await bench.claim(heir, bench.item(jobs[2], third)).grant()
+
+        for (grant, state) in zip(grants, [RunState.succeeded, .failed, .succeeded]) {
+            // Twice, as after an answer that was lost.
+            for _ in 1...2 {
+                #expect(try await bench.finish(silent, grant, as: state) == .stale(.lost))
+            }
+            let run = try #require(try await bench.other.run(grant.run))
+            #expect(run.state == .lost && run.ending.facts != nil && run.ending.doubt == nil)
+            #expect(run.reason == "node a was lost; its node later reported: \(state.rawValue)")
+        }
+        #expect(try await bench.due().map(\.name.name) == ["failed"])
+        #expect(try await bench.finish(heir, repetition) == .recorded(retry: nil))
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `lets the chain go on in place of the repetition`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": ["node_loss": "retry(1)"], "b": ["after": "a"]]
+        )
+        let grants = try await flow.tick("a")
+        try await flow.bench.store.closeSession(flow.session)
+        #expect(try await flow.due() == ["a"])
+        try await flow.end(grants)
+        #expect(try await flow.due() == ["b"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `completes a timer that waits for its repetition`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, ["node_loss": "retry(1)"])
+        try await timers.set()
+        _ = try await timers.claim()
+        let attempt = try #require(try await timers.timer().run)
+        let loss = Completion(losing: attempt, because: Reasons.endings.nodeLost(attempt.node))
+        let success = Completion(
+            run: attempt.run,
+            fence: attempt.fence,
+            state: .succeeded,
+            exit: nil,
+            ending: .unexplained,
+            retryDelay: .zero
+        )
+        for (end, state) in [(loss, TimerState.waiting), (loss, .waiting), (success, .done)] {
+            _ = try await timers.order(.finish([TimerEnd(end, of: TimerKey("k"))]))
+            #expect(try await timers.timer().state == state)
+        }
+    }
+}
