@@ -41,10 +41,10 @@ import Testing
         #expect(Set(lines(starts)).count == Self.tasks)
         #expect(lines(starts).count == Self.tasks)
         let others = try await Self.runs(of: "short", in: cluster)
-        let bad = others.filter { $0.code != 3 && !$0.reason.hasPrefix("not started") }
+        let bad = others.filter { $0.code != 3 && $0.state != "returned" }
         #expect(bad.isEmpty)
-        let unstarted = others.count { $0.state == "lost" }
-        print("kills \(Self.kills), tasks \(runs.count) + \(others.count), lost \(unstarted)")
+        let unstarted = others.count { $0.state == "returned" }
+        print("kills \(Self.kills), tasks \(runs.count) + \(others.count), returned \(unstarted)")
     }
 
     @Test(.tags(.integration))

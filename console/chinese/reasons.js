@@ -455,6 +455,7 @@ export default {
   'mark-result-wrong': '{name} 无法传递；名称请用小写，值为一行，每个最多 1 KiB，合计最多 4 KiB',
   'log-of-mark': '运行 {run} 没有日志：实际未运行，其结果由 {author} 标记。',
   'follower-refuses-parameter': '{name} 也会传给 {job}，而它要求 {advice}',
+  'schedule-parameters-too-large': ['{job} 的计划参数会复制到任务链中的每个任务，合计 {bytes} 字节，存储无法在一次提交中写入。', '请使用更短的值，或以更大的 --max-request-bytes 启动每个 etcd 服务器'],
   'parameters-too-large-for-chain': '这些值会传给任务链中的每个任务，合计将超过 {limit} 字节；请缩短',
   'planned-pause-needs-end': '从 {start} 开始的暂停需要一个晚于它的结束时间',
   'planned-too-far': '{start} 在一年之后；请填写更早的时间',

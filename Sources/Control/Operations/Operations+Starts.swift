@@ -7,7 +7,7 @@ internal import Platform
 package import Vocabulary
 
 extension Operations {
-    private static let chainParameterBytes = 256 << 10
+    static let chainParameterBytes = 256 << 10
 
     /// Has a job started now, beside its schedule; the first node with a free slot takes it.
     ///

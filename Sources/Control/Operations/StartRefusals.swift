@@ -127,6 +127,15 @@ package final class StartRefusals: Catalogue {
         "follower-refuses-parameter",
         "{name} also goes to {job}, which takes {advice}"
     )
+    package let scheduleParametersTooLarge = Refusal<String, Int>(
+        "schedule-parameters-too-large",
+        .tooLarge,
+        """
+        The parameters of the schedule of {job} are copied to every job of its chain. That makes \
+        {bytes} bytes, which the store does not take in one commit.
+        """,
+        hint: "write shorter values, or start every etcd server with a larger --max-request-bytes"
+    )
     package let parametersTooLargeForChain = Sentence<Int>(
         "parameters-too-large-for-chain",
         "for all jobs of the chain these have more than {limit} bytes; write shorter ones"

@@ -30,6 +30,8 @@ package actor Completions {
     fileprivate enum Lane: Hashable {
         case runs(CommitLane)
         case timers(UID)
+        /// An end from a batch that the store cannot take, so that no other end waits for it.
+        case single(RunID)
     }
 
     private static let batchLimit = 200
@@ -91,7 +93,10 @@ package actor Completions {
     /// Takes an end, unless one of the same run is on its way.
     package func add(_ item: Item) {
         guard waiting.insert(item.completion.run).inserted else { return }
-        let lane = item.lane
+        enqueue(item, in: item.lane)
+    }
+
+    private func enqueue(_ item: Item, in lane: Lane) {
         if lanes[lane] == nil { newLanes.post(lane) }
         lanes[lane, default: []].append(item)
     }
@@ -115,15 +120,18 @@ package actor Completions {
             do throws(StoreError) {
                 if failures == 0 { tries[lane] = SystemClock.monotonic }
                 try await deliver(batch)
-                tries[lane] = nil
-                lanes[lane]?.removeFirst(batch.count)
-                failures = 0
+            } catch  where error.isCausedByContent && lane == batch[0].lane {
+                for item in batch { enqueue(item, in: .single(item.completion.run)) }
             } catch {
                 failures += 1
                 log.warning("finish.delayed", ["waiting": "\(count)", "error": "\(error)"])
                 try? await Task.sleep(for: .milliseconds(min(5_000, 50 << min(failures, 7))))
                 if Task.isCancelled { return }
+                continue
             }
+            tries[lane] = nil
+            lanes[lane]?.removeFirst(batch.count)
+            failures = 0
         }
         lanes[lane] = nil
     }
@@ -185,6 +193,19 @@ package actor Completions {
             )
         case .noSuchRun:
             log.warning("run.unknown-to-store", ["run": run])
+        }
+    }
+}
+
+extension StoreError {
+    /// Whether the store works, and would refuse the same request again.
+    fileprivate var isCausedByContent: Bool {
+        switch self {
+        case .tooLarge, .corrupt: true
+        case .unknown, .unavailable, .sessionLost, .nodeNameInUse, .conflict, .compacted,
+            .noSuchJob, .jobBusy, .historyRegressed, .anotherStore, .full, .incompatible,
+            .ledgerChanged:
+            false
         }
     }
 }

@@ -245,6 +245,35 @@ import Vocabulary
         running.cancel()
         await running.value
     }
+
+    @Test func `an end that is too large for the store holds up no other`() async throws {
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let completions = Completions(
+            loop: loop,
+            store: SmallStore(),
+            log: DaemonLog(name: "test", lowest: .error)
+        ) { _ in }
+        for run in ["before", "huge", "after"] { await completions.add(item(run, .plain)) }
+        let running = Task { await completions.run() }
+        try await requireEventually { await completions.count == 1 }
+        await completions.add(item("later", .plain))
+        try await requireEventually { await completions.count == 1 }
+        #expect(await completions.has(RunID("huge")))
+        running.cancel()
+        await running.value
+    }
+}
+
+/// Refuses every batch that has the run `huge`.
+private final class SmallStore: PartialStore {
+    func finish(
+        _ session: SessionID,
+        completions: [Completion]
+    ) throws(StoreError) -> [FinishOutcome] {
+        if completions.contains(where: { $0.run.text == "huge" }) { throw .tooLarge("the request") }
+        return completions.map { _ in .recorded(retry: nil) }
+    }
 }
 
 /// Answers no end of the tenant `shop` before it is let go.

@@ -18,6 +18,25 @@ def test_full_node_disk() -> None:
             hold(row("a node's disk is full", tenant, "disk-full", "n1"))
 
 
+def test_a_node_without_any_room_starts_the_run_once_it_has_some() -> None:
+    with small_disk() as disk:
+        cluster = Cluster()
+        (cluster.folder / "n1").symlink_to(disk)
+        with first_tenant(cluster) as tenant:
+            tenant.add(once={"shell": "true"})
+            tenant.rota("job", "run", "once", "--wait")
+            eventually(lambda: all(journal.stat().st_size == 0 for journal in disk.rglob("runs.journal")))
+            before = set(disk.iterdir())
+            fill(disk)
+            fillers = set(disk.iterdir()) - before
+            tenant.start("once")
+            eventually(lambda: scrape(cluster, "n1")["rota_disk_full"])
+            for filler in fillers:
+                filler.unlink(missing_ok=True)
+            eventually(lambda: tenant.states("once").count("succeeded") == 2)
+            assert set(tenant.states("once")) <= {"succeeded", "returned"}
+
+
 def test_full_store_disk() -> None:
     with small_disk() as disk:
         cluster = Cluster()

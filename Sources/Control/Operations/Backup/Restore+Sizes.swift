@@ -33,7 +33,7 @@ extension Restore {
 
     /// Those of a page's `objects` and `entries` that the store refuses for their size.
     ///
-    /// Nothing is restored. etcd does not tell its limit, so as many bytes are written and removed.
+    /// Nothing is restored.
     ///
     /// - Throws: That the cluster is not empty, and no restore is under way.
     package func oversized(
@@ -44,21 +44,25 @@ extension Restore {
         var refused: [Piece] = []
         for piece in objects.map({ Piece($0) }) + entries.map({ Piece($0) })
         where piece.bytes > Backup.pageBytes {
-            if try await !storeTakes(piece.requestBytes) { refused.append(piece) }
+            if try await !Ledger(operations.store).takesRequest(ofBytes: piece.requestBytes) {
+                refused.append(piece)
+            }
         }
         return refused
     }
+}
 
-    private func storeTakes(_ bytes: Int) async throws(Problem) -> Bool {
-        let ledger = Ledger(operations.store)
+extension Ledger {
+    /// etcd does not tell its limit, so as many bytes are written and removed.
+    func takesRequest(ofBytes bytes: Int) async throws(Problem) -> Bool {
         let key = LedgerKind.sizeProbe.prefix
         do throws(Problem) {
-            try await ledger.post([.put(key, Array(repeating: UInt8(ascii: " "), count: bytes))])
+            try await post([.put(key, Array(repeating: UInt8(ascii: " "), count: bytes))])
         } catch {
             guard error.kind == .tooLarge else { throw error }
             return false
         }
-        try await ledger.post([.remove(key)])
+        try await post([.remove(key)])
         return true
     }
 }

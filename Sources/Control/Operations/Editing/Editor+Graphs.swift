@@ -79,7 +79,9 @@ extension Editor {
         for one in own {
             members[one.edit.key.name] = one.job.map { (one.former?.uid ?? one.edit.uid, $0) }
         }
-        var relinked = try JobGraph(members).members.filter {
+        let graph = try JobGraph(members)
+        try await checkParameters(in: graph, of: own, beside: stored)
+        var relinked = graph.members.filter {
             $1.job.links != members[$0]?.job.links
         }
         var budget = CommitBudget()
@@ -103,6 +105,29 @@ extension Editor {
             linked.append((edit, record))
         }
         return linked
+    }
+
+    /// Refuses to let a chain grow to where the store could not take the end of its first job.
+    ///
+    /// That commit copies the parameters of the schedule to the followers.
+    private func checkParameters(
+        in graph: JobGraph,
+        of own: [OwnJob],
+        beside stored: [String: TiedJob]
+    ) async throws(Problem) {
+        var sizes = stored.mapValues(\.scheduleParameterBytes)
+        for one in own { sizes[one.edit.key.name] = one.job?.spec.scheduleParameterBytes }
+        let chains = Dictionary(grouping: graph.firsts.values, by: \.self)
+        let grown = own.filter(\.grows).compactMap { graph.firsts[$0.edit.key.name] }
+        let copies = grown.map { first in
+            (first: first, bytes: chains[first, default: []].count * sizes[first, default: 0])
+        }
+        // The rest of the commit needs room too.
+        let reserve = Operations.chainParameterBytes
+        guard let largest = copies.max(by: { $0.bytes < $1.bytes }), largest.bytes > reserve,
+            try await !Ledger(store).takesRequest(ofBytes: largest.bytes + reserve)
+        else { return }
+        throw Refusals.starts.scheduleParametersTooLarge(largest.first, largest.bytes)
     }
 
     /// The stored jobs that are tied to `own`, or will be.

@@ -9,6 +9,7 @@ struct TiedJob {
     let version: Version
     /// Without what can be large and says nothing of its place in the graph.
     let member: JobGraph.Member
+    let scheduleParameterBytes: Int
 
     fileprivate init(_ record: ObjectRecord, _ job: Job) {
         var spec = JobSpec(task: .shell(ShellTask(command: "")), schedule: job.spec.schedule)
@@ -23,6 +24,7 @@ struct TiedJob {
             Pause(reason: "", since: $0.since, until: $0.until)
         }
         version = record.version
+        scheduleParameterBytes = job.spec.scheduleParameterBytes
         member = (record.uid, outline)
     }
 }
@@ -70,4 +72,9 @@ struct GraphBudget {
             throw Refusals.edits.tiesTooLarge(SizeText.format(budget.limit))
         }
     }
+}
+
+extension JobSpec {
+    /// The most bytes of parameters that one of its schedules hands to its chain.
+    var scheduleParameterBytes: Int { flow.scheduleParameters.map(\.byteCount).max() ?? 0 }
 }

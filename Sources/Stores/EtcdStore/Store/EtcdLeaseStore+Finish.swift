@@ -18,7 +18,7 @@ extension EtcdLeaseStore {
             do throws(StoreError) {
                 outcomes += try await finish(session, part: Array(completions[start..<end]))
             } catch {
-                guard case .tooLarge = error, end - start > 1 else {
+                guard case .tooLarge = error, completions.count > 1 else {
                     throw start == 0 ? error : error.partlyApplied
                 }
                 // What follows from each end is bounded, but not what follows from ninety.
