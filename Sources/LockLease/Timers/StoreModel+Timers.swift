@@ -110,6 +110,9 @@ extension StoreModel {
         let id = TimerID(change.key, of: job)
         let now = call.now
         var timer = timer(id, call)
+        if let result = timer?.earlierResult(of: change) {
+            return call.outcome.answers.append(TimerAnswer(result: result, timer: timer))
+        }
         let result: TimerAnswer.Result
         switch change.wish {
         case .retry: result = timer?.retry(at: now) ?? .nothingToRetry
@@ -123,6 +126,7 @@ extension StoreModel {
             result = timer?.cancel(at: now) ?? .cancelled
             timer = timer ?? TimerRecord(cancelling: id, at: now)
         }
+        timer?.remember(result, of: change)
         if let timer { save(timer, &call) }
         call.outcome.answers.append(TimerAnswer(result: result, timer: timers[id]))
     }

@@ -81,6 +81,8 @@ package struct TimerChange: Equatable, Sendable {
 
     package let key: TimerKey
     package let wish: Wish
+    /// Of a cancel or a retry that has an idempotency key; a setting carries its own.
+    package var stamp: UInt64?
 
     package init(_ wish: Wish, _ key: TimerKey) {
         self.key = key

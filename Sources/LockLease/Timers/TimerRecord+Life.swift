@@ -23,12 +23,11 @@ extension TimerRecord {
 
     /// Takes `setting` for a key that is there.
     mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerAnswer.Result {
-        guard setting.replaces, setting.stamp != stamp, !formerStamps.contains(setting.stamp) else {
+        guard setting.replaces, !remembers(setting.stamp) else {
             return .kept
         }
         // Also if it changes nothing now: after a cancel, its repetition would.
-        formerStamps = (formerStamps + [stamp]).suffix(Self.formerStampLimit)
-        stamp = setting.stamp
+        remember(setting.stamp)
         // Only a round that has not begun hands its latest time on.
         let pending = next ?? (state == .waiting && !hasStarted ? plan : nil)
         let wanted = TimerPlan(setting, at: now, latest: pending?.latest)
@@ -51,6 +50,28 @@ extension TimerRecord {
             beginRound(wanted, at: now)
         }
         return .replaced
+    }
+
+    /// What a cancel or a retry was answered the first time; `nil` if it is no repetition.
+    func earlierResult(of change: TimerChange) -> TimerAnswer.Result? {
+        guard let request = change.stamp else { return nil }
+        if remembers(~request) { return .started }
+        return remembers(request) ? (change.wish == .retry ? .retried : .cancelled) : nil
+    }
+
+    /// A cancel that came too late is kept with its stamp inverted, which needs no further field.
+    mutating func remember(_ result: TimerAnswer.Result, of change: TimerChange) {
+        guard let request = change.stamp, result != .nothingToRetry else { return }
+        remember(result == .started ? ~request : request)
+    }
+
+    private func remembers(_ request: UInt64) -> Bool {
+        request == stamp || formerStamps.contains(request)
+    }
+
+    private mutating func remember(_ request: UInt64) {
+        formerStamps = (formerStamps + [stamp]).suffix(Self.formerStampLimit)
+        stamp = request
     }
 
     /// Keeps all from starting that has not; a run under way goes on.

@@ -59,7 +59,7 @@ package struct TimerRoutes: Sendable {
             of: job,
             items,
             as: caller(call),
-            stamp: stamp ?? SecureRandom.seed(),
+            stamp: stamp,
             link: call.request.header(TraceContext.header).flatMap(TraceContext.init(traceparent:))
         )
         return zip(answers, items).map { TimerChangeView($0, key: $1.key) }

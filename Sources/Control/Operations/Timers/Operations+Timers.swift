@@ -17,7 +17,7 @@ extension Operations {
     ///   - name: The job.
     ///   - items: What is wanted of each timer, in order.
     ///   - caller: Who wants it; retries and several cancels at once are in the audit log.
-    ///   - stamp: Names the request, where a replacement that is sent again is to change nothing.
+    ///   - stamp: Names the request, if it is to change nothing when it is sent again.
     ///   - link: The request in its trace, to which the spans of the timers will link.
     /// - Returns: One answer for each item.
     /// - Throws: That there is no such job or that it takes no timers; a fault below `#/items/N`.
@@ -26,7 +26,7 @@ extension Operations {
         of name: String,
         _ items: [TimerItem],
         as caller: Caller,
-        stamp: UInt64 = SecureRandom.seed(),
+        stamp: UInt64? = nil,
         link: TraceContext? = nil
     ) async throws(Problem) -> [TimerAnswer] {
         if caller.role != .worker { try caller.demand(.changeTimers) }
@@ -39,6 +39,7 @@ extension Operations {
             writes += audit(.cancel, among: items, from: 2, of: name, by: caller)
         }
         let now = clock.now
+        let firstStamp = stamp ?? SecureRandom.seed()
         return try await changeTimers(of: caller.job(name), as: caller, posting: writes) {
             spec throws(Problem) in
             try items.enumerated().map { index, item throws(Problem) in
@@ -46,7 +47,8 @@ extension Operations {
                     return try item.change(
                         of: name,
                         spec,
-                        stamp: stamp &+ UInt64(index),
+                        stamp: firstStamp &+ UInt64(index),
+                        isKeyed: stamp != nil,
                         link: link,
                         at: now
                     )

@@ -70,6 +70,7 @@ extension TimerItem {
         of name: String,
         _ spec: JobSpec,
         stamp: UInt64,
+        isKeyed: Bool,
         link: TraceContext?,
         at now: Instant
     ) throws(Problem) -> TimerChange {
@@ -83,7 +84,10 @@ extension TimerItem {
             if let field = request.value.object?.keys.min() {
                 throw .field(field, Refusals.timers.timerFieldOfSet())
             }
-            return TimerChange(operation.known == .cancel ? .cancel : .retry, key)
+            var change = TimerChange(operation.known == .cancel ? .cancel : .retry, key)
+            // Both have an empty body, so one key would give them the same stamp.
+            if isKeyed { change.stamp = change.wish == .retry ? stamp.byteSwapped : stamp }
+            return change
         }
     }
 }

@@ -1,0 +1,25 @@
+import Testing
+import Vocabulary
+
+@testable import LockLease
+
+@Suite struct `A cancel that is sent again` {
+    @Test(arguments: BackEnd.allCases, [false, true])
+    func `gets its first answer and spares the replacement`(
+        _ backEnd: BackEnd,
+        hasStarted: Bool
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        var change = TimerChange(.cancel, TimerKey("k"))
+        change.stamp = 0xC1
+        let cancel = TimerOrder.Action.change([change], revision: timers.revision, room: .max)
+        try await timers.set()
+        if hasStarted { _ = try await timers.claim() }
+        let first = try await timers.order(cancel).answers.map(\.result)
+        #expect(first == [hasStarted ? .started : .cancelled])
+        #expect(try await timers.change(.set(timers.setting(60, replacing: true))) == .replaced)
+        let replaced = try await timers.timer()
+        #expect(try await timers.order(cancel).answers.map(\.result) == first)
+        #expect(try await timers.timer() == replaced)
+    }
+}
