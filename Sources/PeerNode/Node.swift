@@ -292,16 +292,11 @@ extension NodeParts {
             defer {
                 pause = max(retention.interval, start.duration(to: SystemClock.monotonic) * 20)
             }
-            let policy = LogRetention(
-                age: retention.age,
-                runsPerJob: retention.runsPerJob,
-                totalBytes: retention.totalBytes,
-                now: SystemClock.wall
-            )
+            let policy = retention.policy(at: SystemClock.wall)
             do {
                 await runner.prune(policy)
                 _ = try await copies?.prune(at: policy.now)
-                try await restoredLogs.prune(policy)
+                try await restoredLogs.prune(at: policy.now)
                 // One node at a time is enough for the store: the first of the tailers.
                 let alive = gossip.members.aliveNodes.map(\.name)
                 guard TailerChoice.includes(settings.member.name, among: alive) else { continue }

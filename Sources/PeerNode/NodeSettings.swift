@@ -30,14 +30,20 @@ package struct NodeSettings: Sendable {
 
 /// How much output a node keeps.
 package struct NodeRetention: Sendable {
-    /// Logs closed longer ago go; default 30 days.
-    package var age = Duration.seconds(30 * 86_400)
-    /// Per job; default 100.
-    package var runsPerJob = 100
     /// All logs together, in bytes; default 4 GiB.
     package var totalBytes: Int64 = 4 << 30
     /// How often retention is applied, here and in the store; default 60 s.
     package var interval = Duration.seconds(60)
 
     package init() {}
+
+    /// Only the total is limited here; each job's `keep` decides the number and age of its logs.
+    func policy(at now: Instant) -> LogRetention {
+        LogRetention(
+            age: .seconds(100 * 365 * 86_400),
+            runsPerJob: Int(Int32.max),
+            totalBytes: totalBytes,
+            now: now
+        )
+    }
 }

@@ -52,13 +52,14 @@ struct RestoredLogs: Sendable {
         return sink
     }
 
-    /// Removes the logs that were restored longer ago than `policy` keeps any log.
-    func prune(_ policy: LogRetention) async throws(LogError) {
+    /// Removes the logs that were restored longer ago than jobs keep logs by default.
+    func prune(at now: Instant) async throws(LogError) {
+        let age = Retention().age
         guard FileStore.exists(path) else { return }
         let sink = try file.sink(at: path)
-        try await sink.close(openedBefore: policy.now.advanced(by: .zero - policy.age))
+        try await sink.close(openedBefore: now.advanced(by: .zero - age))
         _ = try await sink.prune(
-            LogRetention(age: policy.age, runsPerJob: .max, totalBytes: .max, now: policy.now)
+            LogRetention(age: age, runsPerJob: .max, totalBytes: .max, now: now)
         )
     }
 
