@@ -89,6 +89,15 @@ import Vocabulary
         )
     }
 
+    @Test func `does not blame a start deadline that had not passed`() {
+        let missed = facts { facts in
+            facts.job.spec.startDeadline = .seconds(3_600)
+            facts.skip = skip(.misfire)
+        }
+        let text = WhyReport(missed).lines.joined()
+        #expect(text.contains("due again at 2026-01-01T00:11:00Z") && !text.contains("deadline"))
+    }
+
     @Test func `a retry whose delay is over waits for its turn, and for no time gone by`() {
         let retry = trigger(.retry(of: RunID("01R1")), attempt: 2)
         #expect(retry.wait(at: at(20)).text == "until 2026-01-01T00:21:00Z for attempt 2")

@@ -21,7 +21,7 @@ export default {
   'A text with its #! line, which names the program that runs it.': '脚本内容，其 #! 行指定运行它的程序。',
   'A timer that has not started so long after its time expires. Without it, none does.':
     '定时器到时后这么久仍未启动即过期。不填则永不过期。',
-  'An instant that has not started after this long counts as missed.': '计划时间过后这么久仍未启动，即视为错过。',
+  'An instant that has not started after this long counts as missed. So does one that is 5s late when a newer one is due.': '计划时间过后这么久仍未启动，即视为错过。已迟 5 秒且有更新的计划时间到期时，同样视为错过。',
   "As whom it runs, if the host's rule allows that user.": '以哪个用户的身份运行，须为主机规则所允许。',
   'For late: how long a start may be overdue.': '用于 late：启动最多可延迟多久。',
   'For too-long: how long a run may be open.': '用于 too-long：一次运行最多可持续多久。',

@@ -851,6 +851,7 @@ export default {
   'quota-wait-over': '等待租户配额，直到超过 start_deadline（{deadline:length}）或下一次到期',
   'store-restored': '存储已从备份还原，无法确定是否运行过',
   'after-not-met': '前置任务的结果不符合 after 的要求',
+  'not-started-before-next': '在任务于 {next} 再次到期之前无人启动，且 {rule}',
   'not-started-in-time': '在 start_deadline（{deadline:length}）内无人启动，且 {rule}',
   'misfire-latest': 'misfire: latest 只追补最近一次',
   'misfire-skip': 'misfire: skip 不追补',

@@ -52,6 +52,10 @@ package final class SkipReasons: Catalogue {
         "not-started-in-time",
         "nobody started it within start_deadline ({deadline}), and {rule}"
     )
+    package let notStartedBeforeNext = Sentence<Instant, Reason>(
+        "not-started-before-next",
+        "nobody started it before the job was due again at {next}, and {rule}"
+    )
     package let misfireLatest = PlainSentence(
         "misfire-latest",
         "misfire: latest makes up for the newest only"

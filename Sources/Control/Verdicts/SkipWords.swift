@@ -114,9 +114,14 @@ struct SkipWords: Equatable, Sendable {
             case .all: Reasons.skips.misfireEdited()
             }
         let setting: String? = if case .all = policy { nil } else { "misfire=\(policy.text)" }
+        let deadline = facts.job.spec.startDeadline
+        var reason = Reasons.skips.notStartedInTime(deadline, rule)
+        if let next = facts.after, facts.at.duration(to: next) < deadline {
+            reason = Reasons.skips.notStartedBeforeNext(next, rule)
+        }
         return Self(
             verdict: .missed,
-            reason: Reasons.skips.notStartedInTime(facts.job.spec.startDeadline, rule),
+            reason: reason,
             setting: setting,
             remedy: facts.setting("misfire='all(100)'", Reasons.remedies.makeUpForSome(100))
         )

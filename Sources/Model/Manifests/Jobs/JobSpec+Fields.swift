@@ -161,7 +161,10 @@ extension JobSpec: Document {
             \.startDeadline,
             .duration(in: Manifests.Limits.startDeadline),
             planning,
-            help: "An instant that has not started after this long counts as missed."
+            help: """
+                An instant that has not started after this long counts as missed. So does one that \
+                is 5s late when a newer one is due.
+                """
         ),
         Field(
             "catch_up_window",
