@@ -76,4 +76,14 @@ import Vocabulary
         pause.storedParts = []
         #expect(pause.parts == all)
     }
+
+    @Test func `keep their owners in a text that had to be shortened`() {
+        let long = String(repeating: "x", count: 900)
+        let all: [Pause.Part] = [
+            .init(reason: long), .ofWindow("w1", reason: long, until: Self.end, catchesUp: true),
+        ]
+        let text = Pause(all, since: .epoch).reason
+        #expect(text.utf8.count <= 1_024)
+        #expect(Pause(reason: text, since: .epoch).parts.map(\.owner) == all.map(\.owner))
+    }
 }

@@ -63,7 +63,7 @@ extension DkronEndpoint {
                 view.with([
                     "id": .string(view.text("name")),
                     "dependent_jobs": try await children(of: job, in: record.key.tenant),
-                    "disabled": .bool(job.pause(at: SystemClock.wall) != nil),
+                    "disabled": .bool(job.isDisabledForDkron),
                     "next": .string(next?.description ?? "0001-01-01T00:00:00Z"),
                     "status": ended.first.map { $0.state.wentWell ? "success" : "failed" } ?? "",
                     "success_count": .of(good.count), "last_success": .of(good.first?.finishedAt),
@@ -126,4 +126,10 @@ extension DkronEndpoint {
             "Status": member.isPresent ? 1 : 4,
         ]
     }
+}
+
+extension Job {
+    /// Clients post back what they have read, so a pause with an end must not show as `disabled`:
+    /// it would come back as one without an end.
+    var isDisabledForDkron: Bool { pause != nil && pause?.until == nil }
 }

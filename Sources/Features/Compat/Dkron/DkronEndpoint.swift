@@ -83,7 +83,7 @@ struct DkronEndpoint: Endpoint {
             return .json(last)
         case ("POST", []), ("POST", ["run"]): _ = try await operations.start(name, as: caller)
         case ("POST", ["toggle"]):
-            let isPaused = entry.job.pause(at: SystemClock.wall) != nil
+            let isPaused = entry.job.isDisabledForDkron
             try await operations.setDisabled(!isPaused, job: name, as: caller)
             entry = try await operations.editor.job(name, tenant: caller.tenant)
         case ("GET", _) where path.first == "executions" && path.count <= 2:

@@ -121,7 +121,7 @@ package struct ChangedObjectView: Payload {
                 as: ["shell": "make report"],
                 format: Value.wireFormat.described(as: specs)
             ),
-            .optional("pause", \.pause, "A job's pause, as in its manifest."),
+            .optional("pause", \.pause, "A job's pause, as it is stored."),
             .optional("status", \.status, "Of a channel that lacks secrets: which ones."),
             .standard("deleted", \.isDeleted, "True if it is gone."),
         ]

@@ -12,13 +12,20 @@ enum LegacyPauseText {
         guard parts.count != 1 else { return parts[0].reason }
         var text = ""
         for limit in stride(from: byteLimit, through: 16, by: -16) {
-            let lines = parts.map {
-                line(Pause.Part(reason: $0.reason.cut(to: limit), until: $0.until))
-            }
+            let lines = parts.map { line(shortened($0, to: limit)) }
             text = lines.joined(separator: "\n")
             if text.utf8.count <= byteLimit { break }
         }
         return text
+    }
+
+    /// Keeps the words by which ``parts(of:until:)`` finds the owner.
+    private static func shortened(_ part: Pause.Part, to limit: Int) -> Pause.Part {
+        var part = part
+        let label = part.owner.kind == .window ? part.reason.lastIndex(of: "(") : nil
+        let kept = part.owner == .user ? part.reason.endIndex : label ?? part.reason.startIndex
+        part.reason = String(part.reason[..<kept]).cut(to: limit) + part.reason[kept...]
+        return part
     }
 
     static func parts(of text: String, until: Instant?) -> [Pause.Part] {
