@@ -26,7 +26,8 @@ extension NodeParts {
             unknown: { await unknownRuns(among: $0) },
             // Behind what the runner has told: the true end of a run goes first.
             finish: { newsQueue.post(.dispatcher(.finish($0))) },
-            log: log
+            log: log,
+            isUnanswered: { await dispatcher.isUnanswered($0) }
         )
     }
 

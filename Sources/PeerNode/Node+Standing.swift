@@ -144,7 +144,7 @@ extension NodeParts {
     private func lookAtDisk() async {
         let folder = settings.member.dataFolder
         let isScarce = DiskRoom.isScarce(at: folder, owing: DiskRoom.owed(by: "\(folder)/logs.db"))
-        if await !dispatcher.isDiskWritable || isScarce { await probeDisk(at: folder) }
+        if await !dispatcher.isDiskWritable { await probeDisk(at: folder) }
         let isFull = await !dispatcher.isDiskWritable || isScarce
         guard health.change({ $0.isDiskFull = isFull }).isDiskFull != isFull else { return }
         guard isFull else {
@@ -157,21 +157,15 @@ extension NodeParts {
         log.error("disk.full", fields)
     }
 
-    /// Takes the node out of the race for as long as a file cannot be written in `folder`.
+    /// Lets the node claim again once `folder` has room for a large order.
     private func probeDisk(at folder: String) async {
         let path = folder + "/disk-probe"
-        let wasWritable = await dispatcher.isDiskWritable
         do throws(SystemError) {
             defer { try? FileStore.remove(path) }
-            try FileStore.rewrite(path, with: Array(repeating: 1, count: 64 << 10), mode: 0o600)
+            try FileStore.rewrite(path, with: Array(repeating: 1, count: 1 << 20), mode: 0o600)
             await dispatcher.disk(isWritable: true)
         } catch {
-            guard wasWritable else { return }
-            await dispatcher.disk(isWritable: false)
-            log.error(
-                "disk.out-of-race",
-                ["error": "\(error)", "effect": "this node takes no runs"]
-            )
+            log.debug("disk.unwritable", ["error": "\(error)"])
         }
     }
 

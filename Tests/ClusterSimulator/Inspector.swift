@@ -302,8 +302,11 @@ struct Inspector {
         _ world: World
     ) {
         let hasBegun = startedRuns.contains(run.id)
+        let spec = edits[run.key.job]?.first { $0.revision == run.revision }?.job?.spec
+        let wantsNoLateStart = spec?.storeLoss == .skip && run.cause == .schedule
         // Nobody else can run a shard that belongs to one node.
-        if completion.state == .lost, !hasBegun, run.cause != .part(on: run.node) {
+        if completion.state == .lost, !hasBegun, run.cause != .part(on: run.node), !wantsNoLateStart
+        {
             report("I22", run.name.name, "\(run.key) never began, and was dropped", world)
         }
         guard completion.state == .returned else { return }

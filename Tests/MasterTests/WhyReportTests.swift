@@ -89,6 +89,16 @@ import Vocabulary
         )
     }
 
+    @Test func `does not count an attempt that was given back as a start`() {
+        let cause = Cause.nodeLoss(of: RunID("01R1"))
+        var returned = facts { $0.runs = [run(.returned)] }
+        returned.waiting = [trigger(cause, attempt: 2)]
+        #expect(WhyReport(returned).verdict == .waiting)
+        returned.waiting = []
+        returned.runs.append(run(.succeeded, attempt: 2, after: 30_000, cause: cause))
+        #expect(WhyReport(returned).verdict == .late)
+    }
+
     @Test func `does not blame a start deadline that had not passed`() {
         let missed = facts { facts in
             facts.job.spec.startDeadline = .seconds(3_600)

@@ -179,6 +179,7 @@ export default {
   'never-started': '从未启动',
   'journal-unwritable': '未启动，因为其节点无法写入磁盘：{why}',
   'reported-late': '其节点后来报告：{state}',
+  'unknown-to-node': '其节点上没有此运行，也无法确定它是否运行过',
   'not-started': '未启动：{why}',
   'timed-out': '超过了超时时间 {timeout:length}',
   killed: '被 {author} 终止',

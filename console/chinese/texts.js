@@ -505,7 +505,7 @@ export default {
   'No setting has changed': '设置没有变化',
   'No worker is connected. A worker runs jobs inside your application.':
     '没有已连接的 Worker。Worker 在你的应用内运行任务。',
-  'No worker took it': '无 Worker 领取',
+  'Given back': '已退回',
   Nobody: '无',
   'Nobody can read it here again. Runs that start from now on get it.':
     '保存后任何人都无法在此查看。此后启动的运行将使用此值。',
@@ -776,7 +776,7 @@ export default {
   'The job was deleted': '任务已删除',
   'The jobs before it': '前置任务已结束',
   'The jobs of this pool': '此资源池的任务',
-  'The loss of a node': '节点丢失后重试',
+  'A lost or returned attempt': '上一次尝试丢失或被退回',
   'The master does not answer.': '主控没有响应。',
   'The page has left {0}, so nothing more is done there.': '页面已离开 {0}，不会再在其中执行后续操作。',
   'The pause of the app ends. Other pauses of its jobs stay.': '将结束此应用的暂停。其任务的其他暂停仍然有效。',

@@ -86,7 +86,7 @@ export function outcomeText(run) {
   if (run.state === 'succeeded') return t`Succeeded in ${length}`;
   if (run.state === 'timed-out') return t`Ran out of time after ${length}`;
   if (run.state === 'skipped') return t`Nothing to do`;
-  if (run.state === 'returned') return run.pod ? t`Handed on` : t`No worker took it`;
+  if (run.state === 'returned') return run.pod ? t`Handed on` : t`Given back`;
   if (run.state === 'lost' && isLostWithWorker(run)) return t`Lost with its worker`;
   if (run.state === 'lost') return t`Lost with its node ${run.node}`;
   if (run.state === 'killed') return t`Killed by ${run.kill?.by ?? run.node} after ${length}`;
@@ -115,7 +115,7 @@ export function causeText(run, isFolded = false) {
     after: t`The jobs before it`,
     part: isFolded && run.parts ? t`In parts` : t`Part ${run.shard}`,
     'catch-up': t`Catching up`,
-    'node-loss': t`The loss of a node`,
+    'node-loss': t`A lost or returned attempt`,
     queued: t`Its turn in the queue`,
     replacement: t`Replacing a run`,
     backfill: t`A backfill`,

@@ -274,10 +274,12 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func ran(_ facts: WhyFacts) {
         for run in facts.runs { say(.attempt, Self.attempt(run, facts)) }
+        // An attempt that was given back has not begun, unless it has left a Pod at work.
+        let begun = facts.runs.first { $0.state != .returned || $0.values.pod?.successor != nil }
         guard let first = facts.runs.first, let last = facts.runs.last else { return }
         if let wait = facts.podWait { say(.waiting, wait) }
         if let wait = last.approvalWait(facts.job.spec) { say(.approval, wait) }
-        let delay = facts.at.duration(to: first.claimedAt)
+        let delay = facts.at.duration(to: (begun ?? last).claimedAt)
         switch first.cause {
         // Asked for afterwards: the instant keeps the verdict it had, if that is known.
         case .backfill where facts.skip != nil: return
@@ -289,6 +291,9 @@ package struct WhyReport: Equatable, Sendable {
         lateness = max(.zero, delay)
         if last.state == .skipped, !last.cause.isPart, let reason = last.ending.reason {
             say(.ran, reason)
+        }
+        if begun == nil, facts.waiting.contains(where: { $0.key.instant == facts.at }) {
+            verdict = .waiting
         }
         if Self.isLost(last, facts) { verdict = .lost }
         if verdict == .late, let turn = Self.turn(first, facts) { say(.turn, turn) }

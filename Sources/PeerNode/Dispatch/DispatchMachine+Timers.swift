@@ -44,8 +44,10 @@ struct TimerDispatch: Sendable {
     var alarm: MonotonicInstant?
     /// The job of each open run.
     var runs: [RunID: UID] = [:]
-    /// When a claim last went without an answer: what it has won has not been started.
-    var lastDoubt: MonotonicInstant?
+    /// The last claims whose answers never came: what they have won has not been started.
+    var doubts: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
+    /// The store's clock at the first claim that this process has had an answer to.
+    var firstAnswer = Instant.endOfTime
 }
 
 extension DispatchMachine {
@@ -72,7 +74,9 @@ extension DispatchMachine {
         case .claimed(let job, let outcome, let definition):
             return start(outcome, of: job, definition, at: now)
         case .failed(let job, let isUnknown):
-            if isUnknown, timers.queues.claim(of: job) != nil { timers.lastDoubt = now.monotonic }
+            if isUnknown, let claim = timers.queues.claim(of: job) {
+                timers.doubts = (timers.doubts + [(claim.nonce, now.monotonic)]).suffix(1_000)
+            }
             timers.queues.fail(job, at: now)
             return schedule(.slots(free: freeSlots), at: now)
         case .audited(let job, let running): return audit(running, of: job).map(Action.timers)
@@ -143,7 +147,7 @@ extension DispatchMachine {
 
     /// Whether a claim without an answer may have won timers, which only this node can give back.
     func hasDoubts(at now: Moment) -> Bool {
-        timers.lastDoubt.map { $0.duration(to: now.monotonic) < Self.doubtTime } == true
+        timers.doubts.last.map { $0.at.duration(to: now.monotonic) < Self.doubtTime } == true
     }
 
     private mutating func take(_ census: TimerCensus, at now: Moment) -> [Action] {
@@ -178,11 +182,15 @@ extension DispatchMachine {
                 if let order = attempt.kill { actions.append(.kill(order)) }
             } else if nonce != timers.queues.claim(of: job)?.nonce {
                 // If it has ended here meanwhile, its true end is ahead of this one, and stands.
-                // Otherwise it never began, by the reasoning of `ForgottenRuns`.
+                // See `ForgottenRuns` for when a run has surely not begun.
+                let isUnstarted =
+                    attempt.claimedAt < timers.firstAnswer
+                    || timers.doubts.contains { $0.nonce == nonce }
                 let end = Completion(
                     losing: attempt,
-                    as: .returned,
-                    because: Reasons.endings.neverStarted()
+                    as: isUnstarted ? .returned : .lost,
+                    because: isUnstarted
+                        ? Reasons.endings.neverStarted() : Reasons.endings.unknownToNode()
                 )
                 actions.append(.close(job, TimerEnd(end, of: key)))
             }
@@ -201,6 +209,7 @@ extension DispatchMachine {
             tenant: definition.name.tenant,
             pool: definition.spec.flow.pool
         )
+        timers.firstAnswer = min(timers.firstAnswer, outcome.clock)
         timers.queues.conclude(job, outcome, in: places)
         scheduler.count(timerRuns: outcome.grants.count, of: job)
         var actions: [Action] = outcome.obstacle == .stale ? [.refresh([job])] : []

@@ -98,6 +98,7 @@ package struct DispatchMachine: Sendable {
     private static let laneBatch = 250
     /// Approvals beyond so many take a slot each, so that a node's runs stay bounded.
     private static let freeApprovals = 1_000
+    private static let unansweredLimit = 10_000
 
     private let me: NodeName
     /// How many runs this node takes at once.
@@ -112,6 +113,8 @@ package struct DispatchMachine: Sendable {
     var openRuns: [RunID: OpenRun] = [:]
     /// Those of them that only wait for a person, and take no slot.
     private var approvals: Set<RunID> = []
+    /// The runs that claims without an answer have asked for, unless they were opened after all.
+    private(set) var unanswered: Set<RunID> = []
     private var sticky = StickyOutlines()
     private var isDraining = false
     private(set) var isDiskWritable = true
@@ -184,6 +187,8 @@ package struct DispatchMachine: Sendable {
             return next + schedule(.claimed(id, outcomes), at: now)
         case .failed(let id, let isUnknown):
             if isUnknown { requests[id]?.mayBeTaken = true }
+            if unanswered.count > Self.unansweredLimit { unanswered = [] }
+            unanswered.formUnion(requests[id]?.items.flatMap(\.runIDs) ?? [])
             let lane = requests[id]?.lane ?? .plain
             var actions = dropWaiting(in: lane, at: now)
             // One that may have been taken is sent again, and must name the same items then.
@@ -401,6 +406,7 @@ package struct DispatchMachine: Sendable {
 
     private mutating func open(_ grant: Grant) {
         guard let session else { return }
+        unanswered.remove(grant.run)
         let retries = granted[grant.key.job]?.spec.retries
         if case .approval? = granted[grant.key.job]?.spec.task { approvals.insert(grant.run) }
         openRuns[grant.run] = OpenRun(
@@ -436,12 +442,15 @@ package struct DispatchMachine: Sendable {
         _ why: Refusal,
         at now: Moment
     ) -> [Action] {
+        // No other node can run the shard of a node that is away, and `store_loss: skip` asks for
+        // no late start.
+        let skips = granted[grant.key.job]?.spec.storeLoss == .skip && grant.cause == .schedule
+        let isFinal = why == .ownerAway || why == .untrusted && skips
         let report = RunReport(
             run: grant.run,
             key: grant.key,
             fence: grant.fence,
-            // No other node can run the shard of a node that is away.
-            state: why == .ownerAway ? .lost : .returned,
+            state: isFinal ? .lost : .returned,
             exit: nil,
             ending: RunEnding(Reasons.endings.notStarted(why.rawValue))
         )

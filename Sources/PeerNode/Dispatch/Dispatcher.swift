@@ -204,6 +204,9 @@ package actor Dispatcher: ListHolder {
         return open.filter { !machine.isOpen($0.id) }
     }
 
+    /// Whether this process has asked for `run`, and has never heard that it won.
+    func isUnanswered(_ run: RunID) -> Bool { machine.unanswered.contains(run) }
+
     /// The session, while it may be relied on.
     var trustedSession: SessionID? { isTrusted ? machine.session : nil }
 

@@ -4,11 +4,12 @@ internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Gives back what was claimed and never ordered, and so was not started.
+/// Closes the open runs of this node's session that nobody here has.
 ///
-/// The node's former life may have claimed it, or an error may have hidden that a claim was made.
-/// Such a run has surely not begun: the runner's journal has every run from before its start until
-/// the store has its end, and a session is never resumed after a reboot, which could lose that file.
+/// Two kinds have surely not begun, and are given back. One was claimed before a restart: the
+/// runner's journal has every run from before its start until the store has its end, and no session
+/// is resumed after a reboot. The other was won by a claim whose answer never came. Any other is
+/// lost, because a failover of the store may have forgotten its end.
 struct ForgottenRuns: Sendable {
     let store: any LeaseStore
     /// The session that lives, as far as is known here; `nil`: none yet.
@@ -17,6 +18,7 @@ struct ForgottenRuns: Sendable {
     let unknown: @Sendable ([RunRecord]) async -> [RunRecord]?
     let finish: @Sendable (Completions.Item) -> Void
     let log: DaemonLog
+    var isUnanswered: @Sendable (RunID) async -> Bool = { _ in false }
     /// The pauses before each look: a claim of the former life may still be on its way to the
     /// store when this one begins.
     var pauses: [Duration] = [.milliseconds(500), .seconds(5), .seconds(30)]
@@ -34,7 +36,11 @@ struct ForgottenRuns: Sendable {
                 guard !Task.isCancelled, living == nil || living == session else { return }
                 if living != nil, let forgotten = await look(for: session) {
                     for record in forgotten where reported.insert(record.id).inserted {
-                        report(record, of: session)
+                        report(
+                            record,
+                            of: session,
+                            unstarted: "its node was restarted just after claiming it"
+                        )
                     }
                     break
                 }
@@ -53,7 +59,9 @@ struct ForgottenRuns: Sendable {
                 continue
             }
             for record in found where suspects.contains(record.id) {
-                report(record, of: session, "its node has not heard of its claim")
+                let why =
+                    await isUnanswered(record.id) ? "its node has not heard of its claim" : nil
+                report(record, of: session, unstarted: why)
             }
             suspects = Set(found.map(\.id))
         }
@@ -77,18 +85,20 @@ struct ForgottenRuns: Sendable {
         }
     }
 
+    /// `why`: The reason why the run has surely not begun; `nil` if it may have.
     private func report(
         _ record: RunRecord,
         of session: SessionID,
-        _ reason: String = "its node was restarted just after claiming it"
+        unstarted why: String?
     ) {
         log.warning("run.forgotten", ["run": record.id.text, "job": record.name.name])
         var completion = Completion(
             run: record.id,
             fence: record.fence,
-            state: .returned,
+            state: why == nil ? .lost : .returned,
             exit: nil,
-            ending: RunEnding(Reasons.endings.notStarted(reason)),
+            ending: why.map { RunEnding(Reasons.endings.notStarted($0)) }
+                ?? RunEnding(Reasons.endings.unknownToNode(), doubt: .nodeSilent),
             retryDelay: .zero
         )
         // A record does not tell whether other jobs follow.

@@ -78,6 +78,10 @@ package final class EndingReasons: Catalogue {
     )
     package let nodeLost = Sentence<NodeName>("node-lost", "node {node} was lost")
     package let reportedLate = Sentence<String>("reported-late", "its node later reported: {state}")
+    package let unknownToNode = PlainSentence(
+        "unknown-to-node",
+        "its node does not have it, and cannot tell whether it ran"
+    )
     package let sessionClosed = Sentence<NodeName>(
         "session-closed",
         "node {node} ended its session"
