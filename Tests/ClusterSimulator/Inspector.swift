@@ -288,7 +288,8 @@ struct Inspector {
 
     /// A success that is reported after a takeover is recorded, and is not repeated afterwards.
     private func checkLate(_ success: Completion, _ world: World) {
-        guard let run = world.store.model.run(success.run) else { return }
+        guard let run = world.store.model.run(success.run), run.ending.reason != StoreHistory.reason
+        else { return }
         let isRepeated = world.store.model.waiting.contains { $0.cause == .nodeLoss(of: run.id) }
         guard isRepeated || run.ending.doubt != nil else { return }
         report("I23", run.name.name, "the late success of \(run.key) was thrown away", world)

@@ -46,6 +46,17 @@ import Vocabulary
         #expect(try await flow.due() == ["a"])
         try await flow.end(grants)
         #expect(try await flow.due() == ["b"])
+        #expect(try await Set(flow.runs("a").map(\.state)) == [.lost, .succeeded])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `gives a run that never began its next attempt`(_ backEnd: BackEnd) async throws {
+        let bench = try Bench(backEnd)
+        let session = try await bench.session()
+        let grant = try await bench.run(session, bench.put())
+        try await bench.store.closeSession(session)
+        for _ in 1...2 { try await bench.finish(session, grant, as: .returned) }
+        #expect(try await bench.due().map(\.key.attempt) == [2])
     }
 
     @Test(arguments: BackEnd.allCases)

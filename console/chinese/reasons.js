@@ -180,6 +180,7 @@ export default {
   'journal-unwritable': '未启动，因为其节点无法写入磁盘：{why}',
   'reported-late': '其节点后来报告：{state}',
   'unknown-to-node': '其节点上没有此运行，也无法确定它是否运行过',
+  'done-by-lost-run': '未重复运行，因为运行 {run} 已完成该工作',
   'not-started': '未启动：{why}',
   'timed-out': '超过了超时时间 {timeout:length}',
   killed: '被 {author} 终止',

@@ -50,6 +50,14 @@ extension StoreModel {
         reopenFollowers(of: job, instant, at: now)
     }
 
+    /// Counts an attempt that the store has opened without a claim.
+    mutating func noteAttempt(_ key: RunKey, at now: Instant) {
+        guard job(key.job)?.gate.flow != nil else { return }
+        var step = step(key.job, key.instant)
+        step.attempt = max(step.attempt, key.attempt)
+        save(step, key.job, key.instant, at: now)
+    }
+
     /// Notes that no further attempt at `key` comes.
     mutating func conclude(
         _ key: RunKey,

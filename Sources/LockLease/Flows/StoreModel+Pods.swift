@@ -53,11 +53,7 @@ extension StoreModel {
         next.kill = former.record.kill.map {
             KillOrder(run: id, author: $0.author, grace: $0.grace, requestedAt: $0.requestedAt)
         }
-        if job(key.job)?.gate.flow != nil {
-            var step = step(key.job, key.instant)
-            step.attempt = max(step.attempt, next.key.attempt)
-            save(step, key.job, key.instant, at: now)
-        }
+        noteAttempt(next.key, at: now)
         var closed = former
         closed.record.values.pod?.successor = id
         let ending = RunEnding(Reasons.endings.podTakenOver(id, node))

@@ -3,12 +3,18 @@
 // The run stays lost, because alerts and followers may have acted on that. But the report shows
 // beside it, proves that the work is over, and spares a repetition that has not begun.
 
+internal import Sealing
 internal import Vocabulary
 
 extension RunEnding {
     /// This ending of a lost run with its node's `report`; `nil` if that tells nothing new.
     func amended(by report: Completion) -> Self? {
-        guard doubt == .nodeSilent, report.ending.doubt != .nodeSilent else { return nil }
+        // Earlier releases recorded no doubt. After a restore, the store's history is not the node's.
+        let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
+        guard let reason, takeovers.contains(reason.code) else { return nil }
+        guard facts == nil || doubt == .nodeSilent, report.ending.doubt != .nodeSilent else {
+            return nil
+        }
         let confirmed = Self(reason, doubt: report.ending.doubt)
         // What a runner of an earlier release calls lost may still be at work.
         if report.state == .lost { return report.ending.facts == nil ? nil : confirmed }
@@ -20,7 +26,9 @@ extension RunEnding {
 extension StoreModel {
     /// Records `report` for the closed `run`; answers whether it has changed anything.
     mutating func recordLate(_ report: Completion, of run: StoredRun, at now: Instant) -> Bool {
-        guard let ending = run.record.ending.amended(by: report) else { return false }
+        guard run.record.state == .lost, let ending = run.record.ending.amended(by: report) else {
+            return false
+        }
         let (id, key) = (run.record.id, run.record.key)
         facts?.subject = key.job
         guard has(.work(key.job)), jobs[key.job] != nil else { return false }
@@ -31,20 +39,67 @@ extension StoreModel {
             shard: key.shard,
             attempt: key.attempt + 1
         )
-        let repetition = triggers(of: key.job).first {
-            $0.key == next && ($0.cause == .nodeLoss(of: id) || $0.id == run.retry)
+        let waiting = triggers(of: key.job).first { $0.key == next }
+        if report.state.wentWell, let waiting,
+            waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry
+        {
+            replace(waiting, with: report, of: run, at: now)
+        } else if report.state == .returned, waiting == nil, mayStartAfterAll(run) {
+            _ = add(next, of: run.record.name, .nodeLoss(of: id), run.lineage, notBefore: now)
         }
-        guard report.state.wentWell, let repetition else { return true }
-        pending[repetition.id] = nil
-        conclude(
-            key,
-            run.record.cause,
-            as: report.state,
-            by: id,
-            results: report.results,
-            dropped: report.dropped,
-            at: now
-        )
         return true
+    }
+
+    /// Whether neither a person nor another job has acted on the loss of `run`.
+    private mutating func mayStartAfterAll(_ run: StoredRun) -> Bool {
+        let key = run.record.key
+        guard run.retry == nil, run.record.kill == nil, !run.record.cause.isPart,
+            let job = job(key.job), job.gate.flow == nil, has(.past(key.job, key.instant))
+        else { return false }
+        return !runs.values.map(\.record.key).contains {
+            $0.job == key.job && $0.instant == key.instant && $0.attempt > key.attempt
+        }
+    }
+
+    /// Records the `success` of `lost` as the attempt that `repetition` would have started.
+    ///
+    /// Chains, alerts and all who wait for that attempt then see an ordinary end.
+    private mutating func replace(
+        _ repetition: Trigger,
+        with success: Completion,
+        of lost: StoredRun,
+        at now: Instant
+    ) {
+        let key = repetition.key
+        guard let fence = jobs[key.job]?.cursor.takeFence() else { return }
+        pending[repetition.id] = nil
+        var random = SeededGenerator(seed: Hashing.digest(Array(lost.record.id.text.utf8)).low)
+        var record = RunRecord(
+            id: RunID.make(at: now, using: &random),
+            key: key,
+            name: repetition.name,
+            cause: repetition.cause.isPart
+                ? repetition.cause : .manual(by: "node \(lost.record.node)"),
+            fence: fence,
+            revision: lost.record.revision,
+            node: lost.record.node,
+            session: .nobody,
+            state: .open,
+            claimedAt: now
+        )
+        record.values = lost.record.values
+        // A mark stands for all shards of its scheduled time.
+        record.values.isMark = !repetition.cause.isPart
+        noteAttempt(key, at: now)
+        tell(.claimed(record), at: now)
+        let run = StoredRun(record: record, lineage: lost.lineage)
+        var end = Completion(
+            closing: run,
+            as: success.state,
+            RunEnding(Reasons.endings.doneByLostRun(lost.record.id))
+        )
+        end.results = success.results
+        end.dropped = success.dropped
+        _ = close(run, end, at: now)
     }
 }

@@ -143,7 +143,7 @@ extension StoreModel {
             let attempt = timer.attempts.last(where: { $0.run == completion.run })
         else { return call.outcome.ends.append(.noSuchRun) }
         guard attempt.state.isOpen else {
-            timer.recordLate(completion, at: call.now)
+            if timer.epoch >= call.acceptance.epoch { timer.recordLate(completion, at: call.now) }
             save(timer, &call)
             let isRepeated = attempt.state == completion.state
             return call.outcome.ends.append(

@@ -131,15 +131,18 @@ extension TimerRecord {
 
     /// Takes the `report` of an attempt that others have closed as lost.
     ///
-    /// A success completes the timer, unless another attempt or round has begun since.
+    /// Unless another attempt or round has begun since, a success completes the timer, and one
+    /// that never began waits again.
     mutating func recordLate(_ report: Completion, at now: Instant) {
         guard let index = attempts.lastIndex(where: { $0.run == report.run }),
-            let ending = attempts[index].ending.amended(by: report)
+            attempts[index].state == .lost, let ending = attempts[index].ending.amended(by: report)
         else { return }
         attempts[index].ending = Self.shortened(ending)
-        guard report.state.wentWell, run?.run == report.run, state == .waiting || state == .failed
-        else { return }
-        enter(.done, at: now)
+        guard run?.run == report.run, state == .waiting || state == .failed else { return }
+        if report.state.wentWell { return enter(.done, at: now) }
+        guard report.state == .returned, run?.kill == nil, !isInDoubt else { return }
+        returned += 1
+        if state == .failed { enter(.waiting, at: now) }
     }
 
     private static func shortened(_ ending: RunEnding) -> RunEnding {

@@ -82,6 +82,10 @@ package final class EndingReasons: Catalogue {
         "unknown-to-node",
         "its node does not have it, and cannot tell whether it ran"
     )
+    package let doneByLostRun = Sentence<RunID>(
+        "done-by-lost-run",
+        "not repeated, because run {run} has done the work"
+    )
     package let sessionClosed = Sentence<NodeName>(
         "session-closed",
         "node {node} ended its session"
