@@ -435,7 +435,7 @@ declare namespace API {
     set?: string;
     /** That of its kind; left out if it is deleted, or cannot be read. */
     spec?: CalendarSpec | PoolSpec | SecretSpec | ChannelSpec | TemplateSpec | PolicySpec | JobSpec;
-    /** A job's pause, as in its manifest. */
+    /** A job's pause, as it is stored. */
     pause?: any;
     /** Of a channel that lacks secrets: which ones. */
     status?: any;
@@ -916,7 +916,7 @@ declare namespace API {
     /** What it said; a deletion has none. */
     spec?: JobSpec;
     /** The pause that it had. */
-    pause?: { reason?: string; since: string; until?: string; };
+    pause?: { reason?: string; since: string; until?: string; parts?: Array<{ owner?: 'user' | 'client' | 'app' | 'code' | 'window'; name?: string; reason?: string; until?: string; catches_up?: boolean; }>; };
     /** True if this edit has deleted it. */
     deleted?: boolean;
     /** What changes, a line for each field. */
@@ -1291,6 +1291,8 @@ declare namespace API {
     reason: string;
     /** When it ends by itself; null: when it is resumed. */
     until: string | null;
+    /** Who has paused the job. */
+    owner?: 'user' | 'client' | 'app' | 'code' | 'window';
   }
   interface Policy {
     /** As its manifest says it. */
