@@ -169,6 +169,7 @@ is_stopped() {
 }
 
 needs_member() {
+    [ -n "$(members)" ] || fail "There is no testnet in $dir." "Start one: $(hint up)"
     [ $# -ge 1 ] && [ -n "$1" ] || fail "Which member?" "One of: $(members | tr '\n' ' ')"
     [ -e "$dir/$1/command" ] || fail "There is no member $1 in $dir." "One of: $(members | tr '\n' ' ')"
 }

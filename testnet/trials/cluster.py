@@ -36,6 +36,8 @@ class Cluster:
         self.programs = programs
         self.folder = Path(tempfile.mkdtemp(prefix="rota-trial-"))
         self.folder.chmod(0o755)
+        # Marks the folder as a testnet, so that a test may put files there before it starts.
+        (self.folder / "store.kind").write_text(store)
         self.shape = ["--store", store, "--nodes", nodes, "--masters", masters]
         if store_delay:
             self.shape += ["--store-delay", store_delay]

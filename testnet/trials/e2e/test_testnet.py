@@ -54,8 +54,9 @@ def test_the_advice_works_as_printed(folder: Path) -> None:
     assert not folder.exists()
 
 
-def test_a_folder_that_is_no_testnet_is_not_removed(tmp_path: Path) -> None:
+def test_a_folder_that_is_no_testnet_is_neither_used_nor_removed(tmp_path: Path) -> None:
     (tmp_path / "thesis").touch()
+    assert "neither an empty folder" in shell(up(tmp_path)).stderr
     assert "no testnet" in shell(f"testnet/down --clean --dir '{tmp_path}'").stdout
     assert [path.name for path in tmp_path.iterdir()] == ["thesis"]
 
