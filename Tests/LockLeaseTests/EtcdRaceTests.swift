@@ -154,7 +154,7 @@ import Vocabulary
         #expect(views.map(\.beat) == [Beat(1), Beat(1)])
     }
 
-    @Test func `reports nothing of a run that was taken over by then`() async throws {
+    @Test func `makes a late report of a run that was taken over by then`() async throws {
         let session = try await slow.openSession(Bench.node("a"), term: .seconds(10))
         let taker = try await fast.openSession(Bench.node("b"), term: .seconds(10))
         let job = try await put("1", gate: Bench.gate(nodeLoss: .retry(limit: 1)))
@@ -177,7 +177,8 @@ import Vocabulary
             #expect(isExpired && lost.count == 1)
         }
         #expect(outcomes == [.stale(.lost)])
-        #expect(try await fast.waitingTriggers(of: job.uid).count == 1)
+        #expect(try await fast.run(RunID("run"))?.state == .lost)
+        #expect(try await fast.waitingTriggers(of: job.uid).isEmpty)
     }
 
     @Test func `takes nothing over for a session that has ended by then`() async throws {

@@ -183,7 +183,7 @@ final class ListeningFleet: Fleet {
     var words: [String] { heard.withLock { $0 } }
 
     func lacking(_ feature: ClusterFeature) -> [NodeName] {
-        feature.since == Release("0.3.0") ? outdated.withLock { $0 } : []
+        feature.since > ClusterFeature.flows.since ? outdated.withLock { $0 } : []
     }
 
     func hasRemoved(_ member: NodeName) -> Bool { removed.withLock { $0.contains(member) } }

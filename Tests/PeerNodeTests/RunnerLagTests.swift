@@ -58,7 +58,10 @@ final class RunnerLagTests: Sendable {
         await link.start(late)
         try await requireEventually { reports.withLock(\.count) == 2 }
         let unstarted = reports.withLock { $0 }.filter { $0.exit == nil }
-        #expect(unstarted.map(\.reason) == [lag?.refusal(at: late.node)].compactMap(\.self))
+        #expect(
+            unstarted.map(\.reason)
+                == [lag.map { "not started: " + $0.refusal(at: late.node) }].compactMap(\.self)
+        )
         #expect(unstarted.allSatisfy { $0.run == late.grant.run && $0.state == .failed })
         await link.close()
         await runner.end()

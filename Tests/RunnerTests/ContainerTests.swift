@@ -49,7 +49,7 @@ private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTas
             ? Reasons.endings.pullFailed("r.example/shop/a:1", "no")
             : Reasons.endings.containerNotStarted("no")
         let last = try actions(Self.good.prefix(count) + [.answered(.failed("no"))]).suffix(2)
-        #expect(last == [.end(.failed(reason.text)), .cleanUp(isCreated: count >= 4)])
+        #expect(last == [.end(.failed(reason)), .cleanUp(isCreated: count >= 4)])
     }
 
     @Test(arguments: 1...6)

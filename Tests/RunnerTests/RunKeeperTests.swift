@@ -182,25 +182,30 @@ struct RunKeeperTests {
         #expect(page.missing.lowerBound + page.end - page.missing.upperBound <= 100_000)
     }
 
-    @Test func `a lost session ends every run as lost`() async throws {
-        let orders = (0..<3).map { _ in RunOrder.shell("sleep 66") }
-        for order in orders { await world.keeper.start(order) }
-        await world.keeper.rely(on: nil)
-        for order in orders {
-            #expect(try await world.report(of: order).state == .lost)
-        }
-        let late = try await world.run(.shell("true"))
-        #expect(late.state == .lost)
-        await world.keeper.rely(on: .inAnHour)
-        #expect(try await world.run(.shell("true")).state == .succeeded)
-    }
-
-    @Test func `runs end by themselves once their session is trusted no longer`() async throws {
+    /// Starts a long task, and returns once it is at work.
+    private func begunOrder() async throws -> RunOrder {
         let order = RunOrder.shell("echo up; exec sleep 66")
         await world.keeper.start(order)
         try await requireEventually {
             (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
+        return order
+    }
+
+    @Test func `a lost session ends every run as lost, and gives later ones back`() async throws {
+        let orders = try await [begunOrder(), begunOrder(), begunOrder()]
+        await world.keeper.rely(on: nil)
+        for order in orders {
+            #expect(try await world.report(of: order).state == .lost)
+        }
+        let late = try await world.run(.shell("true"))
+        #expect(late.state == .returned)
+        await world.keeper.rely(on: .inAnHour)
+        #expect(try await world.run(.shell("true")).state == .succeeded)
+    }
+
+    @Test func `runs end by themselves once their session is trusted no longer`() async throws {
+        let order = try await begunOrder()
         await world.keeper.rely(on: .of(SessionID(7), for: .milliseconds(300)))
         let report = try await world.report(of: order)
         #expect(report.state == .lost)
@@ -208,12 +213,10 @@ struct RunKeeperTests {
     }
 
     @Test func `another session ends the runs of the one before`() async throws {
-        let order = RunOrder.shell("sleep 66")
-        await world.keeper.start(order)
-        try await requireEventually { await !world.keeper.active.isEmpty }
+        let order = try await begunOrder()
         await world.keeper.rely(on: .of(SessionID(8), for: .seconds(3_600)))
         #expect(try await world.report(of: order).state == .lost)
-        #expect(try await world.run(.shell("true")).state == .lost)
+        #expect(try await world.run(.shell("true")).state == .returned)
     }
 
     @Test func `what is trusted no longer has no more grace than others wait`() async throws {
@@ -238,12 +241,11 @@ struct RunKeeperTests {
     }
 
     @Test func `stopping ends longer runs, and refuses new ones`() async throws {
-        let long = RunOrder.shell("sleep 67")
-        await world.keeper.start(long)
+        let long = try await begunOrder()
         await world.keeper.stopAll(grace: .milliseconds(100))
         #expect(try await world.report(of: long).state == .lost)
         let late = try await world.run(.shell("true"))
-        #expect(late.state == .lost)
+        #expect(late.state == .returned)
         #expect(late.reason == "its node was stopped")
         await world.keeper.stopAll(grace: .zero)
     }

@@ -7,7 +7,7 @@ import Vocabulary
 @testable import Runner
 
 @Suite struct `An order that waits when a stop comes` {
-    @Test(arguments: [(30, RunState.succeeded), (0, .lost)])
+    @Test(arguments: [(30, RunState.succeeded), (0, .returned)])
     func `starts within the grace`(seconds: Int, state: RunState) async throws {
         let world = try RunFixture()
         func stop(_ keeper: isolated RunKeeper) async {

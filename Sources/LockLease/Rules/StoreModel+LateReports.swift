@@ -9,7 +9,7 @@ internal import Vocabulary
 extension RunEnding {
     /// This ending of a lost run with its node's `report`; `nil` if that tells nothing new.
     func amended(by report: Completion) -> Self? {
-        // Earlier releases recorded no doubt. After a restore, the store's history is not the node's.
+        // Only a takeover is amended, not a restore. Earlier releases recorded no doubt with it.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
         guard let reason, takeovers.contains(reason.code) else { return nil }
         guard facts == nil || doubt == .nodeSilent, report.ending.doubt != .nodeSilent else {

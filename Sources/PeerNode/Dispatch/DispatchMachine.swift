@@ -185,19 +185,22 @@ package struct DispatchMachine: Sendable {
             granted = request.definitions ?? [:]
             defer { granted = [:] }
             return next + schedule(.claimed(id, outcomes), at: now)
-        case .failed(let id, let isUnknown):
-            if isUnknown { requests[id]?.mayBeTaken = true }
-            if unanswered.count > Self.unansweredLimit { unanswered = [] }
-            unanswered.formUnion(requests[id]?.items.flatMap(\.runIDs) ?? [])
-            let lane = requests[id]?.lane ?? .plain
-            var actions = dropWaiting(in: lane, at: now)
-            // One that may have been taken is sent again, and must name the same items then.
-            if requests[id]?.mayBeTaken == false {
-                requests[id] = nil
-                actions += advance(lane, at: now)
-            }
-            return actions + schedule(isUnknown ? .claimUnknown(id) : .claimRefused(id), at: now)
+        case .failed(let id, let isUnknown): return fail(id, isUnknown: isUnknown, at: now)
         }
+    }
+
+    private mutating func fail(_ id: RequestID, isUnknown: Bool, at now: Moment) -> [Action] {
+        if isUnknown { requests[id]?.mayBeTaken = true }
+        if unanswered.count > Self.unansweredLimit { unanswered = [] }
+        unanswered.formUnion(requests[id]?.items.flatMap(\.runIDs) ?? [])
+        let lane = requests[id]?.lane ?? .plain
+        var actions = dropWaiting(in: lane, at: now)
+        // One that may have been taken is sent again, and must name the same items then.
+        if requests[id]?.mayBeTaken == false {
+            requests[id] = nil
+            actions += advance(lane, at: now)
+        }
+        return actions + schedule(isUnknown ? .claimUnknown(id) : .claimRefused(id), at: now)
     }
 
     // MARK: What it knows

@@ -108,12 +108,21 @@ import Vocabulary
         #expect(node.started.isEmpty && node.timers(.waiting).count == 3)
     }
 
-    @Test func `calls a run lost that its former life has claimed`() throws {
+    @Test func `gives back what its former life has claimed, and no run that it cannot explain`()
+        throws
+    {
         var node = try TimerNode()
         try node.set(in: .zero, isTold: false)
         try node.claim(as: node.session)
         try node.wait(.seconds(10))
-        #expect(node.timers(.failed).map(\.run?.state) == [.lost] && node.started.isEmpty)
+        #expect(node.timers(.running).map { $0.attempts.map(\.state) } == [[.returned, .open]])
+        // A failover forgets the end of the run.
+        let standby = node.store
+        let order = try #require(node.started.first)
+        try node.end(order)
+        node.store = standby
+        try node.wait(.seconds(10))
+        #expect(node.timers(.failed).map(\.run?.state) == [.lost] && node.started.count == 1)
     }
 
     @Test func `closes another node's run only once that node is dead`() throws {

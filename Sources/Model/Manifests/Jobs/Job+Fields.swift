@@ -65,8 +65,20 @@ extension Pause.Part: Document {
 
     package static let table = FieldTable<Self>([
         Field("owner", \.owner.kind, .word, help: "Who has paused the job."),
-        Field("name", \.owner.name, .text(bytes: Limits.reasonBytes), help: "Which app or window."),
-        Field("reason", \.reason, .text(bytes: Limits.reasonBytes), help: "Why."),
+        Field(
+            "name",
+            \.owner.name,
+            .text(bytes: Limits.reasonBytes),
+            help: "Which app or window.",
+            example: "billing"
+        ),
+        Field(
+            "reason",
+            \.reason,
+            .text(bytes: Limits.reasonBytes),
+            help: "Why.",
+            example: "new disks"
+        ),
         Field("until", \.until, .instant, help: "When it ends by itself."),
         Field("catches_up", \.catchesUp, .flag, help: "Whether skipped times run afterwards."),
     ])
