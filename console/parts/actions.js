@@ -148,7 +148,7 @@ const endPauses = (jobs, reasons, done) =>
       const parts = pausesFor(job, reasons);
       for (const { reason } of parts) await call('POST', ':resume', { reason });
       return async () => {
-        for (const part of parts) await call('POST', ':pause', part);
+        for (const { reason, until } of parts) await call('POST', ':pause', { reason, until });
       };
     },
   );

@@ -82,8 +82,8 @@ def test_one_time_jobs_run_once_while_the_store_hangs(store: str, tmp_path: Path
 def test_a_backlog_holds_up_no_other_tenant(store: str, is_full: bool) -> None:
     count = 10_000 if is_full else 1_001
     with Cluster(store) as cluster:
-        cluster.rota("tenant", "add", "lab")
-        cluster.add({"stuck": {"schedule": "* * * * *", "overlap": "allow", "where": "gpu=yes", "shell": "true"}}, tenant="lab")
+        cluster.rota("tenant", "set", "lab", "running=1")
+        cluster.add({"stuck": {"schedule": "* * * * *", "overlap": "allow", "where": {"nodes": ["x"]}, "shell": "true"}}, tenant="lab")
         span = ["--from", instant(time.time() - 60 * (count + 10)), "--to", instant(time.time() - 120)]
         cluster.rota("--tenant", "lab", "job", "backfill", "stuck", *span, "--limit", str(count), "--yes")
         first = {"shell": "test $ROTA_ATTEMPT -gt 1", "retries": {"limit": 1, "backoff": "1ms"}}
@@ -106,3 +106,19 @@ def test_a_chain_is_refused_if_the_store_could_not_take_its_end(store: str, is_r
         with pytest.raises(AssertionError, match="schedule-parameters-too-large") if is_refused else contextlib.nullcontext():
             cluster.add(followers)
         assert len(list(cluster.all("jobs"))) == (1 if is_refused else 111)
+
+
+def test_a_late_success_is_not_repeated_and_keeps_its_log(tmp_path: Path) -> None:
+    gate = tmp_path / "gate"
+    with Cluster(nodes=2) as cluster:
+        task = f"echo working; until test -e {gate}; do sleep 0.1; done"
+        cluster.add({"pay": {"shell": task, "node_loss": "retry(1)", "where": {"nodes": ["n2"]}}})
+        cluster.rota("job", "run", "pay")
+        eventually(lambda: "working" in cluster.rota("run", "logs", "pay", codes=range(10)))
+        cluster.rota("job", "pause", "pay")
+        os.kill(cluster.pid_of("n2"), signal.SIGSTOP)
+        gate.touch()
+        eventually(lambda: next(cluster.all("runs"))["finished"])
+        os.kill(cluster.pid_of("n2"), signal.SIGCONT)
+        eventually(lambda: [run["state"] for run in cluster.all("runs")] == ["succeeded", "lost"])
+        eventually(lambda: "working" in cluster.rota("run", "logs", "pay", codes=range(10)))

@@ -37,6 +37,16 @@ package struct LogOrigin: Sendable {
         return run
     }
 
+    /// The same, or the lost run that has done its work and so has its log.
+    func runWithLog(of call: Call) async throws(Problem) -> RunRecord {
+        let asked = try await run(of: call)
+        guard let reason = asked.ending.facts?.reason,
+            reason.code == Reasons.endings.doneByLostRun.code,
+            let lost = reason.values["run"]?.string
+        else { return asked }
+        return try await Tenancy(store).run(RunID(lost), of: call.tenant) ?? asked
+    }
+
     /// What `run` has said of itself; `nil` if its node does not say so within a second.
     package func facts(of run: RunRecord) async -> RunFacts? {
         run.values.isMark ? nil : await LogFinding(origin: self).facts(of: run)

@@ -26,7 +26,7 @@ package struct LogRoutes: Sendable {
     private func log(
         _ request: APIRequest<RunID, LogQuery, Nothing>
     ) async throws(Problem) -> HTTPResponse {
-        let run = try await origin.run(of: request.call)
+        let run = try await origin.runWithLog(of: request.call)
         let wish = LogWish(request.query, of: request.call.request)
         let (remote, page) = try await LogFinding(origin: origin).find(run)
         if let seen = wish.seen, page.isComplete, seen >= page.end {
@@ -101,7 +101,7 @@ package struct LogRoutes: Sendable {
     private func search(
         _ request: APIRequest<RunID, LogSearchQuery, Nothing>
     ) async throws(Problem) -> LogHitsView {
-        let run = try await origin.run(of: request.call)
+        let run = try await origin.runWithLog(of: request.call)
         let question = try LogQuestion(request.query)
         let remote = try await LogFinding(origin: origin).find(run).log
         do throws(LogError) {

@@ -78,5 +78,7 @@ extension TimerChangeView {
         state = Word(timer.state)
         due = timer.round == 0 ? nil : (timer.next ?? timer.plan).due
         run = timer.hasStarted ? timer.run?.run : nil
+        // A cancel that is sent again speaks of a round that has been replaced since.
+        if answer.result == .started, !timer.hasStarted { run = timer.attempts.last?.run }
     }
 }
