@@ -42,15 +42,25 @@ extension Operations {
             }
             try demandPlannable(start, for: name)
         }
+        // A client undoes a resume or a deletion by sending the pauses that the job had. The pause
+        // of an existing window, or of the job's app, must then go back to that owner.
+        let ofWindows =
+            end == nil ? [] : try await windows(in: caller.tenant).flatMap(\.pause.parts)
         return try await rebased(expectation) { () async throws(Problem) in
             let moment = await clock.moment()
             do throws(Problem) {
                 return try await editPause(of: name, expectation, caller, intent) {
                     job throws(Problem) in
-                    guard let start, start > moment else {
-                        return job.paused(reason: reason, until: end, at: moment)
+                    let ofApp = job.spec.task.app.map {
+                        [Pause.Part.ofApp($0), .undeclared(by: $0)]
                     }
-                    let pause = Pause([Pause.Part(reason: reason, until: end)], since: start)
+                    let owned = (ofWindows + (ofApp ?? [])).first { $0.reason == reason }
+                    var part = owned ?? Pause.Part(reason: reason)
+                    part.until = end
+                    guard let start, start > moment else {
+                        return job.paused(by: [part], at: moment)
+                    }
+                    let pause = Pause([part], since: start)
                     return try job.admitting(pause, as: name, at: moment)
                 }
             } catch {
