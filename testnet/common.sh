@@ -63,7 +63,7 @@ start_store() {
         *)
             local url
             # In its own session, so that Ctrl-C cannot leave a server half started.
-            url=$(setsid --wait "$root/testnet/$(store_kind)" start "$dir/store") || return
+            url=$(setsid --wait env --default-signal "$root/testnet/$(store_kind)" start "$dir/store") || return
             if [ -n "$(store_delay)" ]; then start_relay "$url"; else echo "$url"; fi
             ;;
     esac
@@ -93,7 +93,7 @@ start_relay() {
     delay=$(store_delay)
     [[ $1 =~ 127\.0\.0\.1:([0-9]+) ]] || fail "The store is not on loopback, so the relay cannot stand before it."
     if ! relay_pid >/dev/null; then
-        setsid "$root/testnet/relay" "$port" "${BASH_REMATCH[1]}" "${delay%ms}" >>"$dir/relay/log" 2>&1 </dev/null 7>&- 8>&- &
+        setsid env --default-signal "$root/testnet/relay" "$port" "${BASH_REMATCH[1]}" "${delay%ms}" >>"$dir/relay/log" 2>&1 </dev/null 7>&- 8>&- &
         echo $! >"$dir/relay/pid"
     fi
     until (exec 9<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do
