@@ -2,7 +2,7 @@
 
 /// The reason for a run's end, and whether anybody has confirmed that its work has stopped.
 package struct RunEnding: Hashable, Sendable {
-    /// What decisions are based on. Releases up to 0.3.0 recorded only the sentence.
+    /// What decisions are based on; releases up to 0.3.0 recorded only the sentence.
     package struct Facts: Hashable, Sendable {
         package let reason: Reason
         /// `nil` if the end is proven.

@@ -1,7 +1,7 @@
 // Pauses side by side, each with its owner: a job runs again when all of them have ended.
 
 extension Pause {
-    /// Who has paused a job. A user can end any pause; every other owner ends only its own.
+    /// Who has paused a job: a user can end any pause, and every other owner only its own.
     package struct Owner: Hashable, Sendable {
         package enum Kind: String, CaseIterable, Sendable {
             /// A person or script, through Rota's own API.
@@ -28,7 +28,7 @@ extension Pause {
         }
     }
 
-    /// One owner's pause. Users can have several, which differ in their reasons.
+    /// One owner's pause; users can have several, which differ in their reasons.
     package struct Part: Hashable, Sendable {
         package var owner: Owner
         package var reason: String

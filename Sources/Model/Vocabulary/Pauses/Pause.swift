@@ -7,7 +7,7 @@ package struct Pause: Hashable, Sendable {
     package var since: Instant
     /// `nil`: until somebody resumes it.
     package var until: Instant?
-    /// The parts as they are stored. Read ``parts`` instead, which also covers pauses without them.
+    /// The parts as they are stored; read ``parts`` instead, which also covers pauses without them.
     package var storedParts: [Part] = []
 
     package init(reason: String, since: Instant, until: Instant? = nil) {
