@@ -6,8 +6,10 @@ internal import Vocabulary
 final class Restriction: Sendable {
     let calendar: CalendarRule?
     let closures: Closures
-    /// Added to every fire.
+    /// Added to every fire, unless there are ``periods``.
     let delay: Duration
+    /// Empty unless the jitter has been edited.
+    let periods: [DelayPeriod]
     /// Of a list of schedules: its fires are theirs, and the timing says nothing.
     let alternatives: [Schedule]
     /// For words: the closures have what lies beyond them.
@@ -17,6 +19,7 @@ final class Restriction: Sendable {
         calendar: CalendarRule?,
         closures: Closures,
         delay: Duration,
+        periods: [DelayPeriod] = [],
         alternatives: [Schedule] = [],
         bounds: ScheduleBounds = ScheduleBounds()
     ) {
@@ -25,6 +28,7 @@ final class Restriction: Sendable {
         self.calendar = calendar
         self.closures = closures
         self.delay = delay
+        self.periods = periods
     }
 
     /// What a calendar and a delay make necessary.
@@ -42,11 +46,12 @@ final class Restriction: Sendable {
     }
 
     /// The same, or nothing, with a delay.
-    convenience init(like other: Restriction?, delay: Duration) {
+    convenience init(like other: Restriction?, delay: Duration, periods: [DelayPeriod] = []) {
         self.init(
             calendar: other?.calendar,
             closures: other?.closures ?? Closures(),
             delay: delay,
+            periods: periods,
             alternatives: other?.alternatives ?? [],
             bounds: other?.bounds ?? ScheduleBounds()
         )
@@ -69,6 +74,7 @@ final class Restriction: Sendable {
             calendar: other?.calendar,
             closures: closures,
             delay: other?.delay ?? .zero,
+            periods: other?.periods ?? [],
             alternatives: other?.alternatives ?? [],
             bounds: bounds
         )
@@ -149,7 +155,8 @@ extension Restriction: Equatable {
     static func == (lhs: Restriction, rhs: Restriction) -> Bool {
         lhs === rhs
             || lhs.calendar == rhs.calendar && lhs.closures == rhs.closures
-                && lhs.delay == rhs.delay && lhs.alternatives == rhs.alternatives
+                && lhs.delay == rhs.delay && lhs.periods == rhs.periods
+                && lhs.alternatives == rhs.alternatives
     }
 }
 

@@ -15,12 +15,13 @@ extension Schedule {
     /// The place in the list of the first schedule that names `instant`.
     package func alternative(naming instant: Instant) -> Int? {
         guard !alternatives.isEmpty else { return fires(at: instant) ? 0 : nil }
-        return alternatives.firstIndex { $0.fires(at: instant.advanced(by: .zero - delay)) }
+        let time = instant.advanced(by: .zero - delay(at: instant))
+        return alternatives.firstIndex { $0.fires(at: time) }
     }
 
     var alternatives: [Schedule] { restriction?.alternatives ?? [] }
 
-    fileprivate func fires(at instant: Instant) -> Bool {
+    func fires(at instant: Instant) -> Bool {
         next(after: instant.advanced(by: .milliseconds(-1))) == instant
     }
 }

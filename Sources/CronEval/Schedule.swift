@@ -190,6 +190,7 @@ package struct Schedule: Equatable, Sendable {
     package func next(after instant: Instant) -> Instant? {
         guard !neverFires else { return nil }
         guard let restriction else { return timing.next(after: instant, by: clock) }
+        guard restriction.periods.isEmpty else { return nextInPeriods(after: instant) }
         return restriction.next(after: instant, of: timing, by: clock)
     }
 
@@ -199,6 +200,7 @@ package struct Schedule: Equatable, Sendable {
     package func previous(before instant: Instant) -> Instant? {
         guard !neverFires else { return nil }
         guard let restriction else { return timing.previous(before: instant, by: clock) }
+        guard restriction.periods.isEmpty else { return previousInPeriods(before: instant) }
         return restriction.previous(before: instant, of: timing, by: clock)
     }
 
@@ -208,6 +210,7 @@ package struct Schedule: Equatable, Sendable {
     package func count(in range: Range<Instant>) -> Int {
         guard !neverFires else { return 0 }
         guard let restriction else { return timing.count(in: range, by: clock) }
+        guard restriction.periods.isEmpty else { return countInPeriods(range) }
         return restriction.count(in: range, of: timing, by: clock)
     }
 
@@ -217,9 +220,8 @@ package struct Schedule: Equatable, Sendable {
     /// - Precondition: It has none yet.
     package func delayed(upTo jitter: Duration, seed: String) -> Self {
         precondition(delay == .zero, "a schedule that is delayed by \(delay)")
-        guard let delay = try? Spread.delay(upTo: jitter, seed: seed), delay > .zero else {
-            return self
-        }
+        let delay = Spread.delay(upTo: jitter, of: seed)
+        guard delay > .zero else { return self }
         return restricted(by: Restriction(like: restriction, delay: delay))
     }
 
@@ -235,7 +237,7 @@ package struct Schedule: Equatable, Sendable {
         return restricted(by: Restriction(like: restriction, within: bounds, in: clock.zone))
     }
 
-    private func restricted(by restriction: Restriction) -> Self {
+    func restricted(by restriction: Restriction) -> Self {
         Self(
             text: text,
             zoneName: zoneName,
@@ -246,7 +248,7 @@ package struct Schedule: Equatable, Sendable {
         )
     }
 
-    /// How much later than its text says it fires, always.
+    /// How much later than its text says it fires under its present jitter.
     package var delay: Duration { restriction?.delay ?? .zero }
 }
 

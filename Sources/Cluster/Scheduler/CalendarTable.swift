@@ -150,6 +150,7 @@ struct SpanCompiler {
                 text,
                 zone: stretch.timeZone,
                 rules: stretch.rules,
+                jitterChanges: outline.job.jitterChanges,
                 calendar: calendar
             )
         } catch {

@@ -15,9 +15,12 @@ struct ScheduleLibrary: Sendable {
         let zone: String
         let clockChanges: ClockChangePolicy
         let jitter: Duration
+        let jitterChanges: [JitterChange]
         let bounds: ScheduleBounds
         /// Which state of which calendars; `nil`: it uses none.
         let calendar: RuleKey?
+
+        var hasJitter: Bool { jitter > .zero || !jitterChanges.isEmpty }
     }
 
     /// A schedule and its last answer, which is that of all jobs that ask for the same.
@@ -125,6 +128,7 @@ struct ScheduleLibrary: Sendable {
         _ text: String,
         zone: String,
         rules: ScheduleRules = .standard,
+        jitterChanges: [JitterChange] = [],
         calendar: (key: RuleKey, rule: () -> CalendarRule)? = nil
     ) throws(ScheduleError) -> Index {
         let key = Key(
@@ -132,6 +136,7 @@ struct ScheduleLibrary: Sendable {
             zone: zone,
             clockChanges: rules.clockChanges,
             jitter: rules.jitter,
+            jitterChanges: jitterChanges,
             bounds: rules.bounds,
             calendar: calendar?.key
         )
@@ -195,8 +200,9 @@ struct ScheduleLibrary: Sendable {
         let schedule =
             shelf.place(for: seed).map { shelf.compiled[$0].schedule }
             ?? (try? compile(shelf.key, shelf.rule, seed: seed.text))
-        guard shelf.key.jitter > .zero else { return schedule }
+        guard shelf.key.hasJitter else { return schedule }
         return schedule?.delayed(upTo: shelf.key.jitter, seed: seed.text)
+            .following(shelf.key.jitterChanges, seed: seed.text, in: zones)
     }
 
     /// When the job of `seed` is next due after `instant`.
@@ -208,7 +214,7 @@ struct ScheduleLibrary: Sendable {
         for seed: JobSeed,
         after instant: Instant
     ) -> Instant? {
-        if shelves[index]?.key.jitter == .zero {
+        if shelves[index]?.key.hasJitter == false {
             if shelves[index]?.dials == nil {
                 return shelves[index]?.compiled[0].next(after: instant)
             }
@@ -226,7 +232,7 @@ struct ScheduleLibrary: Sendable {
     }
 
     func spreading(of index: Index) -> Spreading {
-        guard let shelf = shelves[index], shelf.key.jitter == .zero else { return .other }
+        guard let shelf = shelves[index], !shelf.key.hasJitter else { return .other }
         if shelf.dials == nil { return .none }
         return shelf.places.isEmpty ? .other : .hash
     }

@@ -36,10 +36,8 @@ extension SchedulerMachine {
             spec.flow.parameters.isEmpty && links.firsts.isEmpty ? [] : stretches(of: item.job)
         sight.parameters = spec.flow.parameters
         for instant in instants where !own.isEmpty {
-            let delay = own.first { instant <= $0.through }?.schedule?.delay ?? .zero
-            let number = own.last?.schedule.flatMap {
-                $0.alternative(naming: instant.advanced(by: $0.delay - delay))
-            }
+            let delay = own.first { instant <= $0.through }?.schedule?.delay(at: instant) ?? .zero
+            let number = own.last?.schedule?.alternative(naming: instant)
             sight.scheduled[instant] = number.flatMap {
                 spec.flow.scheduleParameters.dropFirst($0).first
             }

@@ -82,25 +82,20 @@ package struct Timeline: Sendable {
     /// The newest instant that would be no later than `limit` without its jitter.
     ///
     /// What falls into a pause or behind a last day counts: no older success may stand in for it.
-    /// Up to `birth`, instants are those of a backfill: the present schedule's, with the oldest
-    /// jitter.
+    /// Up to `birth`, instants are those of a backfill: the present schedule's.
     package func newest(dueBeforeJitterBy limit: Instant, bornAt birth: Instant?) -> Instant? {
         let found = newest(dueBeforeJitterBy: limit)
         guard let birth, found ?? birth <= birth, let present = stretches.last?.schedule else {
             return found
         }
-        let delay = stretches.first?.schedule?.delay ?? .zero
-        let shift = present.delay - delay
-        let top = min(limit.advanced(by: delay), birth).advanced(by: shift + .milliseconds(1))
-        return present.previous(before: top)?.advanced(by: .zero - shift)
+        return present.newest(through: birth, scheduledBy: limit)
     }
 
     private func newest(dueBeforeJitterBy limit: Instant) -> Instant? {
         for (index, stretch) in stretches.enumerated().reversed() {
             guard let schedule = stretch.schedule?.withoutLastDay else { continue }
             let floor = index == 0 ? .startOfTime : stretches[index - 1].through
-            let top = min(limit.advanced(by: schedule.delay), stretch.through)
-            if let due = schedule.previous(before: top.advanced(by: .milliseconds(1))), due > floor
+            if let due = schedule.newest(through: stretch.through, scheduledBy: limit), due > floor
             {
                 return due
             }

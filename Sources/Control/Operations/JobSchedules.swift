@@ -29,6 +29,7 @@ package struct JobSchedules: Sendable {
                 rules: job.spec.rules,
                 calendar: rule
             )
+            .following(job.jitterChanges, seed: record.uid.text, in: zones)
         }
     }
 }

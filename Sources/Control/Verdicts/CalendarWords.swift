@@ -18,7 +18,7 @@ package enum CalendarWords {
         }
         guard let bare = span.bare, let zone = zones.rules(named: bare.zoneName) else { return [] }
         // Calendars go by the day that the schedule names; jitter comes after them.
-        let named = instant.advanced(by: .zero - bare.delay)
+        let named = instant.advanced(by: .zero - bare.delay(at: instant))
         let allowed = use.rule(calendars.map(\.calendar)).allowed
         return calendars.enumerated().map { index, entry in
             let isOnly = index == 0 && use.only != nil

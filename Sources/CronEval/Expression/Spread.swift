@@ -13,9 +13,14 @@ enum Spread {
     ///
     /// - Throws: If there is a jitter and nothing to spread by.
     static func delay(upTo jitter: Duration, seed: String?) throws(ScheduleError) -> Duration {
+        guard jitter.milliseconds > 0 else { return .zero }
+        guard let seed else { throw .jitterSeedRequired }
+        return delay(upTo: jitter, of: seed)
+    }
+
+    static func delay(upTo jitter: Duration, of seed: String) -> Duration {
         let span = min(jitter.milliseconds, 86_400_000)
         guard span > 0 else { return .zero }
-        guard let seed else { throw .jitterSeedRequired }
         return .milliseconds(Int64(StableHash.of("\(seed)\0jitter") % UInt64(span)))
     }
 }

@@ -11,7 +11,7 @@ package struct Job: Hashable, Sendable {
     ///
     /// An instant's existence is decided by the era it falls in, so an instant that was due just
     /// before an edit is neither lost nor run under a schedule that came later. At most
-    /// ``JobSpec/eraLimit``; the oldest are dropped.
+    /// ``JobSpec/eraLimit``; the oldest are dropped, except for a pending ``JitterChange``.
     package var eras: [Era]
     package var links = JobLinks()
     /// The set of manifests that it was applied with, if it has a name.

@@ -7,7 +7,7 @@ package struct ScheduleRules: Hashable, Sendable {
 
     /// What becomes of wall times that clocks skip or repeat.
     package var clockChanges = ClockChangePolicy.standard
-    /// The job is due later by a part of this that is its own and never changes.
+    /// The job is due later by a part of this that is its own; see ``JitterChange``.
     package var jitter = Duration.zero
     /// The days on which it may be due; `nil`: any.
     package var calendar: CalendarUse?

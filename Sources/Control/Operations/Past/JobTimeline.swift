@@ -21,11 +21,8 @@ package struct JobTimeline: Sendable {
 
     /// Oldest first; the last one has no end.
     package let spans: [Span]
-    /// What names the instants before the job: its present schedule, with its oldest jitter.
-    ///
-    /// So an edit of the jitter renames none of them, and nodes take the right delay off again
-    /// when they look for the instant of a precondition.
-    private let unbornSchedule: Schedule?
+    /// What names the instants before the job: its present schedule.
+    private var unbornSchedule: Schedule? { spans.last?.schedule }
 
     /// `calendars` are those there are, by name.
     package init(
@@ -36,9 +33,7 @@ package struct JobTimeline: Sendable {
     ) {
         var spans: [Span] = []
         var start = record.createdAt
-        var unborn: Schedule?
-        let oldestJitter: Duration =
-            job.stretches.first.flatMap { $0.schedule == nil ? nil : $0.rules.jitter } ?? .zero
+        let jitterChanges = job.jitterChanges
         for stretch in job.stretches where stretch.through > start {
             let use = stretch.rules.calendar
             let named = use?.names.map { calendars[$0] } ?? []
@@ -50,18 +45,17 @@ package struct JobTimeline: Sendable {
                 } ?? [CalendarPiece(places: use == nil ? [] : nil, through: stretch.through)]
             for piece in pieces {
                 let states = piece.places.map { zip(known, $0).map { $0[$1] } }
-                func compile(_ rule: CalendarRule?, jitter: Duration? = nil) -> Schedule? {
-                    var rules = stretch.rules
-                    rules.jitter = jitter ?? rules.jitter
-                    return stretch.schedule.flatMap {
+                func compile(_ rule: CalendarRule?) -> Schedule? {
+                    stretch.schedule.flatMap {
                         try? Schedule(
                             parsing: $0,
                             zone: stretch.timeZone,
                             in: zones,
                             seed: record.uid.text,
-                            rules: rules,
+                            rules: stretch.rules,
                             calendar: rule
                         )
+                        .following(jitterChanges, seed: record.uid.text, in: zones)
                     }
                 }
                 let bare = compile(nil)
@@ -76,15 +70,10 @@ package struct JobTimeline: Sendable {
                         calendars: states.map { Array(zip(use?.names ?? [], $0)) }
                     )
                 )
-                unborn = spans.last?.schedule
-                if unborn != nil, stretch.rules.jitter != oldestJitter {
-                    unborn = compile(states.flatMap { use?.rule($0) }, jitter: oldestJitter)
-                }
                 start = piece.through
             }
         }
         self.spans = spans
-        unbornSchedule = unborn
     }
 
     /// The newest instant that is due at or before `instant`, under whatever was in force then.
@@ -164,7 +153,7 @@ package struct JobTimeline: Sendable {
     /// What jitter adds to the instants around `instant`.
     func delay(at instant: Instant) -> Duration {
         let span = spans.first { $0.after < instant && instant <= $0.through }
-        return (span.map(\.bare) ?? unbornSchedule)?.delay ?? .zero
+        return (span.map(\.bare) ?? unbornSchedule)?.delay(at: instant) ?? .zero
     }
 
     /// The span that `instant` falls into; the first one for what was before the job.

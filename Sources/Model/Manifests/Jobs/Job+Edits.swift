@@ -151,6 +151,8 @@ extension Job {
                 until: instant
             )
         )
-        eras.removeFirst(max(0, eras.count - JobSpec.eraLimit))
+        guard eras.count > JobSpec.eraLimit else { return }
+        let needed = jitterChanges.filter { $0.isPending(at: instant) }.map(\.former)
+        eras.remove(at: eras.dropLast().firstIndex { !needed.contains($0) } ?? 0)
     }
 }

@@ -1,0 +1,143 @@
+// The fires of a schedule whose jitter has been edited.
+
+package import Vocabulary
+
+/// The scheduled times in `(after, through]`, which all have the same delay.
+struct DelayPeriod: Equatable, Sendable {
+    /// Beyond all fires, and far enough from the limits of arithmetic.
+    fileprivate static let earliest = Instant(unixSeconds: -1_000_000)
+    fileprivate static let latest = Instant(unixMilliseconds: Grid.last * 2)
+
+    var after = earliest
+    var through = latest
+    let delay: Duration
+    /// If set, only the times count that this schedule names too.
+    var filter: Schedule?
+
+    fileprivate func time(of fire: Instant) -> Instant {
+        min(max(fire, Self.earliest), Self.latest).advanced(by: .zero - delay)
+    }
+
+    fileprivate func contains(_ time: Instant) -> Bool { after < time && time <= through }
+
+    fileprivate func first(after start: Instant, of times: Schedule) -> Instant? {
+        var start = max(start, after)
+        while start < through, let time = times.next(after: start), time <= through {
+            guard let filter, !filter.fires(at: time) else { return time }
+            start = filter.next(after: time)?.advanced(by: .milliseconds(-1)) ?? through
+        }
+        return nil
+    }
+
+    fileprivate func last(through end: Instant, of times: Schedule) -> Instant? {
+        var end = min(end, through)
+        while end > after, let time = times.previous(before: end.advanced(by: .milliseconds(1))),
+            time > after
+        {
+            guard let filter, !filter.fires(at: time) else { return time }
+            end = filter.previous(before: time) ?? after
+        }
+        return nil
+    }
+
+    fileprivate func count(in fires: Range<Instant>, of times: Schedule) -> Int {
+        let own = after.advanced(by: .milliseconds(1))..<through.advanced(by: .milliseconds(1))
+        let range = (time(of: fires.lowerBound)..<time(of: fires.upperBound)).clamped(to: own)
+        guard let filter else { return times.count(in: range) }
+        return times.fires(in: range).count(where: { filter.fires(at: $0) })
+    }
+}
+
+extension Schedule {
+    /// The same schedule, in which each time has the delay that `changes` give it.
+    ///
+    /// `seed`: The job's uid.
+    package func following(
+        _ changes: [JitterChange],
+        seed: String,
+        in zones: ZoneCatalog
+    ) -> Self {
+        guard let newest = changes.last else { return self }
+        var periods: [DelayPeriod] = []
+        var start = DelayPeriod.earliest
+        func add(through end: Instant, _ delay: Duration, filter: Schedule? = nil) {
+            guard end > start else { return }
+            periods.append(DelayPeriod(after: start, through: end, delay: delay, filter: filter))
+            start = end
+        }
+        for change in changes {
+            let era = change.former
+            let delay = Spread.delay(upTo: era.rules.jitter, of: seed)
+            if era.schedule != text || era.timeZone != zoneName {
+                // Only the times of the former schedule were waiting out their delay.
+                add(through: era.until.advanced(by: .zero - delay), delay)
+                if let former = schedule(of: era, seed: seed, in: zones) {
+                    add(through: era.until, delay, filter: former)
+                }
+                start = max(start, era.until)
+            }
+            add(through: change.through, delay)
+        }
+        let present = Spread.delay(upTo: newest.newJitter, of: seed)
+        add(through: DelayPeriod.latest, present)
+        return restricted(by: Restriction(like: restriction, delay: present, periods: periods))
+    }
+
+    /// `nil` if nothing was due in `era`, as is also the case with a text that cannot be read.
+    private func schedule(of era: Era, seed: String, in zones: ZoneCatalog) -> Self? {
+        guard let text = era.schedule else { return nil }
+        return try? Self(
+            parsing: text,
+            zone: era.timeZone,
+            in: zones,
+            seed: seed,
+            clockChanges: era.rules.clockChanges,
+            calendar: restriction?.calendar
+        )
+    }
+
+    /// How long after its scheduled time `fire` is.
+    package func delay(at fire: Instant) -> Duration {
+        let possible = periods.filter { $0.contains($0.time(of: fire)) }
+        let named = possible.dropFirst().first { withoutJitter.fires(at: $0.time(of: fire)) }
+        return (named ?? possible.first)?.delay ?? delay
+    }
+
+    /// Of the fires up to `end`, the one with the newest scheduled time up to `limit`.
+    package func newest(through end: Instant, scheduledBy limit: Instant) -> Instant? {
+        lastFires(through: end, scheduledBy: limit).last
+    }
+
+    private var periods: [DelayPeriod] {
+        if let all = restriction?.periods, !all.isEmpty { all } else { [DelayPeriod(delay: delay)] }
+    }
+
+    private var withoutJitter: Self { restricted(by: Restriction(like: restriction, delay: .zero)) }
+
+    // After the jitter was shortened, the fires of two periods may alternate. So all are asked.
+
+    func nextInPeriods(after instant: Instant) -> Instant? {
+        let times = withoutJitter
+        return periods.compactMap { period in
+            period.first(after: period.time(of: instant), of: times)?.advanced(by: period.delay)
+        }.min()
+    }
+
+    func previousInPeriods(before instant: Instant) -> Instant? {
+        let end = max(instant, DelayPeriod.earliest).advanced(by: .milliseconds(-1))
+        return lastFires(through: end, scheduledBy: .endOfTime).max()
+    }
+
+    func countInPeriods(_ range: Range<Instant>) -> Int {
+        let times = withoutJitter
+        return periods.reduce(0) { $0 + $1.count(in: range, of: times) }
+    }
+
+    private func lastFires(through end: Instant, scheduledBy limit: Instant) -> [Instant] {
+        let times = withoutJitter
+        return periods.compactMap { period in
+            period.last(through: min(limit, period.time(of: end)), of: times)?
+                .advanced(by: period.delay)
+        }
+    }
+}

@@ -1,0 +1,34 @@
+// Which jitter a scheduled time has, across the edits of its job.
+
+/// An edit of a job's jitter.
+///
+/// A scheduled time keeps the delay that it had when it came. So an edit neither repeats a run that
+/// has started, nor drops one that is still waiting out its delay.
+package struct JitterChange: Hashable, Sendable {
+    /// The new jitter begins this long after its edit. Nodes go on claiming under the former
+    /// definition between the moment that an edit is dated and the moment that it is committed.
+    package static let notice = Duration.seconds(60)
+
+    /// The era that the edit has ended, which has the former jitter.
+    package let former: Era
+    package let newJitter: Duration
+
+    /// The last scheduled time that has the former jitter.
+    package var through: Instant { former.until.advanced(by: Self.notice) }
+
+    /// Whether forgetting this change at `now` could move a run that is still to start.
+    package func isPending(at now: Instant) -> Bool {
+        now <= through.advanced(by: max(former.rules.jitter, newJitter))
+    }
+}
+
+extension Job {
+    /// The edits of the jitter that the job remembers, oldest first.
+    package var jitterChanges: [JitterChange] {
+        eras.indices.compactMap { index in
+            let next = index + 1 < eras.count ? eras[index + 1].rules : spec.rules
+            guard next.jitter != eras[index].rules.jitter else { return nil }
+            return JitterChange(former: eras[index], newJitter: next.jitter)
+        }
+    }
+}

@@ -1,0 +1,70 @@
+// Each scheduled time has one fire, however the jitter is edited.
+
+import CronEval
+import Manifests
+import Testing
+import Vocabulary
+
+@Suite struct `An edit of the jitter` {
+    private let zones = ZoneCatalog { _ in nil }
+    /// A midnight.
+    private let start = Instant(unixSeconds: 1_800_057_600)
+
+    private func spec(_ schedule: String, jitter seconds: Int) -> JobSpec {
+        var spec = JobSpec(task: .shell(ShellTask(command: "true")), schedule: schedule)
+        spec.rules.jitter = .seconds(seconds)
+        return spec
+    }
+
+    private func schedule(of job: Job) throws -> Schedule {
+        let text = job.spec.schedule ?? ""
+        return try Schedule(parsing: text, zone: "UTC", in: zones, seed: "j", rules: job.spec.rules)
+            .following(job.jitterChanges, seed: "j", in: zones)
+    }
+
+    @Test(arguments: ["@daily", "@hourly", "@every 20m", "0 0 * * * | 30 0 * * *"])
+    func `gives each scheduled time one fire`(_ text: String) throws {
+        var random = SeededGenerator(seed: 1)
+        let day = start..<start.advanced(by: .seconds(86_401))
+        let expected = Array(try schedule(of: Job(spec: spec(text, jitter: 0))).fires(in: day))
+        for round in 0..<40 {
+            func draw() -> Int { [0, 40, 3_600, 86_400].randomElement(using: &random) ?? 0 }
+            var job = Job(spec: spec(text, jitter: draw()))
+            var now = start
+            var times: [Instant] = []
+            for seconds in [4, 100, 1_000, 30_000, 200_000] {
+                let inForce = try schedule(of: job)
+                let edit = start.advanced(by: .seconds(seconds))
+                // Nodes claim for a while longer, until the edit is committed.
+                let commit = edit.advanced(by: .seconds(30))
+                let fires = inForce.fires(in: now..<commit)
+                times += fires.map { $0.advanced(by: .zero - inForce.delay(at: $0)) }
+                #expect(Array(fires.reversed()) == Array(Array(fires).reversed()))
+                job = job.edited(with: spec(text, jitter: draw()), at: edit)
+                now = commit
+            }
+            #expect(times.filter { day.contains($0) }.sorted() == expected, "round \(round)")
+        }
+    }
+
+    @Test func `keeps a waiting time that a new schedule names too, and adds no past ones`() throws
+    {
+        let daily = Job(spec: spec("@daily", jitter: 86_400))
+        let waiting = try #require(try schedule(of: daily).next(after: start))
+        let edit = start.advanced(by: .seconds(4))
+        let edited = try schedule(of: daily.edited(with: spec("@every 10m", jitter: 0), at: edit))
+        let fires = edited.fires(in: edit..<edit.advanced(by: .seconds(86_400)))
+        #expect(fires.filter { $0.unixMilliseconds % 600_000 != 0 } == [waiting])
+        #expect(fires.count == 145)
+    }
+
+    @Test func `is remembered through any number of pauses while it matters`() {
+        var job = Job(spec: spec("@daily", jitter: 0))
+            .edited(with: spec("@daily", jitter: 3_600), at: start)
+        for minute in 1...100 {
+            let now = start.advanced(by: .seconds(60 * minute))
+            job = job.pause == nil ? job.paused(reason: "", at: now) : job.resumed(at: now)
+            #expect(job.jitterChanges.count == (minute <= 61 ? 1 : 0), "minute \(minute)")
+        }
+    }
+}
