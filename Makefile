@@ -86,6 +86,8 @@ sim-cluster: ; swift build -c release --product simulate-cluster && .build/relea
 sim-alerts: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --troubles drawn,alerts --hours 2 --seeds $${ROTA_SIM_SEEDS:-500}
 # The same for a chain that somebody keeps repairing.
 sim-repairs: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --troubles drawn,repairs --hours 2 --seeds $${ROTA_SIM_SEEDS:-500}
+# The same with edits of every field of schedules, and a backlog that cannot start.
+sim-settings: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --troubles drawn,settings --hours 2 --seeds $${ROTA_SIM_SEEDS:-500}
 # The same with timers that are set, replaced and cancelled right at their time.
 sim-timers: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --troubles drawn,timers --hours 2 --seeds $${ROTA_SIM_SEEDS:-500}
 # A million schedules against the slow reference; ROTA_CRON_CASES and ROTA_CRON_SEED choose others.

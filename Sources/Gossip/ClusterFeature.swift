@@ -67,6 +67,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case containers
     /// Pauses are stored with their parts and owners.
     case pauseOwners
+    /// A takeover waits for the `outage_grace` of a run.
+    case outageGrace
 
     package var since: Release {
         switch self {
@@ -75,7 +77,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks,
             .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers:
             Release(0, 3, 0)
-        case .pauseOwners: Release(0, 4, 0)
+        case .pauseOwners, .outageGrace: Release(0, 4, 0)
         }
     }
 
@@ -88,7 +90,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
             .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
             .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers,
-            .pauseOwners:
+            .pauseOwners, .outageGrace:
             false
         }
     }

@@ -44,6 +44,7 @@ extension ClusterFeature {
         case .timers: job.timers != nil
         case .fallbacks: job.hasFallbacks
         case .boundsAndCooldowns: job.hasBoundsOrCooldown
+        case .outageGrace: job.flow.outageGrace > .zero
         case .laterPatterns: job.hasLaterPatterns
         case .containers: job.hasContainer || job.pod != nil
         case .jsonNames: job.hasJSONNames

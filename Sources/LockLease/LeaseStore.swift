@@ -112,13 +112,14 @@ package protocol LeaseStore: Sendable {
     /// Gives every open run of the dead session `dead` its verdict `lost`, and writes the triggers
     /// of those whose job retries after node loss; at most `limit` runs a call, oldest first.
     ///
-    /// Answers nothing while `dead` lives.
+    /// Leaves the runs in `spared` open, and answers nothing while `dead` lives.
     ///
     /// - Throws: ``StoreError/sessionLost`` if `session` is dead itself.
     func takeOver(
         _ dead: SessionID,
         by session: SessionID,
-        limit: Int
+        limit: Int,
+        sparing spared: Set<RunID>
     ) async throws(StoreError) -> [RunRecord]
 
     // MARK: The list
@@ -315,6 +316,15 @@ extension LeaseStore {
     /// Accepts the store as it is, and begins its next epoch.
     package func acceptHistory() async throws(StoreError) -> StoreIdentity {
         try await acceptHistory(beyond: 0)
+    }
+
+    /// Takes over runs of `dead`, whatever their `outage_grace`.
+    package func takeOver(
+        _ dead: SessionID,
+        by session: SessionID,
+        limit: Int
+    ) async throws(StoreError) -> [RunRecord] {
+        try await takeOver(dead, by: session, limit: limit, sparing: [])
     }
 
     /// For a store in which a session is nothing but a row with a beat.

@@ -10,8 +10,11 @@ package struct TriggerOutlook: Equatable, Sendable {
     package var next: Instant?
     /// The reading of the store's clock.
     package var clock: Instant
+    /// How many starts of each job wait, due or not; shards are not counted.
+    package var waiting: [UID: Int]
 
-    package init(due: [Trigger], next: Instant?, clock: Instant) {
+    package init(due: [Trigger], next: Instant?, clock: Instant, waiting: [UID: Int] = [:]) {
+        self.waiting = waiting
         self.due = due
         self.next = next
         self.clock = clock
@@ -87,10 +90,15 @@ extension StoreModel {
     }
 
     package func triggerOutlook(perJob limit: Int, at now: Instant) -> TriggerOutlook {
-        TriggerOutlook(
+        var waiting: [UID: Int] = [:]
+        for start in pending.values where !start.trigger.cause.isPart {
+            waiting[start.trigger.key.job, default: 0] += 1
+        }
+        return TriggerOutlook(
             due: dueTriggers(perJob: limit, at: now),
             next: pending.values.map(\.trigger.notBefore).filter { $0 > now }.min(),
-            clock: now
+            clock: now,
+            waiting: waiting
         )
     }
 }

@@ -141,7 +141,7 @@ extension NodeParts {
     /// Hands every piece of news to those it concerns, one at a time and in order.
     ///
     /// A slow store must not hold up what has nothing to do with it: without news of the session's
-    /// trust the runner ends every run. So what has to be asked of the store is an errand.
+    /// trust the runner starts nothing. So what has to be asked of the store is an errand.
     func carryNews() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await loop.run { await watchTriggers() } }
@@ -200,6 +200,7 @@ extension NodeParts {
             await gossip.send(.triggers, to: nil)
         case .refresh: listErrand.wish(())
         case .kill(let order): await runner.kill(order)
+        case .successor(let run, let time): await runner.expectSuccessor(of: run, at: time)
         // It does not wait its turn among the news.
         case .start: break
         }
@@ -227,7 +228,9 @@ extension NodeParts {
     }
 
     private func watchTriggers() async {
-        await triggerWatch.run(asking: store, on: loop, log: log) { await dispatcher.triggers($0) }
+        await triggerWatch.run(asking: store, on: loop, log: log) {
+            await dispatcher.triggers($0, waiting: $1)
+        }
     }
 
     private func carry(_ news: SessionKeeper.News) async {

@@ -21,7 +21,10 @@ extension Checker {
                 report("I8", account.name, instant, text)
                 continue
             }
-            guard !isDue(job.spec, at: instant) else { continue }
+            let time = instant.unixMilliseconds
+            guard due(job.spec, of: account, after: time - 1, through: time).isEmpty else {
+                continue
+            }
             let text = "\(instant) was started, though \(edit.revision) knows no such instant"
             report("I8", account.name, instant, text)
         }
@@ -42,13 +45,5 @@ extension Checker {
         // Its end was reckoned from its beginning.
         let end = pause.until?.advanced(by: .milliseconds(-Self.margin)) ?? .endOfTime
         return instant <= end
-    }
-
-    private func isDue(_ spec: JobSpec, at instant: Instant) -> Bool {
-        guard let text = spec.schedule, let cron = SlowCron(text, zone: spec.timeZone) else {
-            return false
-        }
-        let time = instant.unixMilliseconds
-        return cron.due(after: time - 1, through: time).contains(time)
     }
 }

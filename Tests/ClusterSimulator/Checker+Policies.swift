@@ -133,7 +133,7 @@ extension Checker {
     // MARK: Executions (I9)
 
     /// Executions of a job that forbids overlap lie apart in true time, unless the older one's node
-    /// was cut off, stopped or dead, so that its run was taken over.
+    /// was stopped or dead, or was cut off when somebody asked for the newer one.
     func checkOverlaps() {
         var byJob: [UID: [Evidence.Start]] = [:]
         for start in evidence.starts { byJob[start.key.job, default: []].append(start) }
@@ -154,7 +154,7 @@ extension Checker {
         let isExcused = [older, newer].contains { start in
             guard let claim = inspector.claimed[start.run] else { return false }
             let isTakenOver = claim.state == .lost || claim.isForgotten
-            return isTakenOver
+            return isTakenOver && !couldForesee(newer, on: start.node, since: claim.at)
                 && (!evidence.isCalm(start.node, claim.at, newer.at)
                     || !evidence.isCalmForAll(claim.at, newer.at))
         }
@@ -164,6 +164,21 @@ extension Checker {
             return report("I9", newer.name, world.instant(newer.at), text)
         }
         evidence.unfencedOverlaps += 1
+    }
+
+    /// Whether `node` had all that it takes to end its task before `successor` began.
+    private func couldForesee(_ successor: Evidence.Start, on node: Int, since: Int64) -> Bool {
+        let key = successor.key
+        let isAskedFor =
+            inspector.manual.contains(RunKey(job: key.job, instant: key.instant))
+            && world.time(of: key.instant) > since - 1_000
+        let isEdited = inspector.edits[key.job]?.contains {
+            $0.committedAt >= since && $0.committedAt <= successor.at
+        }
+        let isRepaired = world.repairing?.graph?.members[successor.name] != nil
+        return !isAskedFor && isEdited != true && !isRepaired
+            && world.setup.hasTrueClocks && evidence.rollbacks == 0
+            && !world.nodes[node].absences.contains { $0.touches(since, successor.at) }
     }
 
     // MARK: What is left (I18, I19)

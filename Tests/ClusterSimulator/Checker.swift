@@ -94,12 +94,11 @@ struct Checker {
     func targets(of account: Account, from created: Instant) -> [Target] {
         var found: [Instant: Target] = [:]
         for (index, reign) in reigns(of: account.edits, from: created).enumerated() {
-            guard let text = reign.spec.schedule,
-                let cron = SlowCron(text, zone: reign.spec.timeZone)
-            else { continue }
             // Around its own end an edit may have been followed a little longer.
             let through = min(end, doubtful(account.edits, index + 1)?.to ?? reign.to)
-            let due = cron.due(
+            let due = due(
+                reign.spec,
+                of: account,
                 after: reign.from.unixMilliseconds,
                 through: max(through, reign.to).unixMilliseconds
             )

@@ -86,6 +86,14 @@ package enum Mutant: String, CaseIterable, Sendable {
     case unstartedRunLost = "unstarted-run-lost"
     /// The store takes no notice of what a node reports after its run was taken over.
     case lateReportDropped = "late-report-dropped"
+    /// Every task is ended when its node has not reached the store for 0.6 of a term.
+    case outageEndsAll = "outage-ends-all"
+    /// No task is ended while its node cannot reach the store.
+    case outageEndsNone = "outage-ends-none"
+    /// The store lists only the oldest starts of the whole cluster.
+    case oneWindowOfStarts = "one-window-of-starts"
+    /// A new jitter also moves the times that have run, or are waiting out their delay.
+    case jitterMovesAtOnce = "jitter-moves-at-once"
     /// Nobody looks at the timers that run.
     case timersNotAudited = "timers-not-audited"
 }

@@ -47,6 +47,10 @@ package enum MutationGate {
         case .sendingForgotten: [.alerts, .crash, .points]
         case .deadlineIgnored, .courierUnfenced: [.alerts, .pause, .points]
         case .retryIsNewInstant, .againLeavesFollowers, .backfillSideBySide: [.repairs]
+        case .outageEndsAll: [.storeAway]
+        case .outageEndsNone: [.cutStore]
+        case .oneWindowOfStarts: [.settings]
+        case .jitterMovesAtOnce: [.settings, .edits]
         case .cancelByEarlierLook: [.timers]
         case .lostTimerReturned, .timersNotAudited: [.timers, .crash]
         }

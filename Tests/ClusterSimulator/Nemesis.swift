@@ -98,7 +98,7 @@ final class Nemesis {
             setClock(node, error: world.draw(0...1) == 0 ? error : -error)
             world.after(length * 2, "set") { [unowned self] in setClock(node, error: 0) }
             note(node, length * 2)
-        case .flows, .quickRetries, .alerts, .repairs, .timers: break
+        case .flows, .quickRetries, .alerts, .repairs, .timers, .settings: break
         case .masterClock:
             let length = length * 2
             let error: Int64 = world.pick([.seconds(2), .seconds(8), .hours(1), .hours(30)])

@@ -60,7 +60,8 @@ package struct Scenario: Sendable {
         var setup = Setup()
         // One that came later is drawn by itself: the others' seeds keep what they were known for.
         let isLate = {
-            [Trouble.masterClock, .flows, .quickRetries, .alerts, .repairs, .timers].contains($0)
+            [Trouble.masterClock, .flows, .quickRetries, .alerts, .repairs, .timers, .settings]
+                .contains($0)
         }
         var drawn = Trouble.allCases.filter { trouble in
             !isLate(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
@@ -91,7 +92,8 @@ package struct Scenario: Sendable {
         return Self(seed: seed, troubles: troubles + [.alerts], mutant: mutant, hours: hours)
     }
 
-    /// The scenario of `seed` with those who keep `adding` work: `repairs` or `timers`.
+    /// The scenario of `seed` with those who keep `adding` work: `repairs`, `timers` or
+    /// `settings`.
     package init(seed: UInt64, adding trouble: Trouble, mutant: Mutant? = nil, hours: Int64? = nil)
     {
         // A store that forgets commits forgets orders that the checker has seen.
@@ -126,6 +128,7 @@ package struct Scenario: Sendable {
         if isTelling { world.lines = [] }
         world.nodes = (0..<setup.nodes).map { SimulatedNode($0, in: world) }
         world.makeJobs()
+        if setup.has(.settings) { world.makeCalendarAndBacklog() }
         if setup.has(.flows) { world.makeFlows() }
         if setup.has(.repairs) { world.repairing = Repairing(world) }
         if setup.has(.timers) { world.timerClients = TimerClients(world) }

@@ -34,6 +34,16 @@ final class SimulatedMaster {
         put(job, key(name), expecting: .absent, uid: uid, declaredAt: nil)
     }
 
+    func create(_ name: String, _ calendar: CalendarSpec) {
+        let edit = ObjectEdit(
+            key: ObjectKey(tenant: Self.tenant, kind: .calendar, name: name),
+            expecting: .absent,
+            uid: UID(name),
+            change: .put(body: CalendarDocument.encodeBody(CalendarBody(spec: calendar)), gate: nil)
+        )
+        commit([edit], declaredAt: nil)
+    }
+
     /// Makes the jobs of a graph in one commit; they are not among ``names``.
     func create(_ graph: JobGraph?) {
         put(graph, expecting: (graph?.members ?? [:]).mapValues { _ in .absent })

@@ -26,6 +26,7 @@ extension SimulatedNode {
         let (entries, removed) = know(records)
         // The scheduler hears of it a moment after the copy has it.
         world.after(1, on: self, "list") { [unowned self] in
+            hearCalendars(among: records)
             if !removed.isEmpty { hear(.removed(removed)) }
             if !entries.isEmpty { hear(.put(entries)) }
         }
@@ -37,7 +38,23 @@ extension SimulatedNode {
         known = [:]
         let records = disk.records.values.sorted { $0.key < $1.key }
         let (entries, _) = know(records)
-        world.after(1, on: self, "list") { [unowned self] in hear(.load(JobPage(whole: entries))) }
+        world.after(1, on: self, "list") { [unowned self] in
+            hearCalendars(among: records)
+            hear(.load(JobPage(whole: entries)))
+        }
+    }
+
+    private func hearCalendars(among records: [ObjectRecord]) {
+        for record in records where record.key.kind == .calendar {
+            guard let calendar = try? CalendarDocument.decode(record) else { continue }
+            let entry = CalendarEntry(
+                name: record.key,
+                revision: record.revision,
+                digest: record.digest,
+                calendar: calendar
+            )
+            hear(.calendars([entry]))
+        }
     }
 
     /// Notes what each record says; answers the jobs that are there and those that are not.
@@ -191,9 +208,10 @@ extension SimulatedNode {
                     guard case .triggers(let outlook) = reply else { return watchTriggers(.failed) }
                     watchTriggers(.answered(outlook))
                 }
-            case .list(let triggers):
+            case .list(let triggers, let waiting):
                 world.triggerWaits.heard(of: triggers)
-                hear(.triggers(triggers))
+                waitingStarts = waiting
+                handle(.triggers(triggers, waiting: waiting))
             case .wake(let alarm): wakeTriggerWatch(at: alarm)
             }
         }

@@ -23,6 +23,10 @@ extension SimulatedNode {
                 }
             case .claim(let id, let items, let session): claim(id, items, session)
             case .start(let order): start(order, digest: order.grant.digest)
+            case .successor(let run, let time):
+                world.after(0, on: self, "successor") { [unowned self] in
+                    runs[run]?.order.successorAt = time
+                }
             case .refuse(let grant, let why): refuse(grant, why)
             case .finish(let run): finish(run)
             case .readCursors(let uids): readCursors(uids)

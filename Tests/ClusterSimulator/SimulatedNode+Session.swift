@@ -17,7 +17,7 @@ extension SimulatedNode {
                     if case .views(let views) = reply { handle(.observed(views)) }
                 }
             case .expire(let session, let beat): expire(session, beat)
-            case .takeOver(let dead): takeOver(dead)
+            case .takeOver(let dead, let age): takeOver(dead, endedFor: age)
             case .trust(let session, let until): trust(session, until)
             case .wake(let instant):
                 world.after(delay(until: instant), on: self, "session") { [unowned self] in
@@ -38,6 +38,7 @@ extension SimulatedNode {
         let term = Duration.milliseconds(world.setup.term)
         ask(.open(identity, term: term)) { [unowned self] reply in
             guard case .session(let session) = reply else {
+                guard case .failed(.nodeNameInUse) = reply else { return handle(.openFailed) }
                 return handle(SessionMachine.Event.openRefused)
             }
             provenUntil = sent + world.setup.term * 6 / 10
@@ -71,15 +72,15 @@ extension SimulatedNode {
         reach(.betweenObserveAndExpire)
         world.after(0, on: self, "expire") { [unowned self] in
             ask(.expire(dead, beat)) { [unowned self] reply in
-                if case .expired(true) = reply { takeOver(dead) }
+                if case .expired(true) = reply { takeOver(dead, endedFor: .zero) }
             }
         }
     }
 
-    private func takeOver(_ dead: SessionID) {
+    private func takeOver(_ dead: SessionID, endedFor age: Duration) {
         guard let session else { return }
-        ask(.takeOver(dead, by: session)) { [unowned self] reply in
-            if case .lost(let lost) = reply, lost.count >= 100 { takeOver(dead) }
+        ask(.takeOver(dead, by: session, endedFor: age)) { [unowned self] reply in
+            if case .lost(let lost) = reply, lost.count >= 100 { takeOver(dead, endedFor: age) }
         }
     }
 
@@ -87,8 +88,10 @@ extension SimulatedNode {
         if session == nil {
             world.say("\(name) has lost its session")
             provenUntil = 0
-            for run in runs.keys.sorted() { handle(.sessionLost(grace: nil), for: run) }
+            let grace = Duration.milliseconds(world.setup.term / 2)
+            for run in runs.keys.sorted() { handle(.sessionLost(grace: grace), for: run) }
         }
+        rely(on: session, until: until)
         handle(.trusted(session, until: until))
     }
 }

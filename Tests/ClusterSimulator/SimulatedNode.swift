@@ -27,10 +27,11 @@ final class SimulatedNode {
     }
 
     struct Active {
-        let order: RunOrder
+        var order: RunOrder
         var machine: RunMachine
         var task: SimulatedTask?
         let isByHand: Bool
+        var isOverdue = false
     }
 
     static let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
@@ -74,6 +75,8 @@ final class SimulatedNode {
     var wakeAt: Int64?
     var lastPulse: StorePulse?
     var triggerWatch = TriggerMachine()
+    /// How many starts of each job waited, when it last heard of them.
+    var waitingStarts: [UID: Int]?
     var isCatchingUp = false
     var isAskedAgain = false
     /// What an unknown claim's wire id is, where a mistake changes it.
@@ -91,6 +94,9 @@ final class SimulatedNode {
     var courierWake: MonotonicInstant?
 
     // The runs.
+    var runnerTrust: SessionTrust?
+    /// When it died or stood still, so that it could end no task.
+    var absences: [Evidence.Stretch] = []
     var runs: [RunID: Active] = [:]
     var finished: Set<RunID> = []
     var earlyKills: [RunID: KillOrder] = [:]
@@ -182,6 +188,7 @@ final class SimulatedNode {
         (known, startedAnyway, runs, claims, wireIDs) = ([:], nil, [:], [:], [:])
         wakeAt = nil
         lastPulse = nil
+        waitingStarts = nil
         triggerWatch = TriggerMachine()
         (isCatchingUp, isAskedAgain, isLeaving) = (false, false, false)
         (finished, earlyKills, completions) = ([], [:], [])
@@ -216,6 +223,7 @@ final class SimulatedNode {
     func crash() {
         guard isUp else { return }
         world.say("\(name) is killed")
+        absences.append(Evidence.Stretch(from: world.now, to: world.now))
         isUp = false
         life += 1
         inbox = []
@@ -237,6 +245,7 @@ final class SimulatedNode {
         guard isUp, !isFrozen else { return }
         world.say("\(name) stands still for \(length) ms\(isSuspended ? " with its tasks" : "")")
         frozenUntil = world.now + length
+        absences.append(Evidence.Stretch(from: world.now, to: frozenUntil))
         if isSuspended {
             for task in world.evidence.living(on: index) { task.sleep(for: length) }
         }

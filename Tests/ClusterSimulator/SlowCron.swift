@@ -1,5 +1,7 @@
 // When a schedule is due, minute by minute, by the words of docs/jobs/schedules.md.
 
+internal import Vocabulary
+
 /// A slow evaluator of the schedules that the workload has; none of its code is the product's.
 struct SlowCron {
     private enum Kind {
@@ -10,6 +12,7 @@ struct SlowCron {
 
     private let kind: Kind
     private let zone: SlowZone
+    var clockChanges = ClockChangePolicy.standard
 
     /// `nil` for a text that the workload never writes.
     init?(_ text: String, zone name: String) {
@@ -92,14 +95,19 @@ struct SlowCron {
         }
         let wall = minute + zone.offset(at: minute)
         let before = minute - 1 + zone.offset(at: minute - 1)
-        if followsClock { return selects(wall) }
+        let gap = clockChanges.gap ?? (followsClock ? .skip : .next)
         // The wall has skipped something: whatever of it was wanted is made up for now.
-        if wall > before + 1, (before + 1..<wall).contains(where: selects) { return true }
-        guard selects(wall) else { return false }
-        // Shown before, within the last hours: it had its turn then.
-        for back in 1...Int64(180) where minute - back + zone.offset(at: minute - back) == wall {
-            return false
+        if gap == .next, wall > before + 1, (before + 1..<wall).contains(where: selects) {
+            return true
         }
-        return true
+        guard selects(wall) else { return false }
+        func isShown(in minutes: ClosedRange<Int64>) -> Bool {
+            minutes.contains { $0 + zone.offset(at: $0) == wall }
+        }
+        switch clockChanges.overlap ?? (followsClock ? .both : .first) {
+        case .both: return true
+        case .first: return !isShown(in: minute - 180...minute - 1)
+        case .last: return !isShown(in: minute + 1...minute + 180)
+        }
     }
 }

@@ -10,7 +10,7 @@ enum StoreRequest {
     case renew(SessionID)
     case sessions
     case expire(SessionID, Beat)
-    case takeOver(SessionID, by: SessionID)
+    case takeOver(SessionID, by: SessionID, endedFor: Duration)
     case close(SessionID)
     case claim(SessionID, RequestID, [ClaimItem])
     case cursors([UID])

@@ -43,6 +43,7 @@ extension World {
         if happens(30) { spec.route = pick([.leastLoaded, .sticky, .roundRobin]) }
         if happens(5) { spec.route = .node(NodeName("n1")) }
         if setup.has(.prune) { spec.keep.runs = pick([1, 3, 100]) }
+        if setup.has(.settings), happens(15) { spec.flow.outageGrace = .seconds(60) }
         // Only the store knows whether an attempt follows a failure and a loss.
         if setup.has(.alerts), happens(25) {
             habits.longest = 90_000
@@ -111,10 +112,17 @@ extension World {
 
     private func reschedule(_ name: String) {
         let (schedule, zone) = makeSchedule()
-        master?.edit(name) { job, now in
+        master?.edit(name) { [unowned self] job, now in
             var spec = job.spec
-            (spec.schedule, spec.timeZone) = (schedule, zone)
-            return job.edited(with: spec, at: now)
+            if setup.has(.settings) { spec.rules = edited(spec.rules, at: now) }
+            if !setup.has(.settings) || happens(30) {
+                (spec.schedule, spec.timeZone) = (schedule, zone)
+            }
+            var job = job.edited(with: spec, at: now)
+            for index in job.eras.indices where mutant == .jitterMovesAtOnce {
+                job.eras[index].rules.jitter = spec.rules.jitter
+            }
+            return job
         }
     }
 

@@ -21,7 +21,8 @@ extension World {
                 return .renewal(renewal)
             case .sessions: return .views(store.model.sessions)
             case .expire(let session, let beat): return .expired(expire(session, beat))
-            case .takeOver(let dead, let session): return try takeOver(dead, by: session)
+            case .takeOver(let dead, let session, let age):
+                return try takeOver(dead, by: session, endedFor: age)
             case .close(let session):
                 try store.model.closeSession(session, at: clock)
                 inspector.ended(session, self)
@@ -90,6 +91,7 @@ extension World {
 
     private func triggerOutlook() -> TriggerOutlook {
         var outlook = store.model.triggerOutlook(perJob: TriggerMachine.limit, at: storeClock)
+        if mutant == .oneWindowOfStarts { outlook.due = Array(outlook.due.prefix(Self.backlog)) }
         if mutant == .triggersByTwoClocks {
             let later = storeClock.advanced(by: .milliseconds(2 * draw(store.latency)))
             outlook.next = store.model.triggerOutlook(perJob: 0, at: later).next
@@ -120,10 +122,18 @@ extension World {
 
     private func takeOver(
         _ dead: SessionID,
-        by session: SessionID
+        by session: SessionID,
+        endedFor age: Duration
     ) throws(StoreError) -> StoreReply {
         guard mutant != .noTakeover else { return .lost([]) }
-        let lost = try store.model.takeOver(dead, by: session, limit: 100, at: storeClock)
+        let spared = Set(store.model.openRuns.filter { $0.values.outageGrace > age }.map(\.id))
+        let lost = try store.model.takeOver(
+            dead,
+            by: session,
+            limit: 100,
+            sparing: spared,
+            at: storeClock
+        )
         inspector.lost(lost, self)
         return .lost(lost)
     }

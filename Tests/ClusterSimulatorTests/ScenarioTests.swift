@@ -93,3 +93,15 @@ import Testing
         }
     }
 }
+
+/// A sample of what `make sim-settings` runs for a thousand hours.
+@Suite struct `Schedules whose fields are all edited` {
+    @Test(.tags(.randomized))
+    func `give each scheduled time one verdict`() {
+        for seed in 1...2 as ClosedRange<UInt64> {
+            let troubles: [Trouble] = [.settings, .edits, .cutStore, .storeAway]
+            let scenario = Scenario(seed: seed, troubles: troubles, hours: 1)
+            #expect(scenario.run().violations == [], "\(scenario.command)")
+        }
+    }
+}

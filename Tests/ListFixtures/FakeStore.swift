@@ -83,8 +83,12 @@ extension FakeStore {
     package func sessions() throws(StoreError) -> [SessionView] { throw nothing }
     package func expire(_: SessionID, observed: Beat) throws(StoreError) -> Bool { throw nothing }
     package func closeSession(_: SessionID) throws(StoreError) { throw nothing }
-    package func takeOver(_: SessionID, by: SessionID, limit: Int) throws(StoreError) -> [RunRecord]
-    {
+    package func takeOver(
+        _: SessionID,
+        by: SessionID,
+        limit: Int,
+        sparing: Set<RunID>
+    ) throws(StoreError) -> [RunRecord] {
         throw nothing
     }
     package func commit(

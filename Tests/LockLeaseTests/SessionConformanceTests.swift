@@ -126,6 +126,22 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `keep the runs that a takeover spares, with their grace`(_ backEnd: BackEnd) async throws {
+        let bench = try Bench(backEnd)
+        let dead = try await bench.session("dead")
+        let taker = try await bench.session("taker")
+        var spec = JobSpec(task: .shell(ShellTask(command: "true")))
+        spec.flow.outageGrace = .seconds(300)
+        let spared = try await bench.run(dead, bench.put("patient", gate: JobGate(Job(spec: spec))))
+        let other = try await bench.run(dead, bench.put("plain"))
+        try await bench.expire(dead)
+        let taken = try await bench.store.takeOver(dead, by: taker, limit: 1, sparing: [spared.run])
+        #expect(taken.map(\.id) == [other.run])
+        #expect(try await bench.store.run(spared.run)?.values.outageGrace == .seconds(300))
+        #expect(try await bench.finish(dead, spared) == .recorded(retry: nil))
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `cost a run as many attempts as its job grants`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let taker = try await bench.session("taker")

@@ -145,10 +145,10 @@ import Vocabulary
     @Test func `declares another dead only after its beat stood still for 1.2 of its term`() {
         var machine = live
         for second in 1...13 {
-            #expect(machine.handle(.observed([view(beat)]), at: .boot + .seconds(second)).isEmpty)
+            #expect(machine.renewAndObserve(view(beat), at: .boot + .seconds(second)).isEmpty)
         }
         #expect(
-            machine.handle(.observed([view(beat)]), at: .boot + .milliseconds(13_001))
+            machine.renewAndObserve(view(beat), at: .boot + .milliseconds(13_001))
                 == [.expire(theirs, observed: beat)]
         )
     }
@@ -156,24 +156,39 @@ import Vocabulary
     @Test func `counts anew when nobody could look, for then nobody could renew either`() {
         var machine = live
         for second in 1...5 {
-            _ = machine.handle(.observed([view(beat)]), at: .boot + .seconds(second))
+            _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(second))
         }
         // The store was away for half a minute; whoever is back first must not end all others.
         for second in 35...47 {
-            #expect(machine.handle(.observed([view(beat)]), at: .boot + .seconds(second)).isEmpty)
+            #expect(machine.renewAndObserve(view(beat), at: .boot + .seconds(second)).isEmpty)
         }
         #expect(
-            machine.handle(.observed([view(beat)]), at: .boot + .milliseconds(47_001))
+            machine.renewAndObserve(view(beat), at: .boot + .milliseconds(47_001))
                 == [.expire(theirs, observed: beat)]
         )
     }
 
+    @Test func `counts no time in which the store answered reads and took no writes`() {
+        var machine = live
+        var newcomer = SessionMachine(settings: SessionSettings())
+        _ = newcomer.handle(.start, at: .boot)
+        _ = newcomer.handle(.openFailed, at: .boot)
+        for second in 1...60 {
+            #expect(machine.handle(.observed([view(beat)]), at: .boot + .seconds(second)).isEmpty)
+            #expect(newcomer.handle(.observed([view(beat)]), at: .boot + .seconds(second)).isEmpty)
+        }
+        for second in 61...73 {
+            let actions = machine.renewAndObserve(view(beat), at: .boot + .seconds(second))
+            #expect(actions.isEmpty == (second < 73))
+        }
+    }
+
     @Test func `counts anew when another's beat moves`() {
         var machine = live
-        _ = machine.handle(.observed([view(beat)]), at: .boot + .seconds(1))
-        _ = machine.handle(.observed([view(beat)]), at: .boot + .seconds(7))
+        _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(1))
+        _ = machine.renewAndObserve(view(beat), at: .boot + .seconds(7))
         for second in 12...24 {
-            let seen = machine.handle(.observed([view(Beat(4))]), at: .boot + .seconds(second))
+            let seen = machine.renewAndObserve(view(Beat(4)), at: .boot + .seconds(second))
             #expect(seen.isEmpty)
         }
     }
@@ -190,6 +205,18 @@ import Vocabulary
         var machine = live
         let dead = view(beat, isLive: false, openRuns: 2)
         #expect(machine.handle(.observed([dead]), at: .boot + .seconds(1)) == [.takeOver(theirs)])
+        let later = machine.handle(.observed([dead]), at: .boot + .seconds(31))
+        #expect(later == [.takeOver(theirs, endedFor: .seconds(30))])
+    }
+}
+
+extension SessionMachine {
+    fileprivate mutating func renewAndObserve(
+        _ view: SessionView,
+        at now: MonotonicInstant
+    ) -> [Action] {
+        _ = handle(.renewed(SessionID(7), sentAt: now), at: now)
+        return handle(.observed([view]), at: now)
     }
 }
 

@@ -6,7 +6,7 @@ internal import Glibc
 /// `simulate-cluster [--seeds COUNT] [--from SEED] [--troubles WORD,…] [--mutant WORD] [--hours N]`
 /// runs scenarios whose troubles each seed draws; `--seed SEED …` runs one and tells its story;
 /// `--troubles drawn,alerts` adds couriers to those, `drawn,repairs` a chain that is repaired, and
-/// `drawn,timers` timers;
+/// `drawn,timers` timers; `drawn,settings` edits every field of schedules;
 /// `mutants [COUNT] [WORD…]` counts the seeds that each mistake takes to be found.
 @main
 struct SimulateCluster {
@@ -26,7 +26,9 @@ struct SimulateCluster {
         guard words.isEmpty else { return fail("unknown word \(words[0])") }
         var troubles: [Trouble]?
         if let list = options["troubles"],
-            !["drawn", "drawn,alerts", "drawn,repairs", "drawn,timers"].contains(list)
+            !["drawn", "drawn,alerts", "drawn,repairs", "drawn,timers", "drawn,settings"].contains(
+                list
+            )
         {
             troubles = []
             for word in list.split(separator: ",") where word != "none" {
@@ -48,6 +50,8 @@ struct SimulateCluster {
             case "drawn,alerts": Scenario.withAlerts(seed: seed, mutant: mutant, hours: hours)
             case "drawn,repairs":
                 Scenario(seed: seed, adding: .repairs, mutant: mutant, hours: hours)
+            case "drawn,settings":
+                Scenario(seed: seed, adding: .settings, mutant: mutant, hours: hours)
             case "drawn,timers": Scenario(seed: seed, adding: .timers, mutant: mutant, hours: hours)
             case _: Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
             }

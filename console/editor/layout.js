@@ -265,6 +265,7 @@ export const sections = () => [
       ['catch_up_window', t`Catch up within`],
       ['node_loss', t`When its node dies`],
       ['store_loss', t`When the store is away`],
+      ['outage_grace', t`Keep running without the store for`],
     ],
   ],
   [

@@ -5,12 +5,13 @@ import { h } from '../core/dom.js';
 import { may } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { DAY, fromWall, now, wall } from '../core/time.js';
-import { button, card, checkbox, input, link, namesText, table, time } from './elements.js';
+import { button, card, checkbox, input, link, namesText, table, time, warnings } from './elements.js';
 import { ask } from './overlays.js';
 import { icon, stateText } from './states.js';
 
 /** @param {API.Backfill} plan */
-function backfillLines({ starts, items, serial, paused, paused_followers = [], preconditions = [] }) {
+function backfillLines(plan) {
+  const { starts, items, serial, paused, paused_followers = [], preconditions = [] } = plan;
   const instants = items.filter(({ outcome }) => outcome === 'start' || outcome === 'start-again');
   return [
     h('p.lead', t`${starts} of ${items.length} due times will run`),
@@ -26,6 +27,7 @@ function backfillLines({ starts, items, serial, paused, paused_followers = [], p
     paused_followers.length > 0 &&
       h('p.banner', t`These are paused, and are passed over: ${paused_followers.join(', ')}`),
     paused && h('p.banner', t`The job is paused`),
+    ...warnings({ warnings_coded: plan.warnings }),
   ];
 }
 

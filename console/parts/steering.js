@@ -6,7 +6,7 @@ import { go } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { timeText } from '../core/time.js';
 import { retriedID } from '../logic/shards.js';
-import { button, facts, input, link, time } from './elements.js';
+import { button, facts, input, link, time, warnings } from './elements.js';
 import { ask, notify } from './overlays.js';
 
 /**
@@ -14,9 +14,11 @@ import { ask, notify } from './overlays.js';
  * @param {string} route
  */
 export async function begin(route, body = {}, query = {}) {
-  const { run, instant, job: name } = await send('POST', route, body, { query: { wait: '3s', ...query }, once: true });
+  const start = await send('POST', route, body, { query: { wait: '3s', ...query }, once: true });
+  const { run, instant, job: name } = start;
   if (run) go('run', run);
   else notify([t`The start waits.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
+  if (start.warnings) notify(warnings({ warnings_coded: start.warnings }));
 }
 
 /** @param {Pick<API.RetryPlan, 'jobs' | 'parts' | 'following' | 'paused'>} plan */

@@ -28,6 +28,7 @@ enum Backfilling {
         wish.isParallel = given.has(parallel)
         wish.isPlan = true
         let plan = try await send(wish, for: name, session)
+        session.noteWarnings(plan.warnings.map(\.text), about: "job/\(name)")
         if given.flag("plan") || plan.starts == 0 {
             let text = session.settings.format.text(of: plan.value, as: ["job/\(name)"])
             session.print(text ?? table(plan.content, session))

@@ -119,6 +119,7 @@ enum Running {
                 throw error
             }
             let job = order.job ?? start.job
+            for warning in start.warnings { session.warn("job/\(job): \(warning.text)".plain) }
             if order.job == nil, let instant = start.content.instant,
                 session.settings.format.isForPeople
             {

@@ -49,7 +49,7 @@ extension RunnerRequest {
         switch self {
         case .rely, .kill: true
         case .hello, .hold, .start, .recorded, .callback, .deliver, .settled, .work, .giveBack,
-            .handOver, .prune, .stop:
+            .handOver, .successor, .prune, .stop:
             false
         }
     }

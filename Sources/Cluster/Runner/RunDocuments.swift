@@ -8,7 +8,7 @@ internal import Vocabulary
 extension RunOrder {
     private enum Key: String {
         case run, cause, detail, fence, digest, tenant, name, body, inputs, node, session, first
-        case pod
+        case pod, successor
     }
 
     var value: Value {
@@ -27,6 +27,7 @@ extension RunOrder {
         }
         members[.first] = grant.firstJob.map { .string($0.text) }
         members[.pod] = adoptedPod.map(Value.string)
+        if successorAt != .epoch { members[.successor] = .integer(successorAt.unixMilliseconds) }
         members[.node] = .string(node.text)
         members[.session] = .integer(session.rawValue)
         return members.value
@@ -57,6 +58,7 @@ extension RunOrder {
             node: NodeName(node),
             session: SessionID(session)
         )
+        successorAt = Instant(unixMilliseconds: members[.successor]?.integer ?? 0)
         adoptedPod = members[.pod]?.string
         grant.firstJob = members[.first]?.string.map { UID($0) }
         grant.inputs = members[.inputs]?.object?.compactMapValues(\.string) ?? [:]

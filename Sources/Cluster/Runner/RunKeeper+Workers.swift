@@ -44,15 +44,15 @@ extension RunKeeper {
     func hear(_ report: WorkReport) -> WorkAnswer {
         let now = SystemClock.monotonic
         var answer = WorkAnswer()
-        answer.lease = max(.zero, min(answer.lease, now.duration(to: trust?.until ?? now)))
         for item in report.items {
             let run = item.run
             let isNew = runs[run]?.lease?.owner == nil
             guard let order = runs[run]?.order, !isNew || isTrusted(order),
+                case let lease = timeLeft(for: order, atMost: WorkerLease.longest),
                 let outcome = runs[run]?.lease?.hear(
                     item,
                     from: report.worker,
-                    granting: answer.lease,
+                    granting: lease,
                     at: now
                 )
             else {
@@ -72,6 +72,7 @@ extension RunKeeper {
                 barSuccessIfNeeded(of: run, after: outcome.output)
             }
             answer.runs[run.text] = isVoid ? WorkAnswer.refusal : outcome.answer
+            if outcome.answer["go"] == true { answer.grant(lease, to: run.text) }
             if outcome.answer != WorkAnswer.refusal, outcome.end == nil, let trust {
                 cancelledBy = trust.until.advanced(by: WorkerLease.reaction)
             }
@@ -104,7 +105,7 @@ extension RunKeeper {
         }
         entry.task?.end(signal, in: snapshotOfThisTurn())
         runs[run]?.lease?.cancel(because: reason, grace: grace)
-        let isGivenUp = signal == .kill && (isStopping || !isTrusted(entry.order))
+        let isGivenUp = signal == .kill && (isStopping || timeLeft(for: entry.order) == .zero)
         // A worker may not have heard yet: its run ends with its lease.
         if isGivenUp { runs[run]?.lease?.revoke() }
         let endsNow = isGivenUp && entry.lease == nil

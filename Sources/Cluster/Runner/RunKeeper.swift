@@ -13,15 +13,17 @@ internal import Workers
 /// proof; it is noted on the disk first, and kept until ``recorded(_:)``. Output reaches the sink
 /// within 50 ms or 192 KB; a task that prints faster than the sink takes is held up by its pipe.
 ///
-/// Runs start and go on only for as long as the session that claimed them is trusted. Nobody has
-/// to be there for that to end: trust runs out by itself.
+/// Runs start only while the session that claimed them is trusted, and go on as the ``OutageRule``
+/// allows. No node has to be there to end them.
 package actor RunKeeper {
     /// A class, since a dictionary moves a value of this size out and back for every change.
     final class Active {
-        let order: RunOrder
+        var order: RunOrder
         var machine: RunMachine
         var task: (any RunningTask)?
         var isPaused = false
+        /// Whether the ``OutageRule`` has ended it.
+        var isOverdue = false
         /// Of a run in a worker, which has no task here.
         var lease: WorkerLease?
         /// Whether its worker may have set results.
@@ -86,6 +88,7 @@ package actor RunKeeper {
     private var nextReaping: MonotonicInstant?
     var isStopping = false
     var trust: SessionTrust?
+    var outageRule: OutageRule?
     /// Where the node serves HTTP.
     var nodeAddress: String?
     private var unrecorded: [RunID: (order: RunOrder, report: RunReport)] = [:]
@@ -215,31 +218,13 @@ package actor RunKeeper {
         }
     }
 
-    /// Lets the runs of a session start and go on, and ends those of every other one, as `lost`;
-    /// `nil` ends all.
-    ///
-    /// Once the time has passed they are ended all the same: others may start them again.
-    package func rely(on trust: SessionTrust?) {
-        let grace = trust?.grace ?? self.trust?.grace
-        self.trust = trust
-        endUntrusted(grace: grace)
-        guard let trust else { return }
-        loop.call(at: trust.until) { [weak self] in
-            self?.assumeIsolated { $0.endUntrusted(grace: trust.grace) }
+    /// Changes ``RunOrder/successorAt`` of a run.
+    func expectSuccessor(of run: RunID, at time: Instant) {
+        if let entry = runs[run] {
+            entry.order.successorAt = time
+        } else if let index = waiting.firstIndex(where: { $0.grant.run == run }) {
+            waiting[index].successorAt = time
         }
-    }
-
-    func isTrusted(_ order: RunOrder) -> Bool {
-        trust.map { $0.session == order.session && SystemClock.monotonic < $0.until } ?? false
-    }
-
-    /// `grace`: The most there is between TERM and KILL.
-    private func endUntrusted(grace: Duration?) {
-        // Those that wait for their turn are reported when it comes.
-        let untrusted = runs.filter { !isTrusted($0.value.order) }.map(\.key)
-        guard !untrusted.isEmpty else { return }
-        log.warning("runs.untrusted", ["count": "\(untrusted.count)"])
-        for run in untrusted { handle(.sessionLost(grace: grace), for: run) }
     }
 
     /// The store has the end of `run`: nothing of it need be kept.

@@ -17,6 +17,10 @@ package struct RunOrder: Equatable, Sendable {
     package var secrets = OpenedSecrets()
     /// The name of the Pod that an earlier run has created for this one.
     package var adoptedPod: String?
+    /// The earliest time at which a run that must not overlap with this one could begin elsewhere.
+    ///
+    /// A past time means: as soon as this run is taken over.
+    package var successorAt = Instant.epoch
 
     package init(
         grant: Grant,

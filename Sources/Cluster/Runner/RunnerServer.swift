@@ -184,6 +184,8 @@ package actor RunnerServer {
             node?.send(RunnerNews.worked(number, answer.value).line)
         case .giveBack(let run): keeper.assumeIsolated { $0.giveBack(run) }
         case .handOver(let run): keeper.assumeIsolated { $0.handle(.handOver, for: run) }
+        case .successor(let run, let time):
+            keeper.assumeIsolated { $0.expectSuccessor(of: run, at: time) }
         case .prune(let policy): prune(policy)
         case .stop(let grace): stop(grace)
         }

@@ -33,6 +33,8 @@ package enum RunnerRequest: Equatable, Sendable {
     case giveBack(RunID)
     /// Stop watching the Pod of this run; since version 3.
     case handOver(RunID)
+    /// ``RunOrder/successorAt`` has changed; since version 4.
+    case successor(of: RunID, at: Instant)
     case prune(LogRetention)
     /// End all runs, after at most `grace`, answer ``RunnerNews/stopped``, and exit.
     case stop(grace: Duration)
@@ -65,8 +67,8 @@ package enum RunnerNews: Equatable, Sendable {
 /// that of release 0.1.0, stays among them. What a later version adds is said only where both sides
 /// speak it. Version 2 adds inputs, results, approvals, the state `skipped`, messages
 /// and workers. Version 3 adds `{{json.NAME}}` in templates, scripts and files, and the
-/// values of a tenant's secrets.
-package let runnerWords = SpokenVersions(1...3)
+/// values of a tenant's secrets. Version 4 lets tasks go on through an outage of the store.
+package let runnerWords = SpokenVersions(1...4)
 
 /// What a line has: its word, and what goes with that.
 private typealias Line = KeyedMapping<LineKey>
@@ -108,6 +110,8 @@ extension RunnerRequest {
         case giveBack = "give-back"
         // Since version 3.
         case handOver = "hand-over"
+        // Since version 4.
+        case successor
     }
 
     package var line: [UInt8] {
@@ -129,6 +133,8 @@ extension RunnerRequest {
         case .work(let number, let report): (.work, Line(report, number: number))
         case .giveBack(let run): (.giveBack, [.run: .string(run.text)])
         case .handOver(let run): (.handOver, [.run: .string(run.text)])
+        case .successor(let run, let time):
+            (.successor, [.run: .string(run.text), .until: .integer(time.unixMilliseconds)])
         case .hold(let path): (.hold, [.path: .string(path)])
         case .rely(nil): (.distrust, [:])
         case .rely(let trust?): (.trust, trust.members)
@@ -176,6 +182,9 @@ extension RunnerRequest {
                 CallbackOutcome(succeeded: line[.succeeded] == true, message: line.text(.message))
             )
         case .work: return .work(line.number ?? 0, line.value)
+        case .successor:
+            let time = Instant(unixMilliseconds: line[.until]?.integer ?? 0)
+            return line.run.map { .successor(of: $0, at: time) }
         case .handOver: return line.run.map { .handOver($0) }
         case .giveBack: return .giveBack(RunID(line.text(.run)))
         }

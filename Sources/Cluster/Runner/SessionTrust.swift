@@ -6,7 +6,7 @@ package import Vocabulary
 /// How far runs may rely on the session that claimed them.
 package struct SessionTrust: Equatable, Sendable {
     package let session: SessionID
-    /// Runs start and go on until then.
+    /// Runs start until then, and none of them can be taken over.
     package let until: MonotonicInstant
     /// How long they have between TERM and KILL afterwards: others may start them again soon.
     package let grace: Duration

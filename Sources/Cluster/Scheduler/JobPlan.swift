@@ -254,7 +254,18 @@ extension PlanLibrary {
         after instant: Instant,
         _ library: inout ScheduleLibrary
     ) -> Instant? {
-        var due: Instant?
+        let due = next(of: index, for: seed, after: instant, &library)
+        guard let lastEraEnd = plans[index].lastEraEnd, lastEraEnd > instant else { return due }
+        return min(due ?? lastEraEnd, lastEraEnd)
+    }
+
+    /// The first instant after `instant`, paused or not.
+    func next(
+        of index: JobPlan.Index,
+        for seed: JobSeed,
+        after instant: Instant,
+        _ library: inout ScheduleLibrary
+    ) -> Instant? {
         var start = instant
         for place in plans[index].spans.indices {
             let through = plans[index].spans[place].through
@@ -262,13 +273,11 @@ extension PlanLibrary {
             if let schedule = plans[index].spans[place].schedule,
                 let fire = library.next(schedule, for: seed, after: start), fire <= through
             {
-                due = fire
-                break
+                return fire
             }
             start = through
         }
-        guard let lastEraEnd = plans[index].lastEraEnd, lastEraEnd > instant else { return due }
-        return min(due ?? lastEraEnd, lastEraEnd)
+        return nil
     }
 
     func timeline(

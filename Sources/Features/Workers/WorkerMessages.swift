@@ -135,7 +135,7 @@ package struct WorkAnswer: Sendable {
     package var runs: [String: Value] = [:]
     package var lease = WorkerLease.longest
 
-    /// Of the runs that go on, where the answer is merged from those of several runners.
+    /// Of the runs that go on.
     private var leases: [String: Duration] = [:]
 
     package init() {}
@@ -144,14 +144,18 @@ package struct WorkAnswer: Sendable {
     package mutating func merge(_ other: Value?) {
         guard let words = other?["runs"]?.object else { return }
         runs.merge(words) { $1 }
-        let granted = Duration.milliseconds(other?["lease_ms"]?.integer ?? 0)
         for (run, word) in words where word["go"] == true {
-            leases[run] = granted
-            lease = min(lease, granted)
+            grant(.milliseconds((word["lease_ms"] ?? other?["lease_ms"])?.integer ?? 0), to: run)
         }
     }
 
-    /// A run with a longer lease says so, lest one node's trouble cancel the runs of another.
+    /// Gives `run` a lease of its own `length`.
+    package mutating func grant(_ length: Duration, to run: String) {
+        leases[run] = length
+        lease = min(lease, length)
+    }
+
+    /// A run with a longer lease says so, so that it is not cancelled with the others.
     package var value: Value {
         var runs = runs
         for (run, own) in leases where own > lease {

@@ -28,6 +28,7 @@ package struct JobFlow: Equatable, Sendable {
     var plannedPauses: [Pause] = []
     var isSerial = false
     var cooldown: Duration?
+    var outageGrace = Duration.zero
     /// Where its runs are Pods.
     var site: PodSite?
 
@@ -51,6 +52,7 @@ package struct JobFlow: Equatable, Sendable {
         plannedPauses = job.plannedPauses.map { Pause(reason: "", since: $0.since, until: $0.end) }
         isSerial = flow.isSerial
         cooldown = flow.cooldown
+        outageGrace = flow.outageGrace
         site = job.spec.pod?.site
     }
 
@@ -86,8 +88,10 @@ extension JobFlow {
             for instant in [pause.since, pause.end] { writer.put(instant) }
         }
         writer.put(isSerial)
-        if cooldown != nil || site != nil { writer.put(cooldown ?? .zero) }
-        if let site { writer.put(site.description) }
+        let hasGrace = outageGrace > .zero
+        if cooldown != nil || site != nil || hasGrace { writer.put(cooldown ?? .zero) }
+        if site != nil || hasGrace { writer.put(site?.description ?? "") }
+        if hasGrace { writer.put(outageGrace) }
         return writer.bytes
     }
 
@@ -117,6 +121,7 @@ extension JobFlow {
         cooldown = reader.isAtEnd ? nil : try reader.duration()
         if cooldown == .zero { cooldown = nil }
         site = reader.isAtEnd ? nil : PodSite(try reader.text())
+        if !reader.isAtEnd { outageGrace = try reader.duration() }
     }
 }
 

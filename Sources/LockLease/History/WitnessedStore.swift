@@ -180,10 +180,11 @@ extension WitnessedStore {
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,
-        limit: Int
+        limit: Int,
+        sparing spared: Set<RunID>
     ) async throws(StoreError) -> [RunRecord] {
         try await writing { store async throws(StoreError) in
-            try await store.takeOver(dead, by: session, limit: limit)
+            try await store.takeOver(dead, by: session, limit: limit, sparing: spared)
         }
     }
 

@@ -93,9 +93,10 @@ package actor InMemoryLeaseStore: LeaseStore {
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,
-        limit: Int
+        limit: Int,
+        sparing spared: Set<RunID>
     ) throws(StoreError) -> [RunRecord] {
-        try model.takeOver(dead, by: session, limit: limit, at: clock())
+        try model.takeOver(dead, by: session, limit: limit, sparing: spared, at: clock())
     }
 
     package func commit(

@@ -76,9 +76,10 @@ package struct ModelStore: Sendable {
         _ dead: SessionID,
         by session: SessionID,
         limit: Int,
+        sparing spared: Set<RunID> = [],
         at now: Instant
     ) throws(StoreError) -> [RunRecord] {
-        try model.takeOver(dead, by: session, limit: limit, at: now)
+        try model.takeOver(dead, by: session, limit: limit, sparing: spared, at: now)
     }
 
     /// Has everybody know that the process behind `session` is gone.

@@ -186,6 +186,7 @@ extension StoreModel {
             claimedAt: claim.now.advanced(by: .zero - length)
         )
         if let step { record.values = step.values(for: key) }
+        record.values.outageGrace = job.gate.flow?.outageGrace ?? .zero
         record.values.pod = job.gate.flow?.site.map {
             PodTie(site: $0, job: job.name.name, run: id)
         }

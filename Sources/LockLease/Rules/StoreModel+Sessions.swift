@@ -101,11 +101,12 @@ extension StoreModel {
         _ dead: SessionID,
         by session: SessionID,
         limit: Int,
+        sparing spared: Set<RunID> = [],
         at now: Instant
     ) throws(StoreError) -> [RunRecord] {
         guard isLive(session) == true else { throw .sessionLost }
         guard isLive(dead) == false else { return [] }
-        let lost = open { $0.session == dead }.prefix(max(0, limit))
+        let lost = open { $0.session == dead && !spared.contains($0.id) }.prefix(max(0, limit))
         guard !lost.isEmpty else { return [] }
         var moved = false
         for run in lost {

@@ -32,6 +32,7 @@ extension StoreModel {
             attempt.session = claim.session
             attempt.claimedAt = now
             attempt.places = admission.places
+            attempt.outageGrace = job.gate.flow?.outageGrace ?? .zero
             timer.begin(attempt)
             save(timer, &call)
             call.outcome.grants.append(Grant(attempt, of: timer, digest: job.digest))

@@ -35,7 +35,8 @@ extension TimerRecord {
         writer.put(isInDoubt)
         writer.put(stamp)
         writer.put(UInt64(epoch))
-        let hasFacts = attempts.contains { $0.ending.facts != nil }
+        let hasGrace = attempts.contains { $0.outageGrace > .zero }
+        let hasFacts = hasGrace || attempts.contains { $0.ending.facts != nil }
         let hasLinks = hasFacts || plan.link != nil || next?.link != nil
         if hasLinks || !formerStamps.isEmpty { writer.put(each: formerStamps) { $0.put($1) } }
         if hasLinks {
@@ -43,6 +44,7 @@ extension TimerRecord {
             writer.put(link: next?.link)
         }
         if hasFacts { for attempt in attempts { writer.put(factsOf: attempt.ending) } }
+        if hasGrace { for attempt in attempts { writer.put(attempt.outageGrace) } }
         return writer.bytes
     }
 
@@ -76,6 +78,9 @@ extension TimerRecord {
         }
         for index in attempts.indices where !reader.isAtEnd {
             attempts[index].ending = try reader.ending(saying: attempts[index].ending.text)
+        }
+        for index in attempts.indices where !reader.isAtEnd {
+            attempts[index].outageGrace = try reader.duration()
         }
         guard started >= 0, state != .running || run?.state == .open else {
             throw UnreadableValue()

@@ -9,7 +9,8 @@ extension RunRecord {
     ///
     /// Each release appends to this, and stops reading where its knowledge ends.
     package var details: [UInt8] {
-        let hasFacts = ending.facts != nil
+        let hasGrace = values.outageGrace > .zero
+        let hasFacts = ending.facts != nil || hasGrace
         guard !values.isEmpty || hasFacts else { return [] }
         var writer = CompactWriter()
         for texts in [values.inputs, values.startParameters, values.results] {
@@ -28,6 +29,7 @@ extension RunRecord {
         }
         guard hasFacts else { return writer.bytes }
         writer.put(factsOf: ending)
+        if hasGrace { writer.put(values.outageGrace) }
         return writer.bytes
     }
 
@@ -52,6 +54,7 @@ extension RunRecord {
             }
             guard !reader.isAtEnd else { return }
             ending = try reader.ending(saying: ending.text)
+            if !reader.isAtEnd { values.outageGrace = try reader.duration() }
         } catch { values = RunValues() }
     }
 }

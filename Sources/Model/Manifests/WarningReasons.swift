@@ -52,6 +52,20 @@ package final class WarningReasons: Catalogue {
         "timers-go-too",
         "its timers that wait, run or have failed are deleted with it, for good: {count}"
     )
+    package let lostRunMayBeAlive = Sentence<RunID, NodeName>(
+        "lost-run-may-be-alive",
+        """
+        its lost run {run} may still be running on {node}, and would overlap with the next one; \
+        check that host
+        """
+    )
+    package let startsStillWait = Sentence<Int, String>(
+        "starts-still-wait",
+        """
+        nothing more is scheduled, but its waiting starts will still run: {count}; to withdraw \
+        them: rota job cancel {job}
+        """
+    )
     package let secretWithoutValue = Sentence<String>(
         "secret-without-value",
         "it has no value here, so what names it fails; rota secret set {secret}"

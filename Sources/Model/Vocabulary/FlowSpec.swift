@@ -4,6 +4,7 @@
 /// `docs/jobs/chains.md`.
 package struct FlowSpec: Hashable, Sendable {
     package static let standardWait = Duration.seconds(3_600)
+    package static let outageGraceLimit = Duration.seconds(3_600)
 
     /// The jobs that must have ended first, by name.
     package var after: [String: WantedEnd] = [:]
@@ -13,6 +14,8 @@ package struct FlowSpec: Hashable, Sendable {
     package var isSerial = false
     /// How long after the end of a run the next may start.
     package var cooldown: Duration?
+    /// How much longer a task goes on without the store, and how much later it is taken over.
+    package var outageGrace = Duration.zero
     package var shards: Sharding?
     package var pool: String?
     /// Inside its pool; the higher goes first.

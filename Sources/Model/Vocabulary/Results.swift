@@ -57,12 +57,14 @@ package struct RunValues: Equatable, Sendable {
     package var isMark = false
     package var origin: ChainOrigin?
     package var pod: PodTie?
+    /// The job's `outage_grace` when the run was claimed.
+    package var outageGrace = Duration.zero
 
     package init() {}
 
     package var isEmpty: Bool {
         inputs.isEmpty && startParameters.isEmpty && results.isEmpty && dropped.isEmpty && !isMark
-            && origin == nil && pod == nil
+            && origin == nil && pod == nil && outageGrace == .zero
     }
 }
 

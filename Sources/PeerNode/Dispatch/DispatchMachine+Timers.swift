@@ -48,6 +48,7 @@ struct TimerDispatch: Sendable {
     var doubts: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
     /// The store's clock at the first claim that this process has had an answer to.
     var firstAnswer = Instant.endOfTime
+    var endedSessions = EndedSessions()
 }
 
 extension DispatchMachine {
@@ -79,7 +80,14 @@ extension DispatchMachine {
             }
             timers.queues.fail(job, at: now)
             return schedule(.slots(free: freeSlots), at: now)
-        case .audited(let job, let running): return audit(running, of: job).map(Action.timers)
+        case .audited(let job, var running):
+            let living = running.living
+            running.runs.removeAll { _, run in
+                !living.contains(run.session)
+                    && timers.endedSessions.age(of: run.session, at: now.monotonic)
+                        < run.outageGrace
+            }
+            return audit(running, of: job).map(Action.timers)
         case .deadlineReached:
             if timers.alarm.map({ $0 <= now.monotonic }) == true { timers.alarm = nil }
             return []
@@ -235,7 +243,7 @@ extension DispatchMachine {
             } else if let report = definition.spec.failure(ofInputsOf: grant) {
                 actions += end(report, at: now)
             } else {
-                actions.append(.start(order(grant, of: definition, by: claim.session)))
+                actions.append(.start(order(grant, of: definition, by: claim.session, at: now)))
             }
         }
         return actions + schedule(.slots(free: freeSlots), at: now)

@@ -21,6 +21,8 @@ package struct DispatchMachine: Sendable {
         case began
         /// What only the scheduler has to know: claims, slots and trust have events of their own.
         case heard(SchedulerEvent)
+        /// The triggers that may be claimed, and how many starts of each job wait.
+        case triggers([Trigger], waiting: [UID: Int])
         /// The session, and until when it may be relied on; `nil`: there is none.
         case trusted(SessionID?, until: MonotonicInstant?)
         /// Whether this node takes no new runs.
@@ -49,6 +51,8 @@ package struct DispatchMachine: Sendable {
         case define(RequestID, [UID])
         case claim(RequestID, [ClaimItem], SessionID)
         case start(RunOrder)
+        /// Tell the runner that ``RunOrder/successorAt`` has changed.
+        case successor(of: RunID, at: Instant)
         /// Tell why a run that was won is not started; its end follows.
         case refuse(Grant, Refusal)
         case finish(EndedRun)
@@ -115,6 +119,7 @@ package struct DispatchMachine: Sendable {
     private var approvals: Set<RunID> = []
     /// The runs that claims without an answer have asked for, unless they were opened after all.
     private(set) var unanswered: Set<RunID> = []
+    private var successors = SuccessorForecast()
     private var sticky = StickyOutlines()
     private var isDraining = false
     private(set) var isDiskWritable = true
@@ -132,7 +137,10 @@ package struct DispatchMachine: Sendable {
 
     /// Takes in what happened at `now`, and says what the shell is to do, in this order.
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
-        let actions = take(event, at: now)
+        var actions = take(event, at: now)
+        if successors.learn(from: event) {
+            actions += successors.revise(by: &scheduler, at: now.wall).map(Action.successor)
+        }
         return actions + attendToTimers(at: now)
     }
 
@@ -140,6 +148,7 @@ package struct DispatchMachine: Sendable {
         switch event {
         case .timers(let event): return handle(event, at: now)
         case .began: return schedule(.slots(free: freeSlots), at: now)
+        case .triggers(let due, _): return schedule(.triggers(due), at: now)
         case .heard(let event):
             let actions = schedule(event, at: now)
             let uids = sticky.jobs(in: event)
@@ -255,7 +264,7 @@ package struct DispatchMachine: Sendable {
                 } else if let report = granted[grant.key.job]?.spec.failure(ofInputsOf: grant) {
                     unfit.append(report)
                 } else if let known = granted[grant.key.job] {
-                    actions.append(.start(order(grant, of: known, by: session)))
+                    actions.append(.start(order(grant, of: known, by: session, at: now)))
                 }
             case .readCursors(let uids): actions.append(.readCursors(uids))
             case .settle(let notes): actions.append(.settle(notes))
@@ -383,6 +392,7 @@ package struct DispatchMachine: Sendable {
 
     private mutating func adopt(_ order: RunOrder) {
         let grant = order.grant
+        successors.adopt(order)
         openRuns[grant.run] = OpenRun(
             session: order.session,
             retries: order.spec.retries,
@@ -394,7 +404,12 @@ package struct DispatchMachine: Sendable {
         if case .approval = order.spec.task { approvals.insert(grant.run) }
     }
 
-    func order(_ grant: Grant, of job: JobDefinition, by session: SessionID) -> RunOrder {
+    mutating func order(
+        _ grant: Grant,
+        of job: JobDefinition,
+        by session: SessionID,
+        at now: Moment
+    ) -> RunOrder {
         var order = RunOrder(
             grant: withInputs(grant, of: job),
             name: job.name,
@@ -404,6 +419,7 @@ package struct DispatchMachine: Sendable {
         )
         order.body = job.body
         order.secrets = job.secrets
+        order.successorAt = successors.add(order, by: &scheduler, at: now.wall)
         return order
     }
 
@@ -468,6 +484,7 @@ package struct DispatchMachine: Sendable {
     private mutating func close(_ report: RunReport) -> Action? {
         guard let run = openRuns.removeValue(forKey: report.run) else { return nil }
         approvals.remove(report.run)
+        successors.remove(report.run)
         timers.runs[report.run] = nil
         let ended = EndedRun(
             session: run.session,

@@ -24,6 +24,8 @@ package actor Dispatcher: ListHolder {
         case triggered
         /// The store has an order to end a timer's run here.
         case kill(KillOrder)
+        /// ``RunOrder/successorAt`` of an open run has changed.
+        case successor(of: RunID, at: Instant)
     }
 
     private enum Work: Sendable {
@@ -129,8 +131,8 @@ package actor Dispatcher: ListHolder {
         handle(.heard(.workers(slots)))
     }
 
-    package func triggers(_ triggers: [Trigger]) {
-        handle(.heard(.triggers(triggers)))
+    package func triggers(_ triggers: [Trigger], waiting: [UID: Int]) {
+        handle(.triggers(triggers, waiting: waiting))
     }
 
     package func settled(_ notes: [SettledNote]) {
@@ -249,6 +251,7 @@ package actor Dispatcher: ListHolder {
             case .define(let id, let uids): work.post(.define(id, uids))
             case .claim(let id, let items, let session): work.post(.claim(id, items, session))
             case .start(let order): start(order)
+            case .successor(let run, let time): tell(.successor(of: run, at: time))
             case .refuse(let grant, let why):
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
             case .finish(let run):

@@ -20,8 +20,8 @@ package struct TriggerMachine: Sendable {
     package enum Action: Equatable, Sendable {
         /// Ask the store for its outlook, with ``TriggerMachine/limit``.
         case ask
-        /// Hand the scheduler all that may be claimed.
-        case list([Trigger])
+        /// Hand the scheduler all that may be claimed, and how many starts of each job wait.
+        case list([Trigger], waiting: [UID: Int] = [:])
         case wake(at: MonotonicInstant)
     }
 
@@ -53,13 +53,13 @@ package struct TriggerMachine: Sendable {
             phase = .asking(since: since, isOutdated: true)
             return []
         case (.asking(_, isOutdated: true), .answered(let outlook)):
-            return [.list(outlook.due)] + ask(at: now)
+            return [.list(outlook.due, waiting: outlook.waiting)] + ask(at: now)
         case (.asking(let since, isOutdated: false), .answered(let outlook)):
             // From the question: the answer may have been long on its way.
             let alarm = pause(after: outlook).map {
                 max(since.advanced(by: $0), now.advanced(by: .milliseconds(1)))
             }
-            return [.list(outlook.due)] + rest(until: alarm)
+            return [.list(outlook.due, waiting: outlook.waiting)] + rest(until: alarm)
         case (.asking(_, isOutdated: false), .failed):
             return rest(until: now.advanced(by: Self.pauseAfterFailure))
         case (.idle(nil), .deadlineReached), (.asking, .deadlineReached), (.idle, .answered),

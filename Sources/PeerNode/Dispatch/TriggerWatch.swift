@@ -19,7 +19,7 @@ struct TriggerWatch: Sendable {
         asking store: any LeaseStore,
         on loop: EventLoop,
         log: DaemonLog,
-        list: ([Trigger]) async -> Void
+        list: ([Trigger], [UID: Int]) async -> Void
     ) async {
         var machine = TriggerMachine()
         await withDiscardingTaskGroup { group in
@@ -28,7 +28,7 @@ struct TriggerWatch: Sendable {
                     switch action {
                     case .ask:
                         group.addImmediateTask { events.post(await ask(store, log)) }
-                    case .list(let triggers): await list(triggers)
+                    case .list(let triggers, let waiting): await list(triggers, waiting)
                     case .wake(let alarm): loop.call(at: alarm) { events.post(.deadlineReached) }
                     }
                 }

@@ -17,32 +17,6 @@ internal import Workers
 /// Trust and kills go out at once; orders wait in an ``OrderQueue``, and long ones are encoded off
 /// the loop.
 package actor RunnerLink {
-    /// What the node learns from here.
-    package enum News: Sendable {
-        /// Runs of this node's former life, with what they were started by.
-        case known([RunOrder])
-        case report(RunReport)
-        case messages(MessageOrder, of: RunOrder)
-        /// A run has ended whose output is to be mailed.
-        case output(RunReport, of: JobSpec)
-    }
-
-    /// Starts a runner; the closure is called once it has ended.
-    package typealias Launch =
-        @Sendable (@escaping @Sendable () -> Void) throws(SystemError) -> DetachedProcess?
-
-    /// What the node's settings ask of its runner.
-    package struct Demands: Sendable {
-        /// Where the node takes the host's rule from.
-        var ruleFile = RunnerHost.standardRulePath
-        /// Whether that rule, as it is now, may have `tenant` or `serve` lines.
-        var keepsTenantsApart: @Sendable () -> Bool = { false }
-        /// Whether an idle runner of an older release is told to end; systemd's ends by itself.
-        var replacesOlderRelease = false
-
-        package init() {}
-    }
-
     private let loop: EventLoop
     private let demands: Demands
     private let encoder: SideThread
@@ -56,9 +30,9 @@ package actor RunnerLink {
     private(set) var isReady = false
     /// Whether the runner that is there shares no version of the words with this node.
     private(set) var hasOtherWords = false
-    private var knowsFlows = true
-    /// Whether it knows `{{json.NAME}}`, scripts and files, and stored secrets.
-    private var knowsVersion3 = true
+    /// The newest version of ``runnerWords`` that the runner speaks.
+    private var version = runnerWords.newest
+    private var knowsFlows: Bool { version >= 2 }
     /// `nil`: the runner is as one that this node would start.
     private(set) var lag: RunnerLag?
     private var isReplacing = false
@@ -148,9 +122,11 @@ package actor RunnerLink {
         }
         var order = order
         if !knowsFlows { order.spec.mailTo = [] }
+        // An older runner ends the task sooner, which is safe.
+        if version<4, order.spec.flow.outageGrace>.zero { order.spec.flow.outageGrace = .zero }
         let isTooNew =
             !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
-            || !knowsVersion3 && order.spec.needsVersion3
+            || version < 3 && order.spec.needsVersion3
         guard isTooNew else { return queue.add(order) }
         let why = "the runner of \(order.node) is of an older release; restart it"
         fail(order, Reasons.endings.notStarted(why))
@@ -186,6 +162,12 @@ package actor RunnerLink {
     package func rely(on trust: SessionTrust?) {
         self.trust = .some(trust)
         send(.rely(trust))
+    }
+
+    /// Changes ``RunOrder/successorAt`` of a run.
+    func expectSuccessor(of run: RunID, at time: Instant) {
+        ordered[run]?.successorAt = time
+        if version >= 4, ordered[run] != nil { send(.successor(of: run, at: time), after: [run]) }
     }
 
     /// The file that keeps the session from passing for dead while this node starts again.
@@ -226,7 +208,7 @@ package actor RunnerLink {
         }
         let now = SystemClock.monotonic
         if let lapse = delivery.lapse(at: now) { return lapse }
-        guard isReady, knowsFlows, !refusesRuns, knowsVersion3 || !delivery.needsVersion3 else {
+        guard isReady, knowsFlows, !refusesRuns, version >= 3 || !delivery.needsVersion3 else {
             return .hostFault(.later, "the node's runner is away, or of an older release").heldUp
         }
         callbackCount += 1
@@ -516,9 +498,8 @@ package actor RunnerLink {
         switch news {
         case .hello(let spoken):
             hasOtherWords = spoken.common(with: runnerWords) == nil
-            knowsFlows = spoken.newest >= 2
-            knowsVersion3 = spoken.newest >= 3
-            lag = spoken.newest < runnerWords.newest ? .olderRelease : nil
+            version = spoken.newest
+            lag = version < 3 ? .olderRelease : nil
             guard hasOtherWords else { return }
             log.error(
                 "runner.other-version",
@@ -572,6 +553,10 @@ package actor RunnerLink {
         for (run, order) in ordered.sorted(by: { $0.key < $1.key }) where known[run] == nil {
             hand(order)
         }
+        for (run, theirs) in known {
+            guard let time = ordered[run]?.successorAt, time != theirs.successorAt else { continue }
+            expectSuccessor(of: run, at: time)
+        }
         ordered.merge(known) { ours, _ in ours }
         known = [:]
         for order in exchange(&lateKills, with: [:]).values { kill(order) }
@@ -584,9 +569,13 @@ package actor RunnerLink {
     /// The node closes its session next, and with it the runs whose handlers have not heard of
     /// this.
     private func stopOnceLeasesHaveEnded() {
-        guard let trust = trust ?? nil, ordered.values.contains(where: { $0.spec.task.app != nil })
-        else { return stopped() }
-        loop.call(at: trust.until.advanced(by: WorkerLease.reaction)) { [weak self] in
+        let graces = ordered.values.filter { $0.spec.task.app != nil }.map(\.spec.flow.outageGrace)
+        guard let trust = trust ?? nil, let grace = graces.max() else { return stopped() }
+        let end = max(
+            trust.until,
+            SystemClock.monotonic.advanced(by: min(grace, WorkerLease.longest))
+        )
+        loop.call(at: end.advanced(by: WorkerLease.reaction)) { [weak self] in
             self?.assumeIsolated { $0.stopped() }
         }
     }

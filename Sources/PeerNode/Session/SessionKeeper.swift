@@ -22,7 +22,7 @@ package actor SessionKeeper {
         case renew(SessionID)
         case observe
         case expire(SessionID, Beat)
-        case takeOver(SessionID)
+        case takeOver(SessionID, endedFor: Duration)
     }
 
     private let loop: EventLoop
@@ -94,7 +94,7 @@ package actor SessionKeeper {
             case .renew(let session): work.post(.renew(session))
             case .observe: work.post(.observe)
             case .expire(let session, let beat): work.post(.expire(session, beat))
-            case .takeOver(let session): work.post(.takeOver(session))
+            case .takeOver(let session, let age): work.post(.takeOver(session, endedFor: age))
             case .trust(let session, let until):
                 if session != self.session { logChange(to: session) }
                 self.session = session
@@ -135,19 +135,27 @@ package actor SessionKeeper {
             case .expire(let dead, let beat):
                 guard try await store.expire(dead, observed: beat) else { return }
                 log.warning("session.expired", ["id": "\(dead.rawValue)"])
-                try await takeOver(dead)
-            case .takeOver(let dead):
-                try await takeOver(dead)
+                try await takeOver(dead, endedFor: .zero)
+            case .takeOver(let dead, let age):
+                try await takeOver(dead, endedFor: age)
             }
         } catch {
             failed(work, error)
         }
     }
 
-    private func takeOver(_ dead: SessionID) async throws(StoreError) {
+    /// Closes the runs of `dead` whose `outage_grace` is over.
+    private func takeOver(_ dead: SessionID, endedFor age: Duration) async throws(StoreError) {
         guard let session else { return }
+        var filter = RunFilter()
+        filter.session = dead
+        filter.states = [.open]
+        filter.limit = .max
+        let open = try await store.runs(filter)
+        let spared = Set(open.filter { $0.values.outageGrace > age }.map(\.id))
+        guard spared.count < open.count else { return }
         while true {
-            let lost = try await store.takeOver(dead, by: session, limit: 100)
+            let lost = try await store.takeOver(dead, by: session, limit: 100, sparing: spared)
             if !lost.isEmpty { tell(.tookOver(lost.filter { !$0.outlivesNode })) }
             if lost.count < 100 { return }
         }
@@ -156,8 +164,9 @@ package actor SessionKeeper {
     private func failed(_ work: Work, _ error: StoreError) {
         switch work {
         case .open:
-            if case .nodeNameInUse = error { tell(.nameInUse(error)) }
             log.warning("session.open-failed", ["error": "\(error)"])
+            guard case .nodeNameInUse = error else { return handle(.openFailed) }
+            tell(.nameInUse(error))
             handle(.openRefused)
         case .resume(let session):
             let isLost = Self.isOver(error)

@@ -20,7 +20,8 @@ package import Vocabulary
 ///
 /// Another session is dead once its beat has stood still for 1.2 of its term on this machine's own
 /// monotonic clock, or at once if the store knows that its process is gone. No wall clock decides.
-/// Only time in which this node could look counts: a store that was away was so for all.
+/// Only time in which this node could read and write counts: a store that was away, or that took no
+/// writes, kept the others from renewing too.
 package struct SessionMachine: Equatable, Sendable {
     package enum Event: Equatable, Sendable {
         case start
@@ -31,7 +32,9 @@ package struct SessionMachine: Equatable, Sendable {
         case resumeFailed(SessionID, isLost: Bool)
         /// Answers to ``Action/open``; the request was sent at `sentAt`.
         case opened(SessionID, sentAt: MonotonicInstant)
+        /// The store works, and has a live session of this node's name.
         case openRefused
+        case openFailed
         /// Answers to ``Action/renew(_:)``.
         case renewed(SessionID, sentAt: MonotonicInstant)
         case renewFailed(SessionID, isLost: Bool)
@@ -49,7 +52,8 @@ package struct SessionMachine: Equatable, Sendable {
         /// How long the session may be relied on; `nil`: not at all.
         case trust(SessionID?, until: MonotonicInstant?)
         case expire(SessionID, observed: Beat)
-        case takeOver(SessionID)
+        /// `endedFor`: How long this node has known that the session has ended.
+        case takeOver(SessionID, endedFor: Duration = .zero)
         case wake(at: MonotonicInstant)
     }
 
@@ -74,6 +78,9 @@ package struct SessionMachine: Equatable, Sendable {
     private var nextObservation: MonotonicInstant?
     private var observations: [SessionID: Observation] = [:]
     private var observedAt: MonotonicInstant?
+    /// When the store has last answered a write of this node.
+    private var wroteAt: MonotonicInstant?
+    private var ended = EndedSessions()
     private var renewalsUnderWay = 0
     private var wakeAt: MonotonicInstant?
 
@@ -100,18 +107,18 @@ package struct SessionMachine: Equatable, Sendable {
         case (.opening, .opened(let session, let sentAt)):
             return live(session, sentAt: sentAt, at: now)
 
-        case (.opening, .openRefused):
+        case (.opening, .openRefused), (.opening, .openFailed):
+            if event == .openRefused { wroteAt = now }
             return openRefused(at: now)
 
         case (.live(let ours), .renewed(let session, let sentAt)):
             renewalsUnderWay = max(0, renewalsUnderWay - 1)
-            guard ours == session else { return [] }
-            return [trust(session, sentAt: sentAt)]
+            wroteAt = now
+            return ours == session ? [trust(session, sentAt: sentAt)] : []
 
         case (.live(let ours), .renewFailed(let session, let isLost)):
             renewalsUnderWay = max(0, renewalsUnderWay - 1)
-            guard ours == session else { return [] }
-            return isLost ? lose() : []
+            return ours == session && isLost ? lose() : []
 
         case (.live(let ours), .observed(let views)):
             return judge(views, ours: ours, at: now)
@@ -127,7 +134,7 @@ package struct SessionMachine: Equatable, Sendable {
             return proceed(at: now)
 
         case (.idle, .resumed), (.idle, .resumeFailed),
-            (.resuming, _),
+            (.resuming, _), (_, .openFailed),
             (.opening, .resume), (.opening, .resumed), (.opening, .resumeFailed),
             (.waiting, .resume), (.waiting, .resumed), (.waiting, .resumeFailed),
             (.live, .resume), (.live, .resumed), (.live, .resumeFailed),
@@ -166,6 +173,7 @@ package struct SessionMachine: Equatable, Sendable {
         at now: MonotonicInstant
     ) -> [Action] {
         phase = .live(session)
+        wroteAt = now
         nextRenewal = now.advanced(by: settings.renewalInterval)
         nextObservation = now
         return [trust(session, sentAt: sentAt)] + proceed(at: now)
@@ -238,13 +246,15 @@ package struct SessionMachine: Equatable, Sendable {
         var actions: [Action] = []
         let gap = observedAt.map { $0.duration(to: now) } ?? .zero
         observedAt = now
+        let isWritable = wroteAt.map { $0.duration(to: now) <= settings.term * 0.6 } ?? false
         for view in views where view.id != ours {
             guard view.isLive else {
-                if view.openRuns > 0, ours != nil { actions.append(.takeOver(view.id)) }
+                if view.openRuns > 0, ours != nil {
+                    actions.append(.takeOver(view.id, endedFor: ended.age(of: view.id, at: now)))
+                }
                 continue
             }
-            // While nobody can look at the store, its owner cannot renew it either.
-            let isWatched = gap <= settings.observationInterval * 2 + view.term / 2
+            let isWatched = isWritable && gap <= settings.observationInterval * 2 + view.term / 2
             guard isWatched, let seen = observations[view.id], seen.beat == view.beat else {
                 observations[view.id] = Observation(beat: view.beat, since: now)
                 if view.isGone { actions.append(.expire(view.id, observed: view.beat)) }

@@ -130,14 +130,15 @@ extension PostgresLeaseStore {
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,
-        limit: Int
+        limit: Int,
+        sparing spared: Set<RunID>
     ) throws(StoreError) -> [RunRecord] {
         let deadline = link.deadline()
         let call = WriteCall(counter: .liveSession(session)) { model, now throws(StoreError) in
-            try model.takeOver(dead, by: session, limit: limit, at: now)
+            try model.takeOver(dead, by: session, limit: limit, sparing: spared, at: now)
         }
         return try write(call, until: deadline) { _ throws(LinkFailure) in
-            let some: [Parameter] = [.integer(dead), .integer(Int64(clamping: max(0, limit)))]
+            let some: [Parameter] = [.integer(dead), .integer(Int64(max(0, limit) + spared.count))]
             let jobs = try jobs(ofOpenRuns: Self.oldest, some, deadline)
             let isOldest = "uid=ANY($3) AND \(Self.oldest)"
             let both = [dead, session].map(\.rawValue)

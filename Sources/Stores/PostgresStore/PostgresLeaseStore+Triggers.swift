@@ -107,14 +107,17 @@ extension PostgresLeaseStore {
             SELECT \(Self.fixedClock), min(not_before) FROM pending
             WHERE not_before>\(Self.fixedClock)
             """
+        let counting = "SELECT uid, count(*) FROM pending WHERE cause<>'part' GROUP BY uid"
         let now = clock
         let answers = try link.read([
-            Step(sql, [now, .integer(bounded(limit))]), Step(times, [now]),
+            Step(sql, [now, .integer(bounded(limit))]), Step(times, [now]), Step(counting, []),
         ])
+        let counts = answers[2].map { (UID($0.text(0) ?? ""), Int($0.integer(1) ?? 0)) }
         return TriggerOutlook(
             due: try answers[0].all("a trigger") { PendingTrigger(&$0)?.trigger },
             next: answers[1].first?.integer(1).map(Instant.init(unixMilliseconds:)),
-            clock: Instant(unixMilliseconds: answers[1].first?.integer(0) ?? 0)
+            clock: Instant(unixMilliseconds: answers[1].first?.integer(0) ?? 0),
+            waiting: Dictionary(counts, uniquingKeysWith: +)
         )
     }
 

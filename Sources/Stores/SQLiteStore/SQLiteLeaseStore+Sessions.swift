@@ -133,7 +133,8 @@ extension SQLiteLeaseStore {
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,
-        limit: Int
+        limit: Int,
+        sparing spared: Set<RunID>
     ) throws(StoreError) -> [RunRecord] {
         let file = try file()
         return try file.write { () throws(StoreError) in
@@ -141,9 +142,10 @@ extension SQLiteLeaseStore {
             return try file.decide(at: now) { model throws(StoreError) in
                 for id in [dead, session] { try file.load(session: id, into: &model) }
                 guard model.isLive(dead) == false else { return }
-                try file.loadEnding(file.openRuns(of: dead, limit: limit), into: &model)
+                let oldest = try file.openRuns(of: dead, limit: limit + spared.count)
+                try file.loadEnding(oldest, into: &model)
             } call: { model throws(StoreError) in
-                try model.takeOver(dead, by: session, limit: limit, at: now)
+                try model.takeOver(dead, by: session, limit: limit, sparing: spared, at: now)
             }
         }
     }

@@ -54,10 +54,13 @@ extension SQLiteLeaseStore {
             "SELECT min(not_before) FROM pending WHERE not_before>?",
             [.instant(now)]
         ) { $0.optionalInteger(0) }
+        let counting = "SELECT uid, count(*) FROM pending WHERE cause<>'part' GROUP BY uid"
+        let counts = try file.rows(counting, []) { (UID($0.text(0)), Int($0.integer(1))) }
         return TriggerOutlook(
             due: try file.all(found, what: "a trigger").map(\.trigger),
             next: (next ?? nil).map(Instant.init(unixMilliseconds:)),
-            clock: now
+            clock: now,
+            waiting: Dictionary(uniqueKeysWithValues: counts)
         )
     }
 

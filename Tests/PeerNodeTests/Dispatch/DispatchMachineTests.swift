@@ -203,6 +203,54 @@ import Vocabulary
         #expect(try !claims(of: .shell(ShellTask(command: "true"))))
     }
 
+    @Test func `an order says when a run that it must exclude could begin`() throws {
+        let next = Instant(unixSeconds: 1_780_272_120)
+        let table: [((inout JobSpec) -> Void, Instant)] = [
+            ({ _ in }, next),
+            ({ $0.overlap = .queue }, next),
+            ({ $0.overlap = .allow(limit: 2) }, next),
+            ({ $0.overlap = .allow(limit: nil) }, .endOfTime),
+            ({ $0.schedule = "@at 1780272060" }, .endOfTime),
+            ({ $0.task = .approval(ApprovalTask()) }, .endOfTime),
+            ({ $0.nodeLoss = .retry(limit: 1) }, .epoch),
+            ({ $0.flow.pool = "warehouse" }, .epoch),
+        ]
+        for (row, (change, expected)) in table.enumerated() {
+            var node = Node(storeLoss: .hold, change)
+            _ = node.at(1, .triggers([], waiting: [:]))
+            let id = try node.sentClaim()
+            let actions = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
+            let orders = actions.compactMap {
+                if case .start(let order) = $0 { order } else { nil }
+            }
+            #expect(orders.map(\.successorAt) == [expected, expected], "row \(row)")
+        }
+    }
+
+    @Test func `the runner hears of waiting starts and edits that move a successor`() throws {
+        var node = Node()
+        _ = node.at(1, .triggers([], waiting: [:]))
+        let id = try node.sentClaim()
+        _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
+        func told(after event: DispatchMachine.Event) -> [Int64] {
+            node.at(61, event).compactMap {
+                if case .successor(_, let time) = $0 { time.unixSeconds } else { nil }
+            }
+        }
+        #expect(told(after: .triggers([], waiting: [Self.a: 1])) == [0])
+        #expect(told(after: .triggers([], waiting: [:])) == [1_780_272_120])
+        var entry = JobEntry(
+            uid: Self.a,
+            name: ObjectKey(tenant: "default", kind: .job, name: Self.a.text),
+            revision: Revision(epoch: 1, sequence: 1),
+            job: Job(spec: JobSpec(task: .shell(ShellTask(command: "true")), schedule: "@hourly")),
+            createdAt: .epoch
+        )
+        #expect(told(after: .heard(.put([entry]))) == [1_780_275_600])
+        entry.job.spec.nodeLoss = .retry(limit: 1)
+        #expect(told(after: .heard(.put([entry]))) == [0])
+    }
+
     @Test func `what differs from the store's copy is given back, the rest starts`() throws {
         var node = Node()
         let id = try node.firstClaim()

@@ -23,7 +23,8 @@ extension PartialStore {
     func takeOver(
         _: SessionID,
         by: SessionID,
-        limit: Int
+        limit: Int,
+        sparing: Set<RunID>
     ) async throws(StoreError) -> [RunRecord] { throw nothing }
     func commit(
         _: [ObjectEdit],

@@ -40,7 +40,7 @@ import Vocabulary
         }
         let watching = Task {
             async let pulsing: Void = pulses.run()
-            await triggers.run(asking: store, on: loop, log: log) { due in
+            await triggers.run(asking: store, on: loop, log: log) { due, _ in
                 told.withLock { $0 += due.map(\.id) }
                 store.finish(due)
             }

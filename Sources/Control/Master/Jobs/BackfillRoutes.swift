@@ -68,6 +68,7 @@ struct BackfillRoutes: Sendable {
         )
         var view = BackfillView(backfill, of: wish)
         view.isPlan = isPlan
+        view.warnings = await master.overlapWarnings(of: backfill.job.uid)
         return .json(view, status: isPlan ? 200 : 201)
     }
 }

@@ -107,6 +107,13 @@ extension MasterParts {
     ) async throws(Problem) -> Reply<JobView> {
         var job = try await JobViewer(master: self, viewer: request.call.principal).view(record)
         job.isTrial = request.query.isTrial
+        if job.status.last?.state.known == .lost {
+            job.status.codedWarnings += await overlapWarnings(of: record.uid)
+        }
+        if job.status.next == nil, job.status.pause == nil, record.version > Version(1) {
+            job.status.codedWarnings += await waitingWarnings(of: record)
+        }
+        job.status.warnings = job.status.codedWarnings.map(\.text)
         await complete(&job)
         return .changed(job, request.query, status: status, headers: record.tags)
     }

@@ -68,6 +68,7 @@ extension MasterParts {
         start.job = trigger.name.name
         start.instant = trigger.key.instant
         start.attempt = trigger.key.attempt
+        start.warnings = await overlapWarnings(of: trigger.key.job)
         var filter = RunFilter()
         filter.job = trigger.key.job
         filter.from = trigger.key.instant

@@ -106,6 +106,13 @@ extension Editor {
             in: steps,
             isUsed: { $0.hasContainer || $0.pod != nil }
         )
+        try holdBack(
+            "outage_grace",
+            from: fleet.lacking(.outageGrace),
+            whoCannot: "read",
+            in: steps,
+            isUsed: ClusterFeature.outageGrace.isNeeded
+        )
         try holdBackSets(in: steps)
         try holdBackChannelFields(in: steps)
         try await holdBackSecrets(in: steps)

@@ -116,6 +116,7 @@ package struct BackfillView: Payload {
     package var isSerial: Bool?
     package var pausedFollowers: [String] = []
     package var preconditions: [String] = []
+    package var warnings: [Reason] = []
 
     package init() {}
 
@@ -136,6 +137,7 @@ package struct BackfillView: Payload {
         .always("counts", \.counts, "How many instants have each outcome.", as: ["start": 1]),
         .always("items", \.items, "The instants, oldest first."),
         .always("next", \.next, "The `from` to go on with, if `limit` has cut the stretch."),
+        .standard("warnings", \.warnings, "Names an earlier run that may still be alive."),
         .always("paused", \.pause, "The job's pause, during which none of them starts."),
         .optional(
             "id",

@@ -86,6 +86,7 @@ package struct StartView: Payload {
     package var instant: Instant?
     package var attempt = 1
     package var run: RunID?
+    package var warnings: [Reason] = []
 
     package init() {}
 
@@ -95,6 +96,7 @@ package struct StartView: Payload {
         .optional("instant", \.instant, "The instant that its run will have.").demanded,
         .always("attempt", \.attempt, "The attempt that its run will be."),
         .always("run", \.run, "The id of its run, if a node claims it within `wait`."),
+        .standard("warnings", \.warnings, "Names an earlier run that may still be alive."),
     ])
 }
 

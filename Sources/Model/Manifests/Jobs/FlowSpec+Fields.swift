@@ -44,6 +44,17 @@ extension FlowSpec: Document {
         )
         .known(as: "fixed_delay"),
         Field(
+            "outage_grace",
+            \.outageGrace,
+            .duration(in: .zero...outageGraceLimit),
+            [.declarableByCode],
+            help: """
+                How long a task goes on in any case while its node cannot reach the store. If its \
+                node dies, the run is taken over later by as much.
+                """,
+            example: "5m"
+        ),
+        Field(
             "shards",
             \.shards,
             .sharding,

@@ -80,6 +80,8 @@ package struct TimerAttempt: Equatable, Sendable {
     package var kill: KillOrder?
     /// While it is open: the keys of the ledger under which it is counted.
     package var places: [String] = []
+    /// The job's `outage_grace` when the attempt was claimed.
+    package var outageGrace = Duration.zero
 
     package init(run: RunID, of job: ObjectKey) {
         self.run = run

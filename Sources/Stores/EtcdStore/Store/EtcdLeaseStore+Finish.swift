@@ -175,14 +175,16 @@ extension EtcdLeaseStore {
     package func takeOver(
         _ dead: SessionID,
         by session: SessionID,
-        limit: Int
+        limit: Int,
+        sparing spared: Set<RunID>
     ) async throws(StoreError) -> [RunRecord] {
         try await ready()
         var lost: [RunRecord] = []
         var batch = Self.completionsPerWrite
         return try await withTurn("takeover of \(dead)") { turn throws(StoreError) in
             while true {
-                var slice = try await load(openRunsOf: dead, limit: min(batch, limit - lost.count))
+                let wanted = min(batch, limit - lost.count)
+                var slice = try await load(openRunsOf: dead, limit: wanted + spared.count)
                 let living = try await read([.one(keys.living(session)), .one(keys.dead(dead))])
                 try reading("session \(session)") { () throws(UnreadableValue) in
                     try slice.add(session: session, living.answers[0].entries.first)
@@ -194,7 +196,8 @@ extension EtcdLeaseStore {
                     try model.takeOver(
                         dead,
                         by: session,
-                        limit: limit - lost.count,
+                        limit: wanted,
+                        sparing: spared,
                         at: gateway.clock
                     )
                 }

@@ -1,0 +1,37 @@
+// When a runner ends a task because its node has lost the store.
+
+package import Vocabulary
+
+/// Ends a task in time for its successor, and no sooner.
+///
+/// A node cannot tell whether the store is away for everybody, or whether it alone is cut off and
+/// its runs are being taken over. So it assumes the second.
+package struct OutageRule: Sendable {
+    /// For KILL to take effect, and for the difference between this clock and the store's.
+    private static let margin = Duration.seconds(2)
+
+    private let trust: SessionTrust
+    private let renewal: (wall: Instant, monotonic: MonotonicInstant)
+
+    /// The rule under `trust`, which was heard of at the given readings of both clocks.
+    package init(_ trust: SessionTrust, at wall: Instant, _ monotonic: MonotonicInstant) {
+        self.trust = trust
+        renewal = (wall, monotonic)
+    }
+
+    /// How long the task of `order` may go on without another renewal, up to `limit`.
+    package func timeLeft(
+        for order: RunOrder,
+        atMost limit: Duration,
+        at wall: Instant,
+        _ monotonic: MonotonicInstant
+    ) -> Duration {
+        guard order.session == trust.session else { return .zero }
+        let untilTakeover = monotonic.duration(to: trust.until) + order.spec.flow.outageGrace
+        // A clock that is set back during the outage must not give the task more time.
+        let now = max(wall, renewal.wall.advanced(by: renewal.monotonic.duration(to: monotonic)))
+        let endIfNow = now.advanced(by: trust.grace + Self.margin)
+        let successor = min(order.successorAt, endIfNow.advanced(by: limit))
+        return min(limit, max(.zero, untilTakeover, endIfNow.duration(to: successor)))
+    }
+}

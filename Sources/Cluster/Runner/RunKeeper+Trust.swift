@@ -1,0 +1,54 @@
+// The shell around `OutageRule`: which runs may start, and which may go on.
+
+internal import LockLease
+internal import Platform
+internal import Vocabulary
+
+extension RunKeeper {
+    /// How often runs are looked at during an outage, since the wall clock may be set.
+    private static let outageCheckInterval = Duration.milliseconds(250)
+
+    /// Lets the runs of a session start and go on, and ends all others as `lost`.
+    ///
+    /// `nil` ends all runs. Once `trust` has run out, the ``OutageRule`` decides about each.
+    package func rely(on trust: SessionTrust?) {
+        let grace = trust?.grace ?? self.trust?.grace
+        self.trust = trust
+        outageRule = trust.map { OutageRule($0, at: SystemClock.wall, SystemClock.monotonic) }
+        endOverdueRuns(grace: grace)
+        if let trust { checkOutage(of: trust, at: trust.until) }
+    }
+
+    /// Whether `order` may start.
+    func isTrusted(_ order: RunOrder) -> Bool {
+        trust.map { $0.session == order.session && SystemClock.monotonic < $0.until } ?? false
+    }
+
+    /// How long the task of `order` may go on without another renewal, up to `limit`.
+    func timeLeft(for order: RunOrder, atMost limit: Duration = .seconds(1)) -> Duration {
+        outageRule?.timeLeft(for: order, atMost: limit, at: SystemClock.wall, SystemClock.monotonic)
+            ?? .zero
+    }
+
+    private func checkOutage(of watched: SessionTrust, at time: MonotonicInstant) {
+        loop.call(at: time) { [weak self] in
+            self?.assumeIsolated { keeper in
+                guard keeper.trust == watched, !keeper.runs.isEmpty else { return }
+                keeper.endOverdueRuns(grace: watched.grace)
+                let next = SystemClock.monotonic.advanced(by: Self.outageCheckInterval)
+                keeper.checkOutage(of: watched, at: next)
+            }
+        }
+    }
+
+    /// `grace`: The most there is between TERM and KILL.
+    private func endOverdueRuns(grace: Duration?) {
+        let overdue = runs.values.filter { !$0.isOverdue && timeLeft(for: $0.order) == .zero }
+        guard !overdue.isEmpty else { return }
+        log.warning("runs.untrusted", ["count": "\(overdue.count)"])
+        for entry in overdue {
+            entry.isOverdue = true
+            handle(.sessionLost(grace: grace), for: entry.order.grant.run)
+        }
+    }
+}

@@ -1,0 +1,16 @@
+// How long the sessions of other nodes have been over.
+
+internal import Vocabulary
+
+/// Measures the `outage_grace` of the runs of ended sessions, on this node's monotonic clock.
+struct EndedSessions: Equatable, Sendable {
+    private var firstSeen: [SessionID: MonotonicInstant] = [:]
+
+    /// The time since `session` was first asked about, which is no longer than since it ended.
+    mutating func age(of session: SessionID, at now: MonotonicInstant) -> Duration {
+        if let since = firstSeen[session] { return since.duration(to: now) }
+        firstSeen = firstSeen.filter { $1.duration(to: now) < FlowSpec.outageGraceLimit * 2 }
+        firstSeen[session] = now
+        return .zero
+    }
+}

@@ -1,0 +1,60 @@
+// When a job is due under all fields of its schedule, by the words of docs/jobs/schedules.md.
+
+internal import Vocabulary
+
+extension Checker {
+    /// The starts that `spec` asks for in `(after, through]`, in milliseconds since 1970.
+    ///
+    /// Each scheduled time has one delay, whatever was edited, and so cannot be due twice.
+    func due(_ spec: JobSpec, of account: Account, after: Int64, through: Int64) -> [Int64] {
+        let longest = account.edits.map { $0.job?.spec.rules.jitter.milliseconds ?? 0 }.max() ?? 0
+        return times(of: spec, after: after - longest, through: through)
+            .filter { isAllowed($0, by: spec.rules) }
+            .compactMap { start(of: $0, spec, account) }
+            .filter { after < $0 && $0 <= through }
+            .sorted()
+    }
+
+    private func times(of spec: JobSpec, after: Int64, through: Int64) -> [Int64] {
+        var cron = spec.schedule.flatMap { SlowCron($0, zone: spec.timeZone) }
+        cron?.clockChanges = spec.rules.clockChanges
+        return cron?.due(after: after, through: through) ?? []
+    }
+
+    private func isAllowed(_ time: Int64, by rules: ScheduleRules) -> Bool {
+        if case .instant(let first) = rules.bounds.first, time < first.unixMilliseconds {
+            return false
+        }
+        if case .instant(let last) = rules.bounds.last, time > last.unixMilliseconds {
+            return false
+        }
+        return rules.calendar == nil || !world.blackouts.contains { $0.contains(time) }
+    }
+
+    /// `nil` for a time that had passed when the jitter was edited, and was not scheduled then.
+    private func start(of time: Int64, _ spec: JobSpec, _ account: Account) -> Int64? {
+        func delayed(by rules: ScheduleRules) -> Int64 {
+            let span = UInt64(max(1, rules.jitter.milliseconds))
+            return time + Int64(StableHash.of("\(account.uid.text)\0jitter") % span)
+        }
+        var rules = account.edits.first?.job?.spec.rules ?? spec.rules
+        for (before, edit) in zip(account.edits, account.edits.dropFirst()) {
+            guard edit.job?.spec.rules.jitter != rules.jitter, let former = before.job?.spec,
+                let edited = edit.job?.spec.rules
+            else { continue }
+            let editedAt = edit.declaredAt.unixMilliseconds
+            if time > editedAt + .minutes(1) {
+                rules = edited
+                continue
+            }
+            let isSameText = former.schedule == spec.schedule && former.timeZone == spec.timeZone
+            if time <= editedAt, editedAt < delayed(by: rules), !isSameText,
+                times(of: former, after: time - 1, through: time).isEmpty
+            {
+                return nil
+            }
+            break
+        }
+        return delayed(by: rules)
+    }
+}

@@ -1,0 +1,55 @@
+// What `RunKeeper` does around `OutageRule`, and that it ends no task without need (I24).
+
+internal import LockLease
+internal import Runner
+internal import Vocabulary
+
+extension SimulatedNode {
+    func rely(on session: SessionID?, until: MonotonicInstant?) {
+        runnerTrust = nil
+        guard let session, let until, world.mutant != .outageEndsNone else { return }
+        let term = Duration.milliseconds(world.setup.term)
+        let trust = SessionTrust(session: session, until: until, term: term)
+        runnerTrust = trust
+        checkOutage(trust, OutageRule(trust, at: wall, monotonic), in: delay(until: until))
+    }
+
+    private func checkOutage(_ trust: SessionTrust, _ rule: OutageRule, in delay: Int64) {
+        world.after(delay, on: self, "outage") { [unowned self] in
+            guard runnerTrust == trust, !runs.isEmpty else { return }
+            for run in runs.keys.sorted() where runs[run]?.isOverdue == false {
+                guard let order = runs[run]?.order, order.session == trust.session else { continue }
+                let left = rule.timeLeft(for: order, atMost: .seconds(1), at: wall, monotonic)
+                guard left == .zero || world.mutant == .outageEndsAll else { continue }
+                checkNeed(toEnd: order)
+                runs[run]?.isOverdue = true
+                handle(.sessionLost(grace: trust.grace), for: run)
+            }
+            checkOutage(trust, rule, in: 250)
+        }
+    }
+
+    /// Judges the scheduled runs of jobs that were never edited, while clocks are about right.
+    private func checkNeed(toEnd order: RunOrder) {
+        let (spec, key) = (order.spec, order.grant.key)
+        guard order.grant.cause == .schedule, world.inspector.edits[key.job]?.count == 1,
+            world.setup.hasTrueClocks, world.evidence.rollbacks == 0,
+            let cron = spec.schedule.flatMap({ SlowCron($0, zone: spec.timeZone) })
+        else { return }
+        // Half a term between TERM and KILL, the margin, and the error of the clock.
+        let soon = world.instant(world.now + world.setup.term / 2 + 3_000).unixMilliseconds
+        let isDueSoon = !cron.due(after: key.instant.unixMilliseconds, through: soon).isEmpty
+        let mayWait = waitingStarts.map { $0[key.job] != nil } ?? true
+        let isLimited = spec.overlap != .allow(limit: nil) || spec.flow.isSerial
+        if spec.nodeLoss != .lost || spec.flow.pool != nil || isLimited && (isDueSoon || mayWait) {
+            return
+        }
+        let text = "\(key) was ended in an outage, though nothing could begin in its place"
+        world.evidence.report("I24", at: world.now, order.name.name, text)
+    }
+}
+
+extension Setup {
+    /// Whether all clocks of nodes and store stay within a second of the true time.
+    var hasTrueClocks: Bool { ![Trouble.wildClock, .rate, .storeClock].contains(where: has) }
+}

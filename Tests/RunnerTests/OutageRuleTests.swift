@@ -1,0 +1,48 @@
+// When a task is ended whose node has lost the store.
+
+import LockLease
+import Runner
+import Testing
+import Vocabulary
+
+@Suite struct `A task whose node has lost the store` {
+    private let start = Instant(unixSeconds: 1_800_000_000)
+
+    /// In seconds after the last renewal.
+    private static let table: [(successor: Int, grace: Int, clockStep: Int, end: Int)] = [
+        (0, 0, 0, 6), (10, 0, 0, 6), (100, 0, 0, 93), (0, 60, 0, 66), (100, 60, 0, 93),
+        (100, 0, -3_600, 93), (100, 0, 30, 63), (100, 60, 3_600, 66),
+    ]
+
+    @Test(arguments: table)
+    func `is ended in time for its successor`(successor: Int, grace: Int, clockStep: Int, end: Int)
+    {
+        func elapsed(_ seconds: Int) -> MonotonicInstant { .init(sinceBoot: .seconds(seconds)) }
+        let key = RunKey(job: UID("j"), instant: start)
+        var order = RunOrder(
+            grant: Grant(
+                run: RunID("r"),
+                key: key,
+                cause: .schedule,
+                fence: Fence(1),
+                digest: .zero
+            ),
+            name: ObjectKey(tenant: "t", kind: .job, name: "j"),
+            spec: JobSpec(task: .shell(ShellTask(command: "true"))),
+            node: NodeName("n1"),
+            session: SessionID(1)
+        )
+        order.successorAt = start.advanced(by: .seconds(successor))
+        order.spec.flow.outageGrace = .seconds(grace)
+        let ends = [SessionID(1), SessionID(2)].map { session -> Int? in
+            let trust = SessionTrust(session: session, until: elapsed(6), term: .seconds(10))
+            let rule = OutageRule(trust, at: start, elapsed(0))
+            return (0...200).first { second in
+                let wall = start.advanced(by: .seconds(second + clockStep))
+                return rule.timeLeft(for: order, atMost: .seconds(1), at: wall, elapsed(second))
+                    == .zero
+            }
+        }
+        #expect(ends == [end, 0])
+    }
+}
