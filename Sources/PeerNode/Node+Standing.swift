@@ -68,7 +68,11 @@ extension NodeParts {
         flags[.sessionLost] = doubts.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
         let isOut = flags[.draining] || flags[.runnerSilent] || flags[.sessionLost]
-        await broker.setOpen(dispatcher.isDiskWritable && !isOut, as: name)
+        // A worker that stayed would have its jobs started by the wrong clock.
+        let hasBetterClock =
+            doubts.isClockOff
+            && gossip.members.aliveNodes.contains { $0.name != name && !$0.flags[.clockOff] }
+        await broker.setOpen(dispatcher.isDiskWritable && !isOut && !hasBetterClock, as: name)
     }
 
     /// Lets the dispatcher know who takes part in the race.

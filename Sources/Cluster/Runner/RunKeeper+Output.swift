@@ -95,10 +95,11 @@ extension RunKeeper {
                 endRemnants()
             } catch {
                 // The first failure of an outage; hundreds more say no more.
-                if logs[run]?.isFailing == false {
+                let isFirst = logs[run]?.isFailing == false
+                logs[run]?.failed(work, error, at: SystemClock.monotonic, SystemClock.wall)
+                if isFirst, logs[run]?.isComplete == false {
                     log.warning("log.failed", ["run": run.text, "error": "\(error)"])
                 }
-                logs[run]?.failed(work, error, at: SystemClock.monotonic, SystemClock.wall)
             }
             resume(run)
             next = logs[run]?.next(at: SystemClock.monotonic)

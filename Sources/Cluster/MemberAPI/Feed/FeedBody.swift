@@ -64,7 +64,12 @@ package final class FeedBody: HTTPBodyStream {
         var hasEnded = false
     }
 
+    /// One for the process, like the processors that it shares out.
+    private static let turns = TenantTurns()
+
     private let cursor: FeedCursor
+    /// Whose turns it takes; empty if it is about all tenants.
+    private let tenant: String
     private let form: FeedForm
     private let rhythm: FeedRhythm
     private let watcher: Principal
@@ -72,12 +77,14 @@ package final class FeedBody: HTTPBodyStream {
 
     private init(
         _ cursor: FeedCursor,
+        tenant: String,
         since: Revision?,
         form: FeedForm,
         rhythm: FeedRhythm,
         watcher: Principal
     ) {
         self.cursor = cursor
+        self.tenant = tenant
         self.form = form
         self.rhythm = rhythm
         self.watcher = watcher
@@ -100,7 +107,14 @@ package final class FeedBody: HTTPBodyStream {
     ) async throws(FeedError) -> FeedBody {
         let cursor = feed.cursor(since: revision, filter: filter, mode: mode)
         try await cursor.prepare()
-        return FeedBody(cursor, since: revision, form: form, rhythm: rhythm, watcher: watcher)
+        return FeedBody(
+            cursor,
+            tenant: filter.tenants?.min() ?? "",
+            since: revision,
+            form: form,
+            rhythm: rhythm,
+            watcher: watcher
+        )
     }
 
     /// The response that carries this body.
@@ -126,7 +140,12 @@ package final class FeedBody: HTTPBodyStream {
         if hasEnded { return nil }
         if isOpening, form == .serverSentEvents { return Array("retry: 1000\n\n".utf8) }
         do throws(FeedError) {
-            return bytes(of: try await cursor.next(timeout: rhythm.comment))
+            // A listing waits for no change, so reading it is part of the turn.
+            let isListing = cursor.resumable == nil
+            let changes = isListing ? [] : try await cursor.next(timeout: rhythm.comment)
+            return try await Self.turns.run(for: tenant) { () async throws(FeedError) in
+                bytes(of: isListing ? try await cursor.next(timeout: rhythm.comment) : changes)
+            }
         } catch {
             return ending(error)
         }

@@ -1,0 +1,39 @@
+// Keeps the feeds of one tenant from taking all of a member's processors.
+
+/// Lets one piece of work of each tenant run at a time, in the order of arrival.
+actor TenantTurns {
+    /// A tenant is here while its work runs, with the work that waits behind it.
+    private var waiting: [String: [CheckedContinuation<Void, Never>]] = [:]
+
+    /// `work` must not wait for anything that may take long, such as a client.
+    nonisolated func run<Result, Failure>(
+        for tenant: String,
+        _ work: () async throws(Failure) -> Result
+    ) async throws(Failure) -> Result {
+        await begin(tenant)
+        do {
+            let result = try await work()
+            await end(tenant)
+            return result
+        } catch {
+            await end(tenant)
+            throw error
+        }
+    }
+
+    private func begin(_ tenant: String) async {
+        if waiting[tenant] == nil {
+            waiting[tenant] = []
+        } else {
+            await withCheckedContinuation { waiting[tenant]?.append($0) }
+        }
+    }
+
+    private func end(_ tenant: String) {
+        if waiting[tenant]?.isEmpty == false {
+            waiting[tenant]?.removeFirst().resume()
+        } else {
+            waiting[tenant] = nil
+        }
+    }
+}
