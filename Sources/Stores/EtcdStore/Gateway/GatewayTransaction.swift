@@ -43,6 +43,8 @@ struct KeyRange: Equatable, Sendable {
     var what = Content.values
     /// The revision to read at; 0: the newest.
     var revision: Int64 = 0
+    /// Leaves out the entries that were last written before this revision, but counts them.
+    var writtenSince: Int64 = 0
 
     enum Content: Equatable, Sendable {
         case values

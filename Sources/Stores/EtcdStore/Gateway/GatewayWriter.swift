@@ -167,6 +167,10 @@ extension GatewayWriter {
             write(",\"revision\":")
             write(range.revision)
         }
+        if range.writtenSince > 0 {
+            write(",\"min_mod_revision\":")
+            write(range.writtenSince)
+        }
         switch range.what {
         case .values: break
         case .keysOnly: write(",\"keys_only\":true")

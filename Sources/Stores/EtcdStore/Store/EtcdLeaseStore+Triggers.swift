@@ -120,11 +120,7 @@ extension EtcdLeaseStore {
         try await ready()
         let now = gateway.clock
         var slice = slice()
-        let revision = try await pages(under: keys.waiting, size: settings.pageSize * 10) {
-            page throws(StoreError) in
-            for entry in page { try add(waiting: entry, in: &slice) }
-            return true
-        }
+        let revision = try await loadAllWaiting(into: &slice)
         let due = slice.model.pending.values.lazy.map(\.trigger).filter { $0.notBefore <= now }
         let jobs = Set(due.map(\.key.job)).sorted()
         let rooms = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)

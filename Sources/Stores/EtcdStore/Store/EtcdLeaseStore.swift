@@ -25,6 +25,7 @@ package actor EtcdLeaseStore: LeaseStore {
     var identity: IdentityValue?
     var random = SeededGenerator(seed: SecureRandom.seed())
     var housekeeping = Housekeeping()
+    var backlogs = Backlogs()
     var triggerNumbers = TriggerNumbers()
     private let renewals: EtcdRenewals
 

@@ -1,0 +1,67 @@
+// Reads all waiting starts from etcd, without fetching a long backlog again and again.
+
+internal import LockLease
+internal import Vocabulary
+
+/// The waiting starts of the jobs that have many, as they were at one revision.
+struct Backlogs {
+    /// More starts than this make a backlog, so that every backlog has the end of a page in it.
+    fileprivate static let pageSize = 250
+
+    fileprivate var revision: Int64 = 0
+    /// In the order of their keys.
+    fileprivate var starts: [UID: [PendingTrigger]] = [:]
+}
+
+extension EtcdLeaseStore {
+    /// Loads every waiting trigger, and answers the revision that they are of.
+    func loadAllWaiting(into slice: inout EtcdSlice) async throws(StoreError) -> Int64 {
+        let known = backlogs
+        var found = Backlogs()
+        var range = KeyRange.all(under: keys.waiting, limit: Backlogs.pageSize)
+        var compared: Set<UID> = []
+        while true {
+            let page = try await read([range], at: found.revision)
+            if found.revision == 0 { found.revision = page.revision }
+            let starts = try page.answers[0].entries.map(decode(waiting:))
+            for start in starts { found.starts[start.trigger.key.job, default: []].append(start) }
+            guard page.answers[0].hasMore, var last = starts.last?.trigger else { break }
+            let job = last.key.job
+            if compared.insert(job).inserted {
+                let rest = try await rest(of: known, after: last, at: found.revision)
+                found.starts[job]? += rest
+                last = rest.last?.trigger ?? last
+            }
+            range.start = key(after: last)
+        }
+        slice.model.pending.reserveCapacity(found.starts.values.reduce(0) { $0 + $1.count })
+        for start in found.starts.values.joined() { slice.model.add(start) }
+        found.starts = found.starts.filter { $1.count > Backlogs.pageSize }
+        backlogs = found
+        return found.revision
+    }
+
+    /// The `known` starts behind `trigger` in its job; none unless they are all as they were.
+    private func rest(
+        of known: Backlogs,
+        after trigger: Trigger,
+        at revision: Int64
+    ) async throws(StoreError) -> [PendingTrigger] {
+        let rest = (known.starts[trigger.key.job] ?? []).drop { $0.trigger.id <= trigger.id }
+        guard let last = rest.last?.trigger, known.revision <= revision else { return [] }
+        var changes = KeyRange(start: key(after: trigger), end: key(after: last).bytes, limit: 1)
+        changes.writtenSince = known.revision + 1
+        let answer = try await read([changes], at: revision).answers[0]
+        return answer.entries.isEmpty && answer.count == rest.count ? Array(rest) : []
+    }
+
+    private func key(after trigger: Trigger) -> EtcdKey {
+        EtcdKey(keys.waiting(trigger.id, of: trigger.key.job).bytes + [0])
+    }
+
+    private func decode(waiting entry: KeyEntry) throws(StoreError) -> PendingTrigger {
+        try reading("a trigger") { () throws(UnreadableValue) in
+            try PendingTrigger(TriggerID(try keys.lastNumber(entry.key)), entry.value)
+        }
+    }
+}
