@@ -141,4 +141,17 @@ import Vocabulary
         #expect(Set(found.map(\.run)) == [long.grant.run, last.grant.run])
         #expect(found.allSatisfy { $0.order == long || $0.order == last })
     }
+
+    @Test(
+        arguments: [("", true), (nil, false), (#"r {"boot":"b","order":{}}"#, false)]
+            as [(String?, Bool)]
+    )
+    func `a session is resumed only beside a complete journal`(_ text: String?, isKept: Bool) throws
+    {
+        try FileStore.makeFolder(folder, mode: 0o700)
+        try FileStore.rewrite(RunnerPlace.sessionFile(in: folder), with: [])
+        if let text { try FileStore.rewrite(folder + "/runs.journal", with: Array(text.utf8)) }
+        _ = try RunJournal(dataFolder: folder)
+        #expect(FileStore.exists(RunnerPlace.sessionFile(in: folder)) == isKept)
+    }
 }

@@ -61,14 +61,23 @@ package final class RunJournal {
     private static let bootID = ProcessTable.bootID
 
     private let notes: LineJournal
+    /// What a previous life left and is not forgotten yet, in the order the runs were made.
+    package private(set) var entries: [Entry]
     private var prepared: [RunID: Intent] = [:]
     private var noted: Set<RunID> = []
     private var sizeWhenDropped = 0
 
     package init(dataFolder: String) throws(SystemError) {
         try FileStore.makeFolder(dataFolder, mode: 0o700)
-        notes = try LineJournal(path: dataFolder + "/runs.journal")
+        let path = dataFolder + "/runs.journal"
+        // A node that resumes its session gives back the runs that the journal does not name. So
+        // it must not resume one of which the journal may have lost a run.
+        let session = RunnerPlace.sessionFile(in: dataFolder)
+        if !FileStore.exists(path) { try FileStore.remove(session) }
+        notes = try LineJournal(path: path)
+        entries = Self.entries(in: try notes.lines())
         noted = Set(entries.map(\.run))
+        if entries.contains(where: { $0.order == nil }) { try FileStore.remove(session) }
     }
 
     /// Keeps `intent` for ``intend(_:)``, which then has nothing to encode.
@@ -104,6 +113,7 @@ package final class RunJournal {
 
     func forget(_ run: RunID) {
         guard noted.remove(run) != nil else { return }
+        entries.removeAll { $0.run == run }
         guard !noted.isEmpty else { return notes.clear() }
         // If there is no room for it, the run is reported once more, and recorded already.
         try? notes.append("\(run) \(Self.forgotten)")
@@ -112,10 +122,9 @@ package final class RunJournal {
         sizeWhenDropped = notes.size
     }
 
-    /// What a previous life left, in the order the runs were made.
-    package var entries: [Entry] {
+    private static func entries(in lines: [Substring]) -> [Entry] {
         var found: [RunID: Entry] = [:]
-        for line in notes.lines {
+        for line in lines {
             guard let run = Self.run(of: line) else { continue }
             let text = line.dropFirst(run.text.count + 1)
             if text == Self.forgotten {

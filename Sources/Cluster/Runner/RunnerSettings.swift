@@ -134,6 +134,9 @@ package enum RunnerPlace {
         folder(in: dataFolder) + "/cgroup"
     }
 
+    /// Names the session that the node resumes after a restart.
+    package static func sessionFile(in dataFolder: String) -> String { dataFolder + "/session" }
+
     /// Is there while an outdated runner waits for a moment without runs.
     package static func outdatedFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/outdated"

@@ -3,6 +3,7 @@
 internal import Documents
 internal import LockLease
 internal import Platform
+internal import Runner
 internal import Synchronization
 internal import Vocabulary
 
@@ -14,7 +15,7 @@ struct SessionFile {
     private let path: String
 
     init(dataFolder: String) {
-        path = dataFolder + "/session"
+        path = RunnerPlace.sessionFile(in: dataFolder)
     }
 
     /// Whether a former life has left one.

@@ -34,9 +34,9 @@ package final class LineJournal {
         try put("\n\(line)\n", to: descriptor)
     }
 
-    /// What is there, line by line; nothing if it cannot be read.
-    package var lines: [Substring] {
-        let bytes = (try? FileStore.read(path, limit: 1 << 30)) ?? []
+    /// What is there, line by line.
+    package func lines() throws(SystemError) -> [Substring] {
+        let bytes = try FileStore.read(path, limit: 1 << 30)
         var splitter = LineSplitter()
         let ended = splitter.lines(endedBy: bytes)
         return (ended + [splitter.rest]).filter { !$0.isEmpty }
@@ -48,7 +48,7 @@ package final class LineJournal {
     /// - Complexity: O(``size``): it is written anew, and takes the old one's place as a whole.
     /// - Throws: ``SystemError`` naming the file; all is as before then.
     package func shrink(to isNeeded: (Substring) -> Bool) throws(SystemError) {
-        let text = lines.filter(isNeeded).joined(separator: "\n")
+        let text = try lines().filter(isNeeded).joined(separator: "\n")
         let draft = path + ".new"
         let flags = O_WRONLY | O_CREAT | O_TRUNC | O_APPEND
         let next = unsafe clinux_open(draft, flags, 0o600)
