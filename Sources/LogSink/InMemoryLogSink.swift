@@ -16,6 +16,7 @@ package actor InMemoryLogSink: LogSink {
 
     private let loop: EventLoop
     private let clock: @Sendable () -> Instant
+    private var tenants: [UID: String] = [:]
     private var logs: [RunID: Log] = [:]
     private var waiters = LogWaiters()
 
@@ -108,18 +109,29 @@ package actor InMemoryLogSink: LogSink {
         }
     }
 
-    package func prune(_ policy: LogRetention) async throws(LogError) -> Int {
+    package func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
         let before = logs.count
         for (_, runs) in Dictionary(grouping: logs.keys, by: { logs[$0]?.job }) {
             pruneJob(runs.sorted(by: >), policy)
         }
-        var bytes = logs.values.reduce(0) { $0 + $1.layout.kept }
-        let closed = logs.filter { $0.value.closedAt != nil }
-        for (run, log) in closed.sorted(by: Self.closedEarlier) where bytes > policy.totalBytes {
-            bytes -= log.layout.kept
+        tenants.merge(policy.tenants) { $1 }
+        var pruned = PrunedLogs()
+        while logs.values.reduce(0, { $0 + $1.layout.kept }) > policy.totalBytes,
+            let run = oldestOfLargestTenant
+        {
             remove(run)
+            pruned.overLimit += 1
         }
-        return before - logs.count
+        pruned.count = before - logs.count
+        return pruned
+    }
+
+    private var oldestOfLargestTenant: RunID? {
+        var bytes: [String?: Int64] = [:]
+        for log in logs.values { bytes[tenants[log.job], default: 0] += log.layout.kept }
+        let closed = logs.filter { $0.value.closedAt != nil }.sorted(by: Self.closedEarlier)
+        let most = closed.compactMap { bytes[tenants[$0.value.job]] }.max()
+        return closed.first { bytes[tenants[$0.value.job]] == most }?.key
     }
 
     /// Removes what is too old or too much of one job, whose runs come with the newest first.

@@ -62,11 +62,11 @@ package protocol LogSink: LogReader {
     ///
     /// - Throws: ``LogError``; some or all may be stored then.
     func add(_ logs: [WholeLog]) async throws(LogError)
-    /// Removes closed logs by age, per job by count, and by the sink's size; answers how many went.
+    /// Removes closed logs by age, per job by count, and by the sink's size.
     ///
     /// What a job's newest run was opened with holds for the job, and `policy` for all. Open logs
     /// are never removed. Long work is done in small steps, between which others get on.
-    func prune(_ policy: LogRetention) async throws(LogError) -> Int
+    func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs
 }
 
 extension LogSink {
@@ -183,9 +183,11 @@ package struct LogRetention: Equatable, Sendable {
     package var age: Duration
     /// Per job, the newest this many stay at most, open ones counted.
     package var runsPerJob: Int
-    /// The whole sink's bytes of text; beyond it the logs closed first go first.
+    /// The whole sink's bytes of text. Beyond it, the tenant that has most loses its oldest logs.
     package var totalBytes: Int64
     package var now: Instant
+    /// The tenants of jobs, which the sink remembers. Jobs of unknown tenants count as one more.
+    package var tenants: [UID: String] = [:]
 
     package init(age: Duration, runsPerJob: Int, totalBytes: Int64, now: Instant) {
         self.age = age
@@ -221,4 +223,13 @@ extension LogError: CustomStringConvertible {
         case .misconfigured(let why): why
         }
     }
+}
+
+/// How many logs a sink has removed.
+package struct PrunedLogs: Equatable, Sendable {
+    package var count = 0
+    /// Those of them that their jobs would have kept, if the sink had had room.
+    package var overLimit = 0
+
+    package init() {}
 }

@@ -32,7 +32,7 @@ extension NodeParts {
                 mend: "journalctl -u rota-node"
             )
         return [session, await runnerFinding(), cgroupFinding()] + ruleFindings() + traceFindings()
-            + keyFindings() + (await PodWarden(self).findings())
+            + logFindings() + keyFindings() + (await PodWarden(self).findings())
     }
 
     /// A node that is forgotten when it stops comes back with its key file and nothing else.
@@ -43,6 +43,18 @@ extension NodeParts {
         else { return [] }
         return [
             .fail(.settings, Reasons.checks.keyFileOutdated(path), mend: Reasons.checks.saveKeys())
+        ]
+    }
+
+    /// Tells for a day that `log-limit` has removed logs.
+    private func logFindings() -> [Finding] {
+        let path = RunnerPlace.logLimitFile(in: settings.member.dataFolder)
+        guard let text = try? SavedText.oneLine(FileStore.read(path)),
+            let time = Instant(rfc3339: text),
+            time.duration(to: SystemClock.wall) < .seconds(86_400)
+        else { return [] }
+        return [
+            .warn(.disk, Reasons.checks.logLimitReached(time), mend: Reasons.checks.raiseLogLimit())
         ]
     }
 

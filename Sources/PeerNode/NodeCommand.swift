@@ -76,6 +76,12 @@ package enum NodeCommand {
             }
             settings.session.term = term
         }
+        if let text = invocation.text("log-limit") {
+            guard let bytes = SizeText.parse(text), bytes >= 1 << 20 else {
+                throw MemberError("--log-limit is \"\(text)\". Write 1MB or more, as in 20GB")
+            }
+            settings.retention.totalBytes = Int64(bytes)
+        }
         settings.logStore = try logStore(invocation)
         settings.collector = try collector(invocation)
         settings.host = try host(invocation)

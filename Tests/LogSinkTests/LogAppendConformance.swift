@@ -102,11 +102,11 @@ import Vocabulary
             totalBytes: 1 << 40,
             now: clock.now
         )
-        #expect(try await sink.prune(policy) == 4)
+        #expect(try await sink.prune(policy).count == 4)
         #expect(try await sink.present(runs) == [2, 3, 6, 7])
         // The policy of all is never exceeded.
         policy.runsPerJob = 1
-        #expect(try await sink.prune(policy) == 2)
+        #expect(try await sink.prune(policy).count == 2)
         #expect(try await sink.present(runs) == [3, 7])
     }
 

@@ -222,18 +222,18 @@ import Vocabulary
             totalBytes: 600,
             now: clock.now
         )
-        #expect(try await sink.prune(policy) == 0)
+        #expect(try await sink.prune(policy).count == 0)
         policy.age = .seconds(299)
-        #expect(try await sink.prune(policy) == 1)
+        #expect(try await sink.prune(policy).count == 1)
         #expect(try await sink.present(runs) == [1, 2, 3, 4, 5])
         policy.runsPerJob = 1
-        #expect(try await sink.prune(policy) == 2)
+        #expect(try await sink.prune(policy).count == 2)
         #expect(try await sink.present(runs) == [2, 3, 5])
         policy.totalBytes = 250
-        #expect(try await sink.prune(policy) == 1)
+        #expect(try await sink.prune(policy).count == 1)
         #expect(try await sink.present(runs) == [2, 5])
         policy.totalBytes = 0
-        #expect(try await sink.prune(policy) == 1)
+        #expect(try await sink.prune(policy).count == 1)
         #expect(try await sink.present(runs) == [2])
     }
 }

@@ -148,7 +148,7 @@ import Vocabulary
         async let waiting: Void = reader.wait(for: run, beyond: 0, timeout: .seconds(3_600))
         try await sink.close(run)
         let policy = LogRetention(age: .zero, runsPerJob: 0, totalBytes: 0, now: clock.now)
-        #expect(try await sink.prune(policy) == 1)
+        #expect(try await sink.prune(policy).count == 1)
         await waiting
     }
 
@@ -185,7 +185,7 @@ import Vocabulary
             now: Instant(unixSeconds: 4_000_000_000)
         )
         try await sink.close(run)
-        #expect(try await sink.prune(policy) == 1)
+        #expect(try await sink.prune(policy).count == 1)
     }
 
     private static let firstTables = """

@@ -72,7 +72,7 @@ import Vocabulary
             totalBytes: 1 << 40,
             now: clock.now
         )
-        #expect(try await sink.prune(policy) == 150)
+        #expect(try await sink.prune(policy).count == 150)
         #expect(folder.bytes < 6 << 20, "\(folder.bytes) bytes on disk")
     }
 

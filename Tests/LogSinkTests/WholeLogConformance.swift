@@ -76,11 +76,11 @@ import Vocabulary
             totalBytes: 999,
             now: clock.now
         )
-        #expect(try await sink.prune(policy) == 1)
+        #expect(try await sink.prune(policy).count == 1)
         policy.totalBytes = Int64(3 * logs[0].lines.size)
-        #expect(try await sink.prune(policy) == 2)
+        #expect(try await sink.prune(policy).count == 2)
         policy.now = clock.now.advanced(by: .seconds(61))
-        #expect(try await sink.prune(policy) == 3)
+        #expect(try await sink.prune(policy).count == 3)
     }
 
     @Test func `is copied whole only if nothing of it is missing`() async throws {

@@ -16,7 +16,7 @@ import Vocabulary
         }
         for (day, removed) in [(Int64(364), 10), (366, 110)] {
             let policy = NodeRetention().policy(at: Instant(unixSeconds: day * 86_400))
-            #expect(try await sink.prune(policy) == removed)
+            #expect(try await sink.prune(policy).count == removed)
         }
     }
 }

@@ -93,7 +93,7 @@ final class FlakySink: LogSink {
         await logs.wait(for: run, beyond: offset, timeout: timeout)
     }
 
-    func prune(_ policy: LogRetention) async throws(LogError) -> Int {
+    func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
         try await logs.prune(policy)
     }
 }

@@ -237,7 +237,7 @@ private struct SilentSink: LogSink {
 
     func facts(of run: RunID) async throws(LogError) -> RunFacts { throw .noSuchLog(run) }
     func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {}
-    func prune(_ policy: LogRetention) async throws(LogError) -> Int { 0 }
+    func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs { PrunedLogs() }
 
     /// Waits for a stream that nobody ends.
     private func park() async {

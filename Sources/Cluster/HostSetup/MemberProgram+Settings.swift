@@ -51,6 +51,7 @@ extension MemberProgram {
             "A file with that URL, for one with a password",
             from: .files
         ),
+        .text("log-limit", "SIZE", "Room for the logs of all runs together (4GB)"),
         .text("otlp-endpoint", "URL", "Where runs go as spans, by OTLP over HTTP (nowhere)"),
         .text(
             "otlp-headers-file",

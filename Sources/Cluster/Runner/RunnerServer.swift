@@ -30,6 +30,8 @@ package actor RunnerServer {
     private var isLeaving = false
     private var isOutdated = false
     private var takesStarts = true
+    /// Of the jobs that have run since the logs were last pruned.
+    private var newTenants: [UID: String] = [:]
     private var waiter: CheckedContinuation<Void, Never>?
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -162,6 +164,7 @@ package actor RunnerServer {
         case .hold(let path): lock(hold: path)
         case .rely(let trust): keeper.assumeIsolated { $0.rely(on: trust) }
         case .start(let order):
+            newTenants[order.grant.key.job] = order.name.tenant
             if takesStarts { keeper.assumeIsolated { $0.start(order, noting: item.intent) } }
         case .kill(let order): keeper.assumeIsolated { $0.kill(order) }
         case .recorded(let run): keeper.assumeIsolated { $0.recorded(run) }
@@ -186,7 +189,7 @@ package actor RunnerServer {
         case .handOver(let run): keeper.assumeIsolated { $0.handle(.handOver, for: run) }
         case .successor(let run, let time):
             keeper.assumeIsolated { $0.expectSuccessor(of: run, at: time) }
-        case .prune(let policy): prune(policy)
+        case .prune(let policy): Task { await prune(policy) }
         case .stop(let grace): stop(grace)
         }
     }
@@ -263,14 +266,19 @@ package actor RunnerServer {
         if let trust, hasEnds { prolongHold(until: trust.until.advanced(by: trust.grace)) }
     }
 
-    private func prune(_ policy: LogRetention) {
-        Task { [sink, log] in
-            do throws(LogError) {
-                let count = try await sink.prune(policy)
-                if count > 0 { log.info("logs.pruned", ["logs": "\(count)"]) }
-            } catch {
-                log.warning("prune.failed", ["error": "\(error)"])
-            }
+    private func prune(_ wanted: LogRetention) async {
+        var policy = wanted
+        policy.tenants = exchange(&newTenants, with: [:])
+        do {
+            let pruned = try await sink.prune(policy)
+            if pruned.count > 0 { log.info("logs.pruned", ["logs": "\(pruned.count)"]) }
+            guard pruned.overLimit > 0 else { return }
+            log.warning("logs.over-limit", ["removed": "\(pruned.overLimit)"])
+            let path = RunnerPlace.logLimitFile(in: settings.dataFolder)
+            try FileStore.rewrite(path, with: Array("\(policy.now)".utf8))
+        } catch {
+            newTenants.merge(policy.tenants) { $1 }
+            log.warning("prune.failed", ["error": "\(error)"])
         }
     }
 

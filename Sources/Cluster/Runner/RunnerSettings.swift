@@ -137,6 +137,11 @@ package enum RunnerPlace {
     /// Names the session that the node resumes after a restart.
     package static func sessionFile(in dataFolder: String) -> String { dataFolder + "/session" }
 
+    /// Has the time at which `log-limit` has last removed logs.
+    package static func logLimitFile(in dataFolder: String) -> String {
+        folder(in: dataFolder) + "/log-limit-reached"
+    }
+
     /// Is there while an outdated runner waits for a moment without runs.
     package static func outdatedFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/outdated"

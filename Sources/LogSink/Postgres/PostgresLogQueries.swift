@@ -203,19 +203,20 @@ enum PostgresLogQueries {
         )
     }
 
-    /// Closed logs that are too much for the whole, the first closed first.
+    /// Closed logs that are too much for the whole.
     static func surplusBySize(_ policy: LogRetention) -> Step {
-        Step(
+        Step(LogShares.surplus, [.integer(policy.totalBytes), .integer(ExpiredLog.batch)])
+    }
+
+    static func remember(_ tenants: [UID: String]) -> Step {
+        // In one order, so that two nodes cannot deadlock.
+        let rows = tenants.sorted { $0.key < $1.key }
+        return Step(
             """
-            SELECT id, run FROM (
-                SELECT id, run, closed_at,
-                    sum(kept) OVER (ORDER BY closed_at IS NULL DESC, closed_at DESC, run DESC
-                        ROWS UNBOUNDED PRECEDING) AS bytes
-                FROM log
-            ) AS summed WHERE bytes > $1 AND closed_at IS NOT NULL
-            ORDER BY closed_at, run LIMIT $2
+            INSERT INTO log_tenant SELECT * FROM unnest($1::text[], $2::text[])
+            ON CONFLICT DO NOTHING
             """,
-            [.integer(policy.totalBytes), .integer(ExpiredLog.batch)]
+            [.texts(rows.map(\.key.text)), .texts(rows.map(\.value))]
         )
     }
 

@@ -20,7 +20,8 @@ struct PostgresLogSchema {
 
     /// Brings the schema to this release, and has the connection use it.
     func prepare() throws(PostgresError) {
-        if try number() != Self.version {
+        let hasTenants = try has(table: "log_tenant")
+        if try number() != Self.version || !hasTenants {
             // Whoever waits here for another's making of the tables makes none then.
             try ask("SELECT pg_advisory_lock(1383036002, hashtext($1))", [.text(schema)])
             defer {
@@ -39,6 +40,7 @@ struct PostgresLogSchema {
                 )
             }
             if found == 0 { try make() } else if found < Self.version { try renew() }
+            try ask("CREATE TABLE IF NOT EXISTS \(schema).\(LogShares.table)", [])
         }
         try ask("SELECT set_config('search_path', $1, false)", [.text(schema)])
         // A crash of the server may take the last second, as that of a host would.
@@ -96,12 +98,13 @@ struct PostgresLogSchema {
 
     /// The number of the tables that are there; 0: none.
     private func number() throws(PostgresError) -> Int64 {
-        let isThere = try ask(
-            "SELECT to_regclass($1) IS NOT NULL",
-            [.text("\(schema).log_version")]
-        ).first?.flag(0)
-        guard isThere == true else { return 0 }
+        guard try has(table: "log_version") else { return 0 }
         return try ask("SELECT max(number) FROM \(schema).log_version", []).first?.integer(0) ?? 0
+    }
+
+    private func has(table: String) throws(PostgresError) -> Bool {
+        let name = "\(schema).\(table)"
+        return try ask("SELECT to_regclass($1) IS NOT NULL", [.text(name)]).first?.flag(0) == true
     }
 
     @discardableResult

@@ -111,15 +111,21 @@ package actor PostgresLogSink: LogSink {
         await reader.wait(for: run, beyond: offset, timeout: timeout)
     }
 
-    package func prune(_ policy: LogRetention) async throws(LogError) -> Int {
+    package func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
+        let expired = try await removeAll(PostgresLogQueries.surplusOfJobs(policy))
+        _ = try link.repeated([Step(LogShares.forgetUnused, [])])
+        _ = try link.repeated([PostgresLogQueries.remember(policy.tenants)])
+        var pruned = PrunedLogs()
+        pruned.overLimit = try await removeAll(PostgresLogQueries.surplusBySize(policy))
+        pruned.count = expired + pruned.overLimit
+        return pruned
+    }
+
+    /// Removes logs until `query` finds none; answers how many went.
+    private func removeAll(_ query: Step) async throws(LogError) -> Int {
         var removed = 0
         while true {
-            var step = PostgresLogQueries.surplusOfJobs(policy)
-            var surplus = PostgresLogQueries.surplus(try link.repeated([step])[0])
-            if surplus.isEmpty {
-                step = PostgresLogQueries.surplusBySize(policy)
-                surplus = PostgresLogQueries.surplus(try link.repeated([step])[0])
-            }
+            let surplus = PostgresLogQueries.surplus(try link.repeated([query])[0])
             guard !surplus.isEmpty else { return removed }
             for start in stride(from: 0, to: surplus.count, by: ExpiredLog.step) {
                 let logs = surplus[start..<min(start + ExpiredLog.step, surplus.count)]

@@ -68,6 +68,7 @@ enum SQLiteLogSchema {
             guard found <= version else { throw newer(found) }
             if found < 1 { try connection.execute(tables + first) }
             if found < 2 { try connection.execute(second) }
+            try connection.execute("CREATE TABLE IF NOT EXISTS \(LogShares.table)")
             try connection.execute("COMMIT")
         } catch {
             if connection.isInTransaction { try? connection.execute("ROLLBACK") }

@@ -188,12 +188,31 @@ package actor SQLiteLogSink: LogSink {
         }
     }
 
-    package func prune(_ policy: LogRetention) async throws(LogError) -> Int {
+    package func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
+        let expired = try await removeAll { () throws(SQLiteError) in
+            try tables.surplus(under: policy)
+        }
+        try LogError.translating { () throws(SQLiteError) in
+            try inTransaction { () throws(SQLiteError) in
+                try tables.connection.execute(LogShares.forgetUnused)
+                try tables.remember(policy.tenants)
+            }
+        }
+        var pruned = PrunedLogs()
+        pruned.overLimit = try await removeAll { () throws(SQLiteError) in
+            try tables.surplus(beyondTotalOf: policy)
+        }
+        pruned.count = expired + pruned.overLimit
+        return pruned
+    }
+
+    /// Removes logs until `find` finds none; answers how many went.
+    private func removeAll(
+        _ find: () throws(SQLiteError) -> [ExpiredLog]
+    ) async throws(LogError) -> Int {
         var removed = 0
         while true {
-            let surplus = try LogError.translating { () throws(SQLiteError) in
-                try tables.surplus(under: policy)
-            }
+            let surplus = try LogError.translating(find)
             guard !surplus.isEmpty else { return removed }
             for start in stride(from: 0, to: surplus.count, by: ExpiredLog.step) {
                 let step = surplus[start..<min(start + ExpiredLog.step, surplus.count)]

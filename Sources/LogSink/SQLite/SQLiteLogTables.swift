@@ -200,23 +200,35 @@ struct SQLiteLogTables {
 
     // MARK: Retention
 
-    /// Closed logs that `policy` and the jobs themselves give up: by age and count, else by size.
+    /// Closed logs that `policy` and the jobs themselves give up by age and count.
     func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
-        let found = try connection.query(
+        try connection.query(
             Self.surplusOfJobs,
             [
                 .integer(max(0, policy.runsPerJob)), .integer(policy.now.unixMilliseconds),
                 .integer(policy.ageInMilliseconds), .integer(ExpiredLog.batch),
             ]
         ) { ExpiredLog(number: $0.integer(0), run: RunID($0.text(1))) }
-        guard found.isEmpty else { return found }
+    }
+
+    /// Closed logs that do not fit into the total of `policy`.
+    func surplus(beyondTotalOf policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
         // The next query sorts all logs.
         let sums = try connection.query("SELECT sum(kept) FROM log") { $0.integer(0) }
         guard sums.first ?? 0 > policy.totalBytes else { return [] }
         return try connection.query(
-            Self.surplusBySize,
+            LogShares.surplus,
             [.integer(policy.totalBytes), .integer(ExpiredLog.batch)]
         ) { ExpiredLog(number: $0.integer(0), run: RunID($0.text(1))) }
+    }
+
+    func remember(_ tenants: [UID: String]) throws(SQLiteError) {
+        for (job, tenant) in tenants {
+            try connection.run(
+                "INSERT OR IGNORE INTO log_tenant VALUES(?, ?)",
+                [.text(job.text), .text(tenant)]
+            )
+        }
     }
 
     func remove(_ logs: ArraySlice<ExpiredLog>) throws(SQLiteError) {
@@ -236,16 +248,6 @@ struct SQLiteLogTables {
         ) WHERE closed_at IS NOT NULL
             AND (place > min(?1, keep_runs) OR closed_at < ?2 - min(?3, keep_age))
         LIMIT ?4
-        """
-
-    /// What lies newer than a log, open logs included, uses up the bytes before it does.
-    private static let surplusBySize = """
-        SELECT id, run FROM (
-            SELECT id, run, closed_at,
-                sum(kept) OVER (ORDER BY closed_at IS NULL DESC, closed_at DESC, run DESC
-                    ROWS UNBOUNDED PRECEDING) AS bytes
-            FROM log
-        ) WHERE bytes > ? AND closed_at IS NOT NULL ORDER BY closed_at, run LIMIT ?
         """
 }
 

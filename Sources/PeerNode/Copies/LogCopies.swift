@@ -62,6 +62,6 @@ struct LogCopies: Sendable {
         try await sink.close(openedBefore: now.advanced(by: .zero - Self.openAge))
         return try await sink.prune(
             LogRetention(age: Self.age, runsPerJob: .max, totalBytes: Self.totalBytes, now: now)
-        )
+        ).count
     }
 }

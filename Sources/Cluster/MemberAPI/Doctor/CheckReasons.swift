@@ -33,6 +33,14 @@ package final class CheckReasons: Catalogue {
         [[{refuses}; new runs fail here, since it would not keep tenants apart]]
         """
     )
+    package let logLimitReached = Sentence<Instant>(
+        "check-log-limit-reached",
+        "log-limit has removed logs that their jobs would have kept, last at {at}"
+    )
+    package let raiseLogLimit = PlainSentence(
+        "check-raise-log-limit",
+        "raise the node's log-limit, or lower keep.runs or keep.log of its jobs"
+    )
     package let noServeLine = Sentence<String>(
         "check-no-serve-line",
         "{path}: it has no serve line, so all other tenants share the node's task user"

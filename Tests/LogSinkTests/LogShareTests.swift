@@ -1,0 +1,37 @@
+// How tenants share the total limit of a log store.
+
+import LogFixtures
+import LogSink
+import TestSupport
+import Testing
+import Vocabulary
+
+extension LogSinkConformance {
+    @Test(arguments: BackEnd.allCases)
+    func `a tenant loses no log while another has more`(_ backEnd: BackEnd) async throws {
+        let clock = TestClock()
+        let sink = try backEnd.make(in: folder, clock: clock)
+        let runs = (0..<8).map { RunID("01RUN\($0)") }
+        var policy = LogRetention(
+            age: .seconds(3_600),
+            runsPerJob: 9,
+            totalBytes: 800,
+            now: clock.now
+        )
+        for (index, run) in runs.enumerated() {
+            policy.tenants[UID("job\(index)")] = index < 2 ? "quiet" : "noisy"
+            try await sink.open(run, job: UID("job\(index)"), keep: .of(bytes: 1_000))
+            _ = try await sink.append([.out(String(repeating: "z", count: 99))], to: run)
+            try await sink.close(run)
+            clock.advance(by: .seconds(1))
+        }
+        #expect(try await sink.prune(policy) == PrunedLogs())
+        policy.tenants = [:]
+        policy.totalBytes = 500
+        #expect(try await sink.prune(policy).overLimit == 3)
+        #expect(try await sink.present(runs) == [0, 1, 5, 6, 7])
+        policy.totalBytes = 200
+        #expect(try await sink.prune(policy).overLimit == 3)
+        #expect(try await sink.present(runs) == [1, 7])
+    }
+}
