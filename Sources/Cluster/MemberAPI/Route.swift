@@ -30,6 +30,8 @@ package struct Route: Sendable {
     /// Every parameter it knows, but for `tenant`, which all do.
     package let parameters: [Parameter]
     package let body: BodyRule
+    /// Whether it stores an `Idempotency-Key` with its effect, and answers a repetition itself.
+    package var recognizesRepetitions = false
     /// `nil` for what is no part of the API.
     package internal(set) var endpoint: EndpointDescription?
     package var answer: Answer

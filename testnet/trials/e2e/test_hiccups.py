@@ -122,3 +122,20 @@ def test_a_late_success_is_not_repeated_and_keeps_its_log(tmp_path: Path) -> Non
         os.kill(cluster.pid_of("n2"), signal.SIGCONT)
         eventually(lambda: [run["state"] for run in cluster.all("runs")] == ["succeeded", "lost"])
         eventually(lambda: "working" in cluster.rota("run", "logs", "pay", codes=range(10)))
+
+
+def test_a_repeated_request_gets_its_first_answer_and_undoes_nothing_newer() -> None:
+    with Cluster(masters=2) as cluster:
+
+        def send(master: str, method: str, path: str, body: object = None) -> tuple[int, str]:
+            headers = {"Idempotency-Key": "once"}
+            answer = cluster.session.request(method, f"{cluster.url_of(master)}/v1/{path}", json=body, headers=headers)
+            assert answer.ok, answer.text
+            return answer.status_code, answer.text
+
+        cluster.add({"stuck": {"where": {"nodes": ["x"]}, "shell": "true"}})
+        requests = [("DELETE", "jobs/stuck/triggers", None), ("POST", "tokens", {"name": "ci", "role": "reader"})]
+        first = [send("m1", *request) for request in requests]
+        cluster.rota("job", "run", "stuck")
+        assert [send("m2", *request) for request in requests] == first
+        assert len(list(cluster.all("triggers"))) == 1

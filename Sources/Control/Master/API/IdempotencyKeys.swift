@@ -1,18 +1,21 @@
 // One `Idempotency-Key` is for one request.
 
 internal import API
+internal import Documents
 internal import Gossip
 internal import HTTPService
 internal import LockLease
 internal import MemberAPI
 internal import Membership
 internal import Operations
+internal import Platform
 internal import Sealing
 internal import Vocabulary
 
-/// Refuses a key that any master has seen with another body in the last quarter of an hour.
+/// Gives a repeated request its first answer, and refuses its key with another body.
 ///
-/// That a repetition takes effect once is the store's doing: see ``Call/requestID()``.
+/// This holds at any master, for a quarter of an hour. Edits and starts do not depend on their
+/// answer having been saved: see ``Call/requestID()``.
 ///
 /// - SeeAlso: draft-ietf-httpapi-idempotency-key-header-07, 2.7.
 struct IdempotencyKeys {
@@ -20,12 +23,12 @@ struct IdempotencyKeys {
 
     let master: MasterParts
 
-    func answer(_ call: Call, by route: Route.Answer) async throws(Problem) -> HTTPResponse {
+    func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
         // Nothing that is made of a password may be kept but its slow hash.
         guard !["GET", "HEAD"].contains(call.request.method), !call.isTrial,
             call.request.header("idempotency-key") != nil,
             (try? call.document())?["password"] == nil, let scope = try call.idempotencyScope()
-        else { return try await route(call) }
+        else { return try await route.answer(call) }
         let (ledger, period) = (
             Ledger(master.store), master.clock.now.unixSeconds / Self.periodSeconds
         )
@@ -49,10 +52,49 @@ struct IdempotencyKeys {
             )
             return true
         }
-        do throws(Problem) { return try await route(call) } catch {
+        do throws(Problem) {
+            guard !route.recognizesRepetitions else { return try await route.answer(call) }
+            return try await answerOnce(call, by: route, under: keys, isFirst: isFirst)
+        } catch {
             // A refused request has done nothing, so its key is free for the corrected one.
             if isFirst, error.kind.status < 500 { try? await ledger.post([.remove(keys[0])]) }
             throw error
         }
+    }
+
+    /// `keys`: Those of the request in the present period, and in the one before.
+    private func answerOnce(
+        _ call: Call,
+        by route: Route,
+        under keys: [String],
+        isFirst: Bool
+    ) async throws(Problem) -> HTTPResponse {
+        let ledger = Ledger(master.store)
+        let vault = master.keys.keys.ring.vault
+        let query = call.request.query.map { "\($0.name)=\($0.value)" }.sorted()
+        let place = (["answer", try call.requestID().text] + query).joined(separator: " ")
+        let answerKeys = keys.map { $0 + "/answer" }
+        if !isFirst {
+            for saved in try await ledger.values(answerKeys).values {
+                if let answer = SavedAnswer.open(saved, for: place, in: vault) { return answer }
+            }
+        }
+        let answer = try await route.answer(call)
+        guard let saved = SavedAnswer.seal(answer, for: place, in: vault) else { return answer }
+        let end = master.clock.now.advanced(by: .seconds(2 * Self.periodSeconds))
+        // A first request has seen to it that its period expires.
+        let expiry: [LedgerWrite] = isFirst ? [] : [.expire(answerKeys[0], at: end)]
+        do { try await ledger.post([.put(answerKeys[0], JSON.bytes(saved))] + expiry) } catch {
+            master.log.warning("answer.unsaved", ["error": "\(error)"])
+        }
+        return answer
+    }
+}
+
+extension Route {
+    var recognizingRepetitions: Route {
+        var route = self
+        route.recognizesRepetitions = true
+        return route
     }
 }

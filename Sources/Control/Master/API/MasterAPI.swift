@@ -21,7 +21,7 @@ enum MasterAPI {
             TimerRoutes(master.operations, at: master.settings.name) { job, later in
                 var sight = HindranceSight(master)
                 return await sight.wait(ofTimersOf: job, at: later)
-            }.routes,
+            }.routes.map(\.recognizingRepetitions),
             RunRoutes(master: master).routes,
             LogRoutes(master.logs).routes,
             WhyRoutes(master: master).routes,
@@ -45,7 +45,8 @@ enum MasterAPI {
             ImportRoutes(master: master).routes,
             LoadRoutes(master: master).routes, CalendarDayRoutes(master: master).routes,
             FlowRoutes(master: master).routes, objectRoutes(master),
-            MessageRoutes(master: master).routes, MessageRuleRoutes(master: master).routes,
+            MessageRoutes(master: master).routes.map(\.recognizingRepetitions),
+            MessageRuleRoutes(master: master).routes,
             IncidentRoutes(master: master).routes, WorkerRoutes(master: master).routes,
             RunSearchRoutes(master: master).routes, RunDiffRoutes(master: master).routes,
             WindowRoutes(master: master).routes,
@@ -65,7 +66,7 @@ enum MasterAPI {
             var guarded = route
             guarded.answer = { call async throws(Problem) in
                 try master.limiter.admit(call, route.access)
-                return try await IdempotencyKeys(master: master).answer(call, by: route.answer)
+                return try await IdempotencyKeys(master: master).answer(call, by: route)
             }
             return guarded
         }

@@ -27,7 +27,7 @@ extension OpenAPI.Operation {
             headers.append(FieldDescription("If-None-Match", .word(["*"]), help: help))
         }
         if method == .post, reach != .open {
-            headers.append(.text("Idempotency-Key", "Makes an edit or a start take effect once."))
+            headers.append(.text("Idempotency-Key", "Makes a repeated request take effect once."))
         }
         if method != .get, reach == .tenant {
             let help = "Refuses a change that would make a tenant."
