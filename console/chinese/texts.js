@@ -387,6 +387,7 @@ export default {
   'Jobs: {0}': '任务：{0}',
   'Keep ended timers for': '已结束定时器的保留时间',
   'Keep messages for': '消息保留时长',
+  'Keep running without the store for': '存储不可用时继续运行的时长',
   'Keep the text out of the log': '不在日志中保留正文',
   'Keep them for': '保留时长',
   Key: '键',
