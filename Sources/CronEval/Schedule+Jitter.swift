@@ -68,6 +68,14 @@ extension Schedule {
         for change in changes {
             let era = change.former
             let delay = Spread.delay(upTo: era.rules.jitter, of: seed)
+            guard era.keepsDelay else {
+                // Such an edit has divided the fires, and not the scheduled times.
+                add(through: era.until.advanced(by: .zero - delay), delay)
+                start = era.until.advanced(
+                    by: .zero - Spread.delay(upTo: change.newJitter, of: seed)
+                )
+                continue
+            }
             if era.schedule != text || era.timeZone != zoneName {
                 // Only the times of the former schedule were waiting out their delay.
                 add(through: era.until.advanced(by: .zero - delay), delay)

@@ -65,7 +65,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case executorsByHand
     /// Tasks of the kinds `container` and `pod`.
     case containers
-    /// Pauses are stored with their parts and owners.
+    /// Pauses are stored with their parts and owners, and eras with whether they keep their delay.
     case pauseOwners
     /// A takeover waits for the `outage_grace` of a run.
     case outageGrace

@@ -318,6 +318,14 @@ extension LeaseStore {
         try await acceptHistory(beyond: 0)
     }
 
+    package func openRuns(of session: SessionID) async throws(StoreError) -> [RunRecord] {
+        var filter = RunFilter()
+        filter.session = session
+        filter.states = [.open]
+        filter.limit = .max
+        return try await runs(filter)
+    }
+
     /// Takes over runs of `dead`, whatever their `outage_grace`.
     package func takeOver(
         _ dead: SessionID,

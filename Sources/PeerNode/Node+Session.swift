@@ -57,10 +57,11 @@ extension NodeParts {
     ///
     /// What fails is tried again with the next renewal.
     func noteSession(_ session: SessionID) async {
-        guard noted.last != session else { return }
+        let note = SessionFile(dataFolder: settings.member.dataFolder)
+        guard noted.last != session || !note.exists else { return }
         do {
             let identity = try await store.identify()
-            try SessionFile(dataFolder: settings.member.dataFolder).write(session, at: identity.id)
+            try note.write(session, at: identity.id)
             noted.record(session)
         } catch {
             log.warning("session.unnoted", ["error": "\(error)"])

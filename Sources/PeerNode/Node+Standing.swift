@@ -68,11 +68,8 @@ extension NodeParts {
         flags[.sessionLost] = doubts.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
         let isOut = flags[.draining] || flags[.runnerSilent] || flags[.sessionLost]
-        // A worker that stayed would have its jobs started by the wrong clock.
-        let hasBetterClock =
-            doubts.isClockOff
-            && gossip.members.aliveNodes.contains { $0.name != name && !$0.flags[.clockOff] }
-        await broker.setOpen(dispatcher.isDiskWritable && !isOut && !hasBetterClock, as: name)
+        let isPassingOn = doubts.passesWorkersOn(at: SystemClock.monotonic)
+        await broker.setOpen(dispatcher.isDiskWritable && !isOut && !isPassingOn, as: name)
     }
 
     /// Lets the dispatcher know who takes part in the race.
@@ -107,6 +104,7 @@ extension NodeParts {
         let (isOut, isSplit) = (clock.isOut, clock.isSplit)
         health.change {
             $0.isClockOff = isOut
+            $0.clockOffSince = isOut ? $0.clockOffSince ?? SystemClock.monotonic : nil
             $0.areClocksSplit = isSplit
             $0.clockOffset = offset
         }

@@ -1,6 +1,7 @@
 // Whether skips and lateness have an excuse, and whether executions kept apart.
 
 internal import LockLease
+internal import Manifests
 internal import PeerNode
 internal import Vocabulary
 

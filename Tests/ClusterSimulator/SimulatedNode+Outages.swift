@@ -1,6 +1,7 @@
 // What `RunKeeper` does around `OutageRule`, and that it ends no task without need (I24).
 
 internal import LockLease
+internal import PeerNode
 internal import Runner
 internal import Vocabulary
 
@@ -12,6 +13,20 @@ extension SimulatedNode {
         let trust = SessionTrust(session: session, until: until, term: term)
         runnerTrust = trust
         checkOutage(trust, OutageRule(trust, at: wall, monotonic), in: delay(until: until))
+    }
+
+    func fill(in question: JobSurvey) {
+        var survey = question
+        survey.definitions = known
+        guard !survey.upstream.isEmpty else {
+            return world.after(0, on: self, "survey") { [unowned self] in handle(.surveyed(survey))
+            }
+        }
+        ask(.runs(world.store.model.openRuns.map(\.id))) { [unowned self] reply in
+            guard case .runs(let open) = reply else { return }
+            survey.running = Set(open.map(\.key.job))
+            handle(.surveyed(survey))
+        }
     }
 
     private func checkOutage(_ trust: SessionTrust, _ rule: OutageRule, in delay: Int64) {

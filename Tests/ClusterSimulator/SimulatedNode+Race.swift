@@ -27,6 +27,7 @@ extension SimulatedNode {
                 world.after(0, on: self, "successor") { [unowned self] in
                     runs[run]?.order.successorAt = time
                 }
+            case .survey(let survey): fill(in: survey)
             case .refuse(let grant, let why): refuse(grant, why)
             case .finish(let run): finish(run)
             case .readCursors(let uids): readCursors(uids)

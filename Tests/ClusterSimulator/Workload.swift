@@ -120,7 +120,7 @@ extension World {
             }
             var job = job.edited(with: spec, at: now)
             for index in job.eras.indices where mutant == .jitterMovesAtOnce {
-                job.eras[index].rules.jitter = spec.rules.jitter
+                job.eras[index].keepsDelay = false
             }
             return job
         }

@@ -1,6 +1,7 @@
 // What `Trouble.settings` adds: edits of every field of a schedule, and a backlog.
 
 internal import CronEval
+internal import LockLease
 internal import Manifests
 internal import Vocabulary
 

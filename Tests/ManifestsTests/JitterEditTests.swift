@@ -1,6 +1,7 @@
 // Each scheduled time has one fire, however the jitter is edited.
 
 import CronEval
+import Documents
 import Manifests
 import Testing
 import Vocabulary
@@ -65,6 +66,20 @@ import Vocabulary
             let now = start.advanced(by: .seconds(60 * minute))
             job = job.pause == nil ? job.paused(reason: "", at: now) : job.resumed(at: now)
             #expect(job.jitterChanges.count == (minute <= 61 ? 1 : 0), "minute \(minute)")
+        }
+    }
+
+    @Test(arguments: [(0, 3_600), (3_600, 0)])
+    func `by an earlier release keeps its meaning`(from: Int, to: Int) throws {
+        let (old, new) = (spec("@every 10m", jitter: from), spec("@every 10m", jitter: to))
+        let edit = start.advanced(by: .seconds(4))
+        let stored = JobDocument.encodeBody(Job(spec: old).edited(with: new, at: edit))
+        let legacy = JobDocument.removingLaterFacts(from: try JSON.parse(stored))
+        let edited = try schedule(of: JobDocument.decodeBody(JSON.bytes(legacy)))
+        let before = edit.advanced(by: .seconds(-9_000))..<edit
+        for (spec, range) in [(old, before), (new, edit..<edit.advanced(by: .seconds(9_000)))] {
+            let expected = try schedule(of: Job(spec: spec)).fires(in: range)
+            #expect(Array(edited.fires(in: range)) == Array(expected))
         }
     }
 }

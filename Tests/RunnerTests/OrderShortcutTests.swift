@@ -40,7 +40,7 @@ import Vocabulary
             try #require(RequestQueue.Item(line: RunnerRequest.start(sent).line).intent)
         )
         try journal.intend(sent)
-        let entry = try #require(journal.entries.first)
+        let entry = try #require(RunJournal(dataFolder: folder.path("")).entries.first)
         #expect(entry.order == order && journal.isOfThisBoot(entry))
         let text = String(
             decoding: try FileStore.read(folder.path("runs.journal")),

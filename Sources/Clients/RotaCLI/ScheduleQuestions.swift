@@ -200,7 +200,15 @@ enum ScheduleQuestions {
         query.to = try session.time(end, from: query.from)
         let question = Endpoints.instantsOfJob(name, query: query)
         let found = try await session.api.get(question).items
-        if found.isEmpty { session.note("Nothing is due.") }
+        if found.isEmpty {
+            session.note("Nothing is due.")
+            let starts = Endpoints.triggers(query: TriggersQuery { $0.job = name })
+            if try await !session.api.get(starts).items.isEmpty {
+                session.note(
+                    "Earlier starts still wait: rota run list --state waiting --job \(name)"
+                )
+            }
+        }
         let job = try await session.job(name)
         let spec = job.spec.read()
         if found.count < query.count ?? 0, let last = spec.rules.bounds.last {

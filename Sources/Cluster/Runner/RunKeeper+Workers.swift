@@ -48,7 +48,7 @@ extension RunKeeper {
             let run = item.run
             let isNew = runs[run]?.lease?.owner == nil
             guard let order = runs[run]?.order, !isNew || isTrusted(order),
-                case let lease = timeLeft(for: order, atMost: WorkerLease.longest),
+                case let lease = leaseLength(for: order),
                 let outcome = runs[run]?.lease?.hear(
                     item,
                     from: report.worker,
@@ -78,6 +78,14 @@ extension RunKeeper {
             }
         }
         return answer
+    }
+
+    /// A lease cannot be taken back, so it is too short to outlast the takeover of a dead node.
+    private func leaseLength(for order: RunOrder) -> Duration {
+        guard let trust else { return .zero }
+        let trusted = max(SystemClock.monotonic.duration(to: trust.until), trust.grace)
+        let limit = min(WorkerLease.longest, trusted + order.spec.flow.outageGrace)
+        return timeLeft(for: order, atMost: limit)
     }
 
     /// Called before a worker is answered, which then forgets `output` and hears of a kill.

@@ -214,8 +214,7 @@ struct PlanLibrary: Sendable {
         plan.fault = compiler.fault
         plan.hasTimes = compiler.fault == nil && isScheduled
         plan.lastEraEnd = compiler.lastEraEnd
-        let eras = outline.job.eras
-        plan.uncertainThrough = eras.count < JobSpec.eraLimit ? nil : eras.first?.until
+        plan.uncertainThrough = outline.job.uncertainThrough
         plan.calendars = calendars.marks(
             of: outline.job.spec.rules.calendar,
             in: outline.tenant

@@ -3,21 +3,28 @@
 package import Vocabulary
 
 extension SchedulerMachine {
-    /// The time up to which no more runs of `job` will be claimed; `nil` if that is not known.
-    package func cursor(of job: UID, at now: Instant) -> Instant? {
-        guard let slot = jobs.slot(of: job), let plan = jobs.plan(of: slot) else { return nil }
-        if plans.isPaused(plan, at: now) { return now }
-        return jobs[slot].knowsCursor ? jobs[slot].position : nil
+    /// The time up to which `job` surely has its verdicts; `nil` if that is not known.
+    package mutating func cursor(of job: UID) -> Instant? {
+        guard let slot = jobs.slot(of: job), jobs[slot].knowsCursor else { return nil }
+        let state = jobs[slot]
+        guard state.isAhead else { return state.position }
+        return settledThrough(slot) >= state.position ? state.position : nil
     }
 
-    /// The first time of `job` after `instant`, or the end of time; `nil` for an unknown job.
+    package func knownRevision(of job: UID) -> Revision? { jobs.slot(of: job).map(jobs.revision) }
+
+    /// When a time of `job` after `instant` could first start, which may be the end of time.
     ///
-    /// Times in a pause count, because the job may be resumed.
-    package mutating func nextTime(of job: UID, after instant: Instant) -> Instant? {
+    /// A time in a pause may be caught up when the pause ends. `nil` for an unknown job.
+    package mutating func nextStart(
+        of job: UID,
+        after instant: Instant,
+        at now: Instant
+    ) -> Instant? {
         guard let slot = jobs.slot(of: job), let plan = jobs.plan(of: slot),
             plans.fault(of: plan) == nil
         else { return nil }
-        return plans.next(of: plan, for: jobs.seed(of: slot), after: instant, &library)
-            ?? .endOfTime
+        let next = plans.next(of: plan, for: jobs.seed(of: slot), after: instant, &library)
+        return max(next ?? .endOfTime, plans.pause(of: plan, at: now)?.end ?? .epoch)
     }
 }

@@ -18,11 +18,17 @@ package struct JitterChange: Hashable, Sendable {
 
     /// Whether forgetting this change at `now` could move a run that is still to start.
     package func isPending(at now: Instant) -> Bool {
-        now <= through.advanced(by: max(former.rules.jitter, newJitter))
+        former.keepsDelay && now <= through.advanced(by: max(former.rules.jitter, newJitter))
     }
 }
 
 extension Job {
+    /// Up to here an era may stand in for forgotten ones; `nil` if none was forgotten.
+    package var uncertainThrough: Instant? {
+        guard eras.count >= JobSpec.eraLimit else { return nil }
+        return (eras.first { !$0.keepsDelay } ?? eras[0]).until
+    }
+
     /// The edits of the jitter that the job remembers, oldest first.
     package var jitterChanges: [JitterChange] {
         eras.indices.compactMap { index in

@@ -50,6 +50,10 @@ package struct Era: Hashable, Sendable {
     package var rules: ScheduleRules
     package var isPaused: Bool
     package var until: Instant
+    /// Whether it has ended with an edit of the jitter that leaves its scheduled times their delay.
+    ///
+    /// An edit by a release up to 0.3.0 has moved them.
+    package var keepsDelay = false
 
     package init(
         schedule: String?,

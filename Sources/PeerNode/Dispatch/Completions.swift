@@ -12,7 +12,7 @@ package actor Completions {
     /// One finished run.
     package struct Item: Sendable {
         package let session: SessionID
-        package let completion: Completion
+        package private(set) var completion: Completion
         /// The timer whose run it was.
         package var timer: (job: UID, key: TimerKey)?
 
@@ -23,6 +23,12 @@ package actor Completions {
 
         /// Whether other runs may start once this is recorded.
         var isAwaited: Bool { completion.lane != .plain || completion.state == .returned }
+
+        /// The jobs that need a result are then told that it was too large to reach them.
+        fileprivate mutating func dropResults() {
+            for name in completion.results.keys { completion.dropped[name] = .total }
+            completion.results = [:]
+        }
 
         fileprivate var lane: Lane { timer.map { .timers($0.job) } ?? .runs(completion.lane) }
     }
@@ -122,6 +128,10 @@ package actor Completions {
                 try await deliver(batch)
             } catch  where error.isCausedByContent && lane == batch[0].lane {
                 for item in batch { enqueue(item, in: .single(item.completion.run)) }
+            } catch .tooLarge where !batch[0].completion.results.isEmpty {
+                log.warning("finish.results-dropped", ["run": batch[0].completion.run.text])
+                lanes[lane]?[0].dropResults()
+                continue
             } catch {
                 failures += 1
                 log.warning("finish.delayed", ["waiting": "\(count)", "error": "\(error)"])

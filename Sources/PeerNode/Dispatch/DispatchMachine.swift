@@ -42,6 +42,7 @@ package struct DispatchMachine: Sendable {
         case claimed(RequestID, [ClaimOutcome])
         /// `isUnknown`: The store may have taken the claim all the same.
         case failed(RequestID, isUnknown: Bool)
+        case surveyed(JobSurvey)
         case timers(TimerEvent)
     }
 
@@ -69,6 +70,8 @@ package struct DispatchMachine: Sendable {
         case refresh([UID])
         /// Ask to be woken at this wall time, with `deadlineReached` for the scheduler.
         case wake(at: Instant)
+        /// Fill it in, and answer with `surveyed` unless that fails.
+        case survey(JobSurvey)
         case timers(TimerAction)
     }
 
@@ -137,16 +140,14 @@ package struct DispatchMachine: Sendable {
 
     /// Takes in what happened at `now`, and says what the shell is to do, in this order.
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
-        var actions = take(event, at: now)
-        if successors.learn(from: event) {
-            actions += successors.revise(by: &scheduler, at: now.wall).map(Action.successor)
-        }
+        let actions = take(event, at: now) + successors.handle(event, by: &scheduler, at: now.wall)
         return actions + attendToTimers(at: now)
     }
 
     private mutating func take(_ event: Event, at now: Moment) -> [Action] {
         switch event {
         case .timers(let event): return handle(event, at: now)
+        case .surveyed: return []
         case .began: return schedule(.slots(free: freeSlots), at: now)
         case .triggers(let due, _): return schedule(.triggers(due), at: now)
         case .heard(let event):

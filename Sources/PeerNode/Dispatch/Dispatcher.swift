@@ -33,6 +33,7 @@ package actor Dispatcher: ListHolder {
         case claim(RequestID, [ClaimItem], SessionID)
         case readCursors([UID])
         case readLastNodes([UID])
+        case survey(JobSurvey)
         case takeCensus
         case claimTimers(UID, TimerClaim)
         case audit(UID, through: Instant)
@@ -252,6 +253,7 @@ package actor Dispatcher: ListHolder {
             case .claim(let id, let items, let session): work.post(.claim(id, items, session))
             case .start(let order): start(order)
             case .successor(let run, let time): tell(.successor(of: run, at: time))
+            case .survey(let survey): work.post(.survey(survey))
             case .refuse(let grant, let why):
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
             case .finish(let run):
@@ -339,6 +341,7 @@ package actor Dispatcher: ListHolder {
                 handle(.heard(.cursorsUnavailable(uids)))
             }
         case .readLastNodes(let uids): for uid in uids { await readLastNode(uid) }
+        case .survey(let survey): await fill(in: survey)
         case .takeCensus: timers(.census(try? await store.timerCensus()))
         case .claimTimers(let job, let claim): timers(await send(claim, of: job))
         case .audit(let job, let through):
@@ -346,6 +349,26 @@ package actor Dispatcher: ListHolder {
                 return
             }
             timers(.audited(job, running))
+        }
+    }
+
+    private func fill(in question: JobSurvey) async {
+        var survey = question
+        var asked: Set<UID> = []
+        var missing = Set(survey.revisions.keys)
+        do {
+            while !missing.isEmpty {
+                survey.definitions.merge(try await definitions(missing.sorted())) { $1 }
+                asked.formUnion(missing)
+                missing = survey.upstream.subtracting(asked)
+            }
+            if case let upstream = survey.upstream.sorted(), !upstream.isEmpty {
+                let runs = try await store.recentRuns(of: upstream, count: 1).runs.values.joined()
+                survey.running = Set(runs.filter(\.state.isOpen).map(\.key.job))
+            }
+            handle(.surveyed(survey))
+        } catch {
+            log.debug("survey.unavailable", ["error": "\(error)"])
         }
     }
 

@@ -22,6 +22,14 @@ final class NodeHealth: Sendable {
         var isRunnerSilent = false
         /// Since when it has had no session to rely on.
         var untrustedSince: MonotonicInstant?
+        var clockOffSince: MonotonicInstant?
+
+        /// Whether workers are sent to their next node, lest a wrong clock start their jobs.
+        ///
+        /// That is so for two seconds a minute: a worker without another node must come back.
+        func passesWorkersOn(at now: MonotonicInstant) -> Bool {
+            clockOffSince.map { $0.duration(to: now).milliseconds % 60_000 < 2_000 } ?? false
+        }
         /// Output of runs is no longer kept here; this keeps the node out of nothing.
         var isDiskFull = false
 

@@ -1,5 +1,6 @@
 // Until when each task may go on if this node loses the store.
 
+internal import JobList
 internal import LockLease
 internal import Runner
 internal import Scheduler
@@ -11,25 +12,46 @@ internal import Vocabulary
 /// cluster would start by itself after a takeover. It cannot have what somebody asks for after this
 /// node has been cut off.
 struct SuccessorForecast: Sendable {
+    /// The jobs before a follower, any start of which leads to a run of the follower.
+    private struct Chain {
+        let upstream: Set<UID>
+        let first: UID
+        let isSerial: Bool
+        /// When none of them was seen at work; `nil` if one has been since.
+        var idleAt: Instant?
+
+        init?(before job: UID, in survey: JobSurvey) {
+            let jobs = survey.upstream(of: [job])
+            let firsts = jobs.filter { survey.definitions[$0]?.spec.isFollower != true }
+            guard firsts.count == 1, let first = firsts.first, let known = survey.definitions[first]
+            else { return nil }
+            upstream = jobs
+            self.first = first
+            isSerial = known.spec.flow.isSerial
+            idleAt = jobs.isDisjoint(with: survey.running) ? survey.askedAt : nil
+        }
+    }
+
     /// Which runs a task must not overlap with.
-    private enum Exclusion {
+    private enum Exclusion: Equatable {
         case nothing
         /// A repetition, or the next run in a pool. Another node can also watch a Pod at once.
         case whatFollowsTakeover
-        /// The job's other runs. `queues`: A time that meets the run waits instead of being skipped.
+        /// The job's other runs. If it `queues`, a time that meets the run waits for it.
         case ownJob(queues: Bool)
-        /// The job's other runs, which begin with the first job of its chain.
-        case chain(first: UID)
+        /// The runs that the jobs before it lead to.
+        case chain
 
-        init(of grant: Grant, _ spec: JobSpec) {
+        init(of cause: Cause, _ spec: JobSpec, in chain: Chain? = nil) {
+            let isSerial = spec.isFollower ? chain?.isSerial != false : spec.flow.isSerial
             if case .approval = spec.task {
                 self = .nothing
             } else if spec.nodeLoss != .lost || spec.flow.pool != nil || spec.pod != nil {
                 self = .whatFollowsTakeover
+            } else if cause.timer != nil || spec.overlap == .allow(limit: nil) && !isSerial {
+                self = .nothing
             } else if spec.isFollower {
-                self = grant.firstJob.map(Self.chain) ?? .whatFollowsTakeover
-            } else if grant.cause.timer != nil || spec.overlap == .allow(limit: nil) {
-                self = spec.flow.isSerial ? .ownJob(queues: true) : .nothing
+                self = .chain
             } else {
                 self = .ownJob(queues: spec.overlap == .queue || spec.overlap == .replace)
             }
@@ -38,10 +60,14 @@ struct SuccessorForecast: Sendable {
 
     private struct Entry {
         let grant: Grant
-        var exclusion: Exclusion
         /// The job's times up to here had their verdicts when the run began.
         let cursorAtStart: Instant
         var successorAt: Instant
+        /// `nil` for an adopted run until its job was read, which may have been edited.
+        var exclusion: Exclusion?
+        /// The job's revision at the last survey.
+        var revision: Revision?
+        var chain: Chain?
     }
 
     private var entries: [RunID: Entry] = [:]
@@ -56,7 +82,8 @@ struct SuccessorForecast: Sendable {
         by scheduler: inout SchedulerMachine,
         at now: Instant
     ) -> Instant {
-        var entry = entry(of: order, cursor: scheduler.cursor(of: order.grant.key.job, at: now))
+        var entry = entry(of: order, cursor: scheduler.cursor(of: order.grant.key.job))
+        entry.exclusion = Exclusion(of: order.grant.cause, order.spec)
         entry.successorAt = forecast(for: entry, &scheduler, now) ?? .epoch
         entries[order.grant.run] = entry
         return entry.successorAt
@@ -69,44 +96,72 @@ struct SuccessorForecast: Sendable {
 
     mutating func remove(_ run: RunID) { entries[run] = nil }
 
-    /// Answers whether `event` calls for ``revise(by:at:)``.
-    mutating func learn(from event: DispatchMachine.Event) -> Bool {
+    /// Takes in `event`, after the scheduler has; answers what to tell the runner and to look up.
+    mutating func handle(
+        _ event: DispatchMachine.Event,
+        by scheduler: inout SchedulerMachine,
+        at now: Instant
+    ) -> [DispatchMachine.Action] {
         switch event {
         case .triggers(let triggers, let counts):
             waiting = counts
             due = Set(triggers.filter { !$0.cause.isPart && counts[$0.key.job] == 1 }.map(\.key))
-        case .heard(.put(let jobs)):
-            let runsByJob = Dictionary(grouping: entries.values.map(\.grant), by: \.key.job)
-            for edited in jobs {
-                for grant in runsByJob[edited.uid] ?? [] {
-                    entries[grant.run]?.exclusion = Exclusion(of: grant, edited.job.spec)
-                }
-            }
-        case .trusted, .heard(.calendars): break
-        case _: return false
+            return revise(&scheduler, now)
+        case .surveyed(let survey):
+            learn(from: survey)
+            return revise(&scheduler, now)
+        case .trusted, .heard(.put), .heard(.calendars):
+            return revise(&scheduler, now) + survey(scheduler, now)
+        case _: return []
         }
-        return true
     }
 
-    /// Forecasts anew, and answers the runs for which that has changed anything.
-    mutating func revise(
-        by scheduler: inout SchedulerMachine,
-        at now: Instant
-    ) -> [(RunID, Instant)] {
-        var changes: [(RunID, Instant)] = []
-        for (run, entry) in entries {
-            if let time = forecast(for: entry, &scheduler, now), time != entry.successorAt {
-                changes.append((run, time))
+    /// Asks about the jobs that may have been edited, and those that depend on their chains.
+    private func survey(_ scheduler: SchedulerMachine, _ now: Instant) -> [DispatchMachine.Action] {
+        var revisions: [UID: Revision] = [:]
+        for entry in entries.values {
+            let revision = scheduler.knownRevision(of: entry.grant.key.job)
+            if revision != entry.revision || entry.exclusion == .chain {
+                revisions[entry.grant.key.job] = revision
             }
         }
-        for (run, time) in changes { entries[run]?.successorAt = time }
-        return changes.sorted { $0.0 < $1.0 }
+        return revisions.isEmpty ? [] : [.survey(JobSurvey(revisions: revisions, askedAt: now))]
+    }
+
+    private mutating func learn(from survey: JobSurvey) {
+        for (run, var entry) in entries {
+            let job = entry.grant.key.job
+            guard let revision = survey.revisions[job], let spec = survey.definitions[job]?.spec
+            else { continue }
+            entry.revision = revision
+            entry.chain = Chain(before: job, in: survey)
+            entry.exclusion = Exclusion(of: entry.grant.cause, spec, in: entry.chain)
+            entries[run] = entry
+        }
+    }
+
+    private mutating func revise(
+        _ scheduler: inout SchedulerMachine,
+        _ now: Instant
+    ) -> [DispatchMachine.Action] {
+        var changes: [(RunID, Instant)] = []
+        for (run, var entry) in entries {
+            // A start that waits now may be running before the next survey.
+            if entry.chain?.upstream.contains(where: { waiting?[$0] != nil }) == true {
+                entry.chain?.idleAt = nil
+            }
+            if let time = forecast(for: entry, &scheduler, now), time != entry.successorAt {
+                entry.successorAt = time
+                changes.append((run, time))
+            }
+            entries[run] = entry
+        }
+        return changes.sorted { $0.0 < $1.0 }.map { .successor(of: $0, at: $1) }
     }
 
     private func entry(of order: RunOrder, cursor: Instant?) -> Entry {
         Entry(
             grant: order.grant,
-            exclusion: Exclusion(of: order.grant, order.spec),
             cursorAtStart: cursor ?? order.grant.key.instant,
             successorAt: order.successorAt
         )
@@ -119,21 +174,24 @@ struct SuccessorForecast: Sendable {
         _ now: Instant
     ) -> Instant? {
         let key = entry.grant.key
-        var scheduled = key.job
-        var after = key.instant
+        let next: Instant?
         switch entry.exclusion {
+        case nil: return nil
         case .nothing: return .endOfTime
         case .whatFollowsTakeover: return .epoch
-        case .chain(let first): scheduled = first
-        // A cursor that has left starts waiting may be known here before those starts are.
-        case .ownJob where entry.grant.cause == .catchUp: break
-        case .ownJob(queues: true): after = entry.cursorAtStart
-        case .ownJob:
-            after = max(entry.cursorAtStart, scheduler.cursor(of: key.job, at: now) ?? .epoch)
+        case .chain:
+            guard let chain = entry.chain, let idleAt = chain.idleAt else { return .epoch }
+            let decided = min(scheduler.cursor(of: chain.first) ?? .epoch, idleAt)
+            next = scheduler.nextStart(of: chain.first, after: max(key.instant, decided), at: now)
+        case .ownJob(let queues):
+            // A cursor that has left starts waiting may be known here before those starts are.
+            var decided = entry.grant.cause == .catchUp ? key.instant : entry.cursorAtStart
+            if !queues, let cursor = scheduler.cursor(of: key.job), cursor > entry.cursorAtStart {
+                decided = cursor
+            }
+            next = scheduler.nextStart(of: key.job, after: decided, at: now)
         }
         guard let waiting else { return nil }
-        let hasOtherStart = waiting[key.job] != nil && !due.contains(key)
-        if hasOtherStart || scheduled != key.job && waiting[scheduled] != nil { return .epoch }
-        return scheduler.nextTime(of: scheduled, after: after)
+        return waiting[key.job] == nil || due.contains(key) ? next : .epoch
     }
 }

@@ -123,7 +123,7 @@ package actor RunnerLink {
         var order = order
         if !knowsFlows { order.spec.mailTo = [] }
         // An older runner ends the task sooner, which is safe.
-        if version<4, order.spec.flow.outageGrace>.zero { order.spec.flow.outageGrace = .zero }
+        if order.spec.flow.outageGrace != .zero, version < 4 { order.spec.flow.outageGrace = .zero }
         let isTooNew =
             !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || version < 3 && order.spec.needsVersion3

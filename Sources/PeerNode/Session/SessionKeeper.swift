@@ -147,11 +147,7 @@ package actor SessionKeeper {
     /// Closes the runs of `dead` whose `outage_grace` is over.
     private func takeOver(_ dead: SessionID, endedFor age: Duration) async throws(StoreError) {
         guard let session else { return }
-        var filter = RunFilter()
-        filter.session = dead
-        filter.states = [.open]
-        filter.limit = .max
-        let open = try await store.runs(filter)
+        let open = try await store.openRuns(of: dead)
         let spared = Set(open.filter { $0.values.outageGrace > age }.map(\.id))
         guard spared.count < open.count else { return }
         while true {

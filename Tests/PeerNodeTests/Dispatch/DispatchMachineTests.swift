@@ -247,8 +247,24 @@ import Vocabulary
             createdAt: .epoch
         )
         #expect(told(after: .heard(.put([entry]))) == [1_780_275_600])
-        entry.job.spec.nodeLoss = .retry(limit: 1)
-        #expect(told(after: .heard(.put([entry]))) == [0])
+        // From here on it follows the other job, which is due every minute.
+        entry.job.spec.schedule = nil
+        entry.job.spec.flow.after = ["b": .succeeded]
+        entry.job.links.after = ["b": Self.b]
+        var survey = JobSurvey(
+            revisions: [Self.a: entry.revision],
+            askedAt: Instant(unixSeconds: 1_780_272_061)
+        )
+        survey.definitions = node.definitions([Self.b])
+        survey.definitions[Self.a] = JobDefinition(
+            name: entry.name,
+            digest: .zero,
+            spec: entry.job.spec,
+            links: entry.job.links
+        )
+        #expect(told(after: .surveyed(survey)) == [1_780_272_120])
+        survey.running = [Self.b]
+        #expect(told(after: .surveyed(survey)) == [0])
     }
 
     @Test func `what differs from the store's copy is given back, the rest starts`() throws {

@@ -257,6 +257,9 @@ import Vocabulary
         for run in ["before", "huge", "after"] { await completions.add(item(run, .plain)) }
         let running = Task { await completions.run() }
         try await requireEventually { await completions.count == 1 }
+        var wordy = item("wordy", .plain).completion
+        wordy.results = ["rows": "7"]
+        await completions.add(Completions.Item(session: SessionID(1), completion: wordy))
         await completions.add(item("later", .plain))
         try await requireEventually { await completions.count == 1 }
         #expect(await completions.has(RunID("huge")))
@@ -265,13 +268,15 @@ import Vocabulary
     }
 }
 
-/// Refuses every batch that has the run `huge`.
+/// Refuses every batch that has the run `huge`, or results.
 private final class SmallStore: PartialStore {
     func finish(
         _ session: SessionID,
         completions: [Completion]
     ) throws(StoreError) -> [FinishOutcome] {
-        if completions.contains(where: { $0.run.text == "huge" }) { throw .tooLarge("the request") }
+        if completions.contains(where: { $0.run.text == "huge" || !$0.results.isEmpty }) {
+            throw .tooLarge("the request")
+        }
         return completions.map { _ in .recorded(retry: nil) }
     }
 }

@@ -53,7 +53,7 @@ struct IdempotencyKeys {
             return true
         }
         do throws(Problem) {
-            guard !route.recognizesRepetitions else { return try await route.answer(call) }
+            guard route.savesAnswers else { return try await route.answer(call) }
             return try await answerOnce(call, by: route, under: keys, isFirst: isFirst)
         } catch {
             // A refused request has done nothing, so its key is free for the corrected one.
@@ -92,6 +92,12 @@ struct IdempotencyKeys {
 }
 
 extension Route {
+    /// Nothing is saved for readers, who change nothing and must not be able to fill the store.
+    fileprivate var savesAnswers: Bool {
+        let reading: [Access] = [.signedIn, .role(.reader), .clusterRole(.reader)]
+        return !recognizesRepetitions && !reading.contains(access)
+    }
+
     var recognizingRepetitions: Route {
         var route = self
         route.recognizesRepetitions = true

@@ -33,7 +33,7 @@ struct RunRoutes: Sendable {
             },
             Route(Endpoints.run, .role(.reader), show),
             Route(Endpoints.killRun, .to(.killRun), kill),
-            Route(Endpoints.retryRun, .to(.retryRun), retry),
+            Route(Endpoints.retryRun, .to(.retryRun), retry).recognizingRepetitions,
             Route(Endpoints.planRetry, .to(.retryRun), plan),
             Route(Endpoints.markRun, .to(.markRun), mark),
         ]

@@ -233,8 +233,10 @@ extension TroubleList.Entry {
 extension Incident {
     fileprivate var failedRun: String? { [.failed, .lost].contains(topic.kind) ? self[.run] : nil }
 
-    /// Whether it only waits for its minute of calm.
-    fileprivate var isOverButForCalm: Bool { wellSince != nil && !isUnstable }
+    /// Whether it only waits for its time of calm; an unstable cause is listed by itself.
+    fileprivate var isOverButForCalm: Bool {
+        wellSince != nil && (!isUnstable || topic.kind == .noNode && cause != nil)
+    }
 
     /// What to type next.
     fileprivate var hint: String {

@@ -106,7 +106,15 @@ struct MemberRemover: Sendable {
         let own = try await store.openSession(heir, term: .seconds(10))
         var count = 0
         for session in dead {
-            while case let lost = try await store.takeOver(session, by: own, limit: 100),
+            // These may be alive for longer. Any node takes them over when their grace is over.
+            let open = try await store.openRuns(of: session)
+            let spared = Set(open.filter { $0.values.outageGrace > .zero }.map(\.id))
+            while case let lost = try await store.takeOver(
+                session,
+                by: own,
+                limit: 100,
+                sparing: spared
+            ),
                 !lost.isEmpty
             { count += lost.count }
         }

@@ -2,6 +2,7 @@
 
 internal import API
 internal import HTTPService
+internal import JobList
 internal import LockLease
 internal import MemberAPI
 internal import Operations
@@ -68,7 +69,9 @@ struct BackfillRoutes: Sendable {
         )
         var view = BackfillView(backfill, of: wish)
         view.isPlan = isPlan
-        view.warnings = await master.overlapWarnings(of: backfill.job.uid)
+        if let job = try? await master.replica.record(backfill.job) {
+            view.warnings = await master.overlapWarnings(of: job.uid)
+        }
         return .json(view, status: isPlan ? 200 : 201)
     }
 }

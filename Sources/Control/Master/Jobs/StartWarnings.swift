@@ -23,7 +23,7 @@ extension MasterParts {
                 if run.state == .lost, run.ending.doubt != nil {
                     return [Reasons.warnings.lostRunMayBeAlive(run.id, run.node)]
                 }
-                if run.cause == .schedule { break }
+                if run.cause == .schedule || run.cause == .after { break }
             }
             return []
         }

@@ -283,13 +283,12 @@ extension JobTimeline {
         guard let span = span(at: instant) else {
             return WhyFacts.Clock(schedule: nil, zone: job.spec.timeZone, words: "")
         }
-        let isFirst = spans.first.map { $0.stretch.through == span.stretch.through } ?? false
         return WhyFacts.Clock(
             schedule: span.stretch.schedule,
             zone: span.stretch.timeZone,
             words: span.bare?.words(in: language) ?? "",
             until: span.stretch.isPast ? span.stretch.through : nil,
-            isGuessed: isFirst && job.eras.count >= JobSpec.eraLimit,
+            isGuessed: span.stretch.through <= job.uncertainThrough ?? .startOfTime,
             isPaused: span.stretch.isPaused
         )
     }

@@ -91,7 +91,7 @@ package struct EditTrail {
         let planned = Job.name(of: \.plannedPauses)
         func fields(_ stored: Value) -> Value {
             // The reason of a pause has all its parts in a form that people can read.
-            let object = JobDocument.removingPauseParts(from: stored)
+            let object = JobDocument.removingLaterFacts(from: stored)
             let followers = object["links"]?["followers"]?.object.map { Value.of($0.keys.sorted()) }
             return (object["spec"] ?? object).with(
                 [

@@ -118,16 +118,16 @@ extension Editor {
         try await holdBackSecrets(in: steps)
     }
 
-    /// Leaves the parts of pauses out while a member is too old for them.
+    /// Leaves out the parts of pauses and ``Era/keepsDelay`` while a member is too old for them.
     ///
     /// Unlike other features they are not refused: a pause cannot wait for an upgrade to end.
-    func withPausesThatAllRead(_ edits: [ObjectEdit]) -> [ObjectEdit] {
+    func inFormThatAllRead(_ edits: [ObjectEdit]) -> [ObjectEdit] {
         guard !fleet.lacking(.pauseOwners).isEmpty else { return edits }
         return edits.map { edit in
             guard edit.key.kind == .job, case .put(let body, let gate) = edit.change,
                 let job = try? JSON.parse(body)
             else { return edit }
-            let legacy = JSON.bytes(JobDocument.removingPauseParts(from: job))
+            let legacy = JSON.bytes(JobDocument.removingLaterFacts(from: job))
             return ObjectEdit(
                 key: edit.key,
                 expecting: edit.expecting,

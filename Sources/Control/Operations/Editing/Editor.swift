@@ -31,7 +31,7 @@ package struct Editor: Sendable {
         knowing known: [DocumentFault] = [],
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
-        let edits = withPausesThatAllRead(edits)
+        let edits = inFormThatAllRead(edits)
         var budget = CommitBudget()
         var former: [ObjectRecord?] = []
         for edit in edits {

@@ -26,7 +26,7 @@ extension OpenAPI.Operation {
             let help = "Only if there is no such object yet."
             headers.append(FieldDescription("If-None-Match", .word(["*"]), help: help))
         }
-        if method == .post, reach != .open {
+        if method != .get, reach != .open {
             headers.append(.text("Idempotency-Key", "Makes a repeated request take effect once."))
         }
         if method != .get, reach == .tenant {

@@ -14,6 +14,9 @@ extension Job {
             && newSpec.rules == spec.rules
         job.advance(to: instant)
         if !isSameClock { job.closeEra(until: instant, isPaused: job.pause != nil) }
+        if newSpec.rules.jitter != spec.rules.jitter, let last = job.eras.indices.last {
+            job.eras[last].keepsDelay = true
+        }
         job.spec = newSpec
         return job
     }

@@ -98,6 +98,7 @@ extension Era: Document {
             Field("time_zone", \.timeZone, .text(bytes: Limits.tagBytes), help: "Its zone."),
             Field("paused", \.isPaused, .flag, help: "Whether the job was paused."),
             Field("until", \.until, .instant, help: "The era's last instant.").required(),
+            Field("keeps_delay", \.keepsDelay, .flag, help: "Whether its times keep their jitter."),
         ],
         ScheduleRules.table.fields.map { $0.within(\.rules) }
     )

@@ -81,8 +81,8 @@ package enum JobDocument {
         return JSON.bytes(.object(members))
     }
 
-    /// A stored job without the parts of its pauses, which releases up to 0.3.0 cannot read.
-    package static func removingPauseParts(from job: Value) -> Value {
+    /// A stored job without the facts about its pauses and eras that 0.3.0 cannot read.
+    package static func removingLaterFacts(from job: Value) -> Value {
         guard var members = job.object else { return job }
         func withoutParts(_ pause: Value) -> Value {
             pause.object.map { .object($0.filter { $0.key != Pause.name(of: \.storedParts) }) }
@@ -92,6 +92,12 @@ package enum JobDocument {
         members[present] = members[present].map(withoutParts)
         if let pauses = members[planned]?.array {
             members[planned] = .array(pauses.map(withoutParts))
+        }
+        if let eras = members[Job.name(of: \.eras)]?.array?.compactMap(\.object) {
+            let later = Era.name(of: \.keepsDelay)
+            members[Job.name(of: \.eras)] = .array(
+                eras.map { .object($0.filter { $0.key != later }) }
+            )
         }
         return .object(members)
     }

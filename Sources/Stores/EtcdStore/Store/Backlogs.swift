@@ -33,6 +33,9 @@ extension EtcdLeaseStore {
                 last = rest.last?.trigger ?? last
             }
             range.start = key(after: last)
+            // Long pages save round trips, but would fetch the backlogs that are known.
+            let isBacklogAhead = known.starts.keys.contains { $0 > job }
+            range.limit = isBacklogAhead ? Backlogs.pageSize : Backlogs.pageSize * 20
         }
         slice.model.pending.reserveCapacity(found.starts.values.reduce(0) { $0 + $1.count })
         for start in found.starts.values.joined() { slice.model.add(start) }
