@@ -183,10 +183,10 @@ package struct LogRetention: Equatable, Sendable {
     package var age: Duration
     /// Per job, the newest this many stay at most, open ones counted.
     package var runsPerJob: Int
-    /// The whole sink's bytes of text. Beyond it, the tenant that has most loses its oldest logs.
+    /// The whole sink's bytes of text; beyond it, the tenant that has most loses its oldest logs.
     package var totalBytes: Int64
     package var now: Instant
-    /// The tenants of jobs, which the sink remembers. Jobs of unknown tenants count as one more.
+    /// The tenants of jobs, which the sink remembers; all other jobs count as one more tenant.
     package var tenants: [UID: String] = [:]
 
     package init(age: Duration, runsPerJob: Int, totalBytes: Int64, now: Instant) {

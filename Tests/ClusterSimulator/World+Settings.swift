@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension World {
-    /// The starts of the backlog. It is kept short, since every call to the store looks at it.
+    /// The starts of the backlog, which is kept short, since every call to the store looks at it.
     static let backlog = 10
     private static let calendar = "freeze"
 

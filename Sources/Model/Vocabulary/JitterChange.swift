@@ -5,8 +5,10 @@
 /// A scheduled time keeps the delay that it had when it came. So an edit neither repeats a run that
 /// has started, nor drops one that is still waiting out its delay.
 package struct JitterChange: Hashable, Sendable {
-    /// The new jitter begins this long after its edit. Nodes go on claiming under the former
-    /// definition between the moment that an edit is dated and the moment that it is committed.
+    /// The new jitter begins this long after its edit.
+    ///
+    /// Nodes go on claiming under the former definition between the moment that an edit is dated
+    /// and the moment that it is committed.
     package static let notice = Duration.seconds(60)
 
     /// The era that the edit has ended, which has the former jitter.
