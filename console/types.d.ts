@@ -218,6 +218,8 @@ declare namespace API {
     items: Array<BackfillItem>;
     /** The `from` to go on with, if `limit` has cut the stretch. */
     next: string | null;
+    /** Names an earlier run that may still be alive. */
+    warnings?: Array<Reason>;
     /** The job's pause, during which none of them starts. */
     paused: Pause | null;
     /** By which it is listed, if anything starts. */
@@ -1866,6 +1868,8 @@ declare namespace API {
     attempt: number;
     /** The id of its run, if a node claims it within `wait`. */
     run: string | null;
+    /** Names an earlier run that may still be alive. */
+    warnings?: Array<Reason>;
   }
   interface StartLoad {
     /** The parts, in the order of time. */

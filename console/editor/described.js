@@ -178,6 +178,7 @@ export default {
   'within': { form: "text", standard: "1h", help: "How long an instant of the job's own schedule waits for the jobs in `after`." },
   'serial': { form: "flag", standard: false, example: true, help: "Of a chain's first job: the whole chain works on one instant at a time." },
   'cooldown': { form: "text", example: "10m", help: "How long after the end of a run the next one starts at the earliest." },
+  'outage_grace': { form: "text", standard: "0s", example: "5m", help: "How long a task goes on in any case while its node cannot reach the store. If its node dies, the run is taken over later by as much." },
   'shards': { form: "number", words: ["nodes","executors"], example: 4, help: "Into how many parts each instant is divided: a number, one for each of the `nodes` or `executors`, or as many as a result says." },
   'pool': { form: "text", example: "warehouse", help: "The pool in which each of its runs needs a place." },
   'priority': { form: "number", standard: 0, help: "Of the runs that wait for a pool, the higher goes first." },

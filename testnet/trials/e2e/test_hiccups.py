@@ -138,4 +138,4 @@ def test_a_repeated_request_gets_its_first_answer_and_undoes_nothing_newer() -> 
         first = [send("m1", *request) for request in requests]
         cluster.rota("job", "run", "stuck")
         assert [send("m2", *request) for request in requests] == first
-        assert len(list(cluster.all("triggers"))) == 1
+        assert len(cluster.ask("GET", "triggers")["items"]) == 1
