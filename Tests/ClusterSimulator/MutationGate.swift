@@ -48,7 +48,7 @@ package enum MutationGate {
         case .deadlineIgnored, .courierUnfenced: [.alerts, .pause, .points]
         case .retryIsNewInstant, .againLeavesFollowers, .backfillSideBySide: [.repairs]
         case .outageEndsAll: [.storeAway]
-        case .outageEndsNone: [.cutStore]
+        case .outageEndsNone: [.cutStore, .settings]
         case .oneWindowOfStarts: [.settings]
         case .jitterMovesAtOnce: [.settings, .edits]
         case .cancelByEarlierLook: [.timers]

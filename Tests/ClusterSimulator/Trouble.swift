@@ -70,8 +70,8 @@ package enum Trouble: String, CaseIterable, Sendable {
     case repairs
     /// Applications set, replace and cancel timers of a further job; no seed draws it by itself.
     case timers
-    /// Every field of schedules is edited, some jobs have an `outage_grace`, and one has a backlog
-    /// that cannot start; no seed draws it by itself.
+    /// Every field of schedules is edited, some jobs have long tasks or an `outage_grace`, and one
+    /// has a backlog that cannot start; no seed draws it by itself.
     case settings
 }
 

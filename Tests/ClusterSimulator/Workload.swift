@@ -23,6 +23,8 @@ extension World {
         habits.longest = pick([1_000, 5_000, 20_000, 90_000])
         habits.failsInPercent = pick([0, 0, 20, 60])
         habits.deafInPercent = pick([0, 0, 30])
+        // Only a task that outlasts a takeover can meet its successor.
+        if setup.has(.settings), happens(40) { habits.longest = setup.term * 8 }
         var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
         (spec.schedule, spec.timeZone) = makeSchedule()
         spec.misfire = pick([.latest, .latest, .skip, .all(limit: 3), .all(limit: 100)])
