@@ -298,7 +298,7 @@ extension NodeParts {
             let policy = retention.policy(at: SystemClock.wall)
             do {
                 await runner.prune(policy)
-                _ = try await copies?.prune(at: policy.now)
+                _ = try await copies?.prune(at: policy.now, totalBytes: policy.totalBytes / 4)
                 try await restoredLogs.prune(at: policy.now)
                 // One node at a time is enough for the store: the first of the tailers.
                 let alive = gossip.members.aliveNodes.map(\.name)

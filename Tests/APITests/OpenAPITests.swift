@@ -39,7 +39,7 @@ import Vocabulary
     @Test func `has its own parameters, and those that routers read for it`() {
         let places = put.items("parameters").map { "\($0.text("in")) \($0.text("name"))" }
         let query = ["limit", "cursor", "size", "heavy", "from", "wait", "tenant"]
-        let headers = ["If-Match", "If-None-Match", "Rota-New-Tenant"]
+        let headers = ["If-Match", "If-None-Match", "Idempotency-Key", "Rota-New-Tenant"]
         #expect(
             places == ["path name"] + query.map { "query \($0)" } + headers.map { "header \($0)" }
         )

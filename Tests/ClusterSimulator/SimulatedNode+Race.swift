@@ -327,7 +327,7 @@ extension SimulatedNode {
                 flush(in: 5)
             } else {
                 flushFailures += 1
-                flush(in: min(5_000, 50 << Int64(min(flushFailures, 7))))
+                flush(in: min(500, 50 << Int64(min(flushFailures, 7))))
             }
         }
     }

@@ -430,7 +430,9 @@ private struct Pair {
             filter.limit = 10_000
             parts.append("\(try await store.runs(filter))")
             parts.append("\(try await store.lastFailures(in: "default"))")
-            parts.append("\(try await store.triggerOutlook(perJob: 1_000))")
+            var outlook = try await store.triggerOutlook(perJob: 1_000)
+            let counts = exchange(&outlook.waiting, with: [:]).sorted { $0.key < $1.key }
+            parts.append("\(outlook) \(counts)")
             parts.append("\(try await store.pulse())")
             let head = list.position.revision
             let floor = Revision(epoch: head.epoch, sequence: max(10, head.sequence) - 10)

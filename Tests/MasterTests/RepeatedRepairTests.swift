@@ -86,6 +86,8 @@ extension ChainDesk {
     func `runs no day again after edits of the jitter`(_ edits: Int) async throws {
         try await ChainDesk.with { chain in
             try await chain.backfillSync("jitter=30m")
+            // With its schedule, so many edits would be refused just after six o'clock.
+            await chain.desk.done("job set sync 'schedule=0 0 6 1-3 1 ? 2020,2199'")
             for edit in 1...edits { await chain.desk.done("job set sync jitter=\(edit + 40)m") }
             #expect(await chain.desk.done(line).document.each("verdict").count == 3)
             #expect(await chain.waiting() == [])

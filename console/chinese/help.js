@@ -239,6 +239,8 @@ export default {
   'Words to find it by, in lists and policies.': '用于在列表和告警策略中查找任务的词。',
   'It is not due before this day of its time zone, or before this exact time.': '在其时区的这一天之前，或在这一确切时间之前，不会到期。',
   'It is not due after this day of its time zone, or after this exact time.': '在其时区的这一天之后，或在这一确切时间之后，不会到期。',
+  'How long a task goes on in any case while its node cannot reach the store. If its node dies, the run is taken over later by as much.':
+    '节点无法访问存储时，任务至少继续运行的时长。若节点宕机，该运行的接管也相应推迟。',
   'How long after the end of a run the next one starts at the earliest.': '一次运行结束后，至少再过多久才启动下一次。',
   'The image, with a tag or a digest. Without a registry it is one of docker.io.':
     '镜像，可带标签或摘要。未写仓库地址时取自 docker.io。',

@@ -350,7 +350,7 @@ export default {
     '其加密的 {fields} 在此无法解密，因此不会发送任何消息；请在清单中填写 {fields} 或 file:PATH，再重新应用',
   'tenant-settings-kept': '其设置有差异但保持不变：只有其管理员可以修改',
   'set-may-undo': '它属于集合 {set}，下次应用该集合时可能撤销此修改',
-  'lost-run-may-be-alive': '其已丢失的运行 {run} 可能仍在 {node} 上执行，会与下一次运行重叠；请检查该主机',
+  'lost-run-may-be-alive': '{job} 已丢失的运行 {run} 可能仍在 {node} 上执行，会与下一次运行重叠；请检查该主机',
   'starts-still-wait': '之后不再有计划时间，但等待中的启动仍会运行：{count} 个；如需撤回：rota job cancel {job}',
   'timers-go-too': '其等待中、运行中或已失败的定时器将一并永久删除：{count} 个',
   'secret-without-value': '它在此处没有值，因此引用它的对象会失败；请执行 rota secret set {secret}',
@@ -414,6 +414,10 @@ export default {
   'pause-in-past': 'until 是 {until}，已经过去，因此不会暂停任何内容。',
   'write-instant-to-come': '请填写将来的时间',
   'version-not-kept': '{job} 的版本 {version} 未被保留。',
+  'jitter-edited-too-often': [
+    '{job} 的 jitter 修改过于频繁；再次修改可能重复或遗漏一次运行。',
+    '请在 {at} 之后再试',
+  ],
   'release-lacks-secrets': [
     '{members} 的版本无法读取含有密钥的列表。',
     '请先升级 {members}',

@@ -59,6 +59,9 @@ enum Pausing {
             let rest = status.plannedPauses.isEmpty ? "" : "; it has \(toCome)"
             return status.pause.map { "is paused: \($0.reasons)" } ?? "resumed" + rest
         }
+        for job in jobs {
+            session.noteWarnings(job.status.warnings, about: noun.title(job.head.name))
+        }
         for job in jobs where !job.status.cut.isEmpty {
             try await offer(job.status.cut, of: job.head.name, session)
         }

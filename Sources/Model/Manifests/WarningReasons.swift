@@ -52,11 +52,11 @@ package final class WarningReasons: Catalogue {
         "timers-go-too",
         "its timers that wait, run or have failed are deleted with it, for good: {count}"
     )
-    package let lostRunMayBeAlive = Sentence<RunID, NodeName>(
+    package let lostRunMayBeAlive = Sentence<RunID, String, NodeName>(
         "lost-run-may-be-alive",
         """
-        its lost run {run} may still be running on {node}, and would overlap with the next one; \
-        check that host
+        the lost run {run} of {job} may still be running on {node}, and would overlap with the \
+        next one; check that host
         """
     )
     package let startsStillWait = Sentence<Int, String>(

@@ -11,7 +11,6 @@ struct LogCopies: Sendable {
     private static let age = Duration.seconds(ageInSeconds)
     /// A copy that is still open after so long will never be complete.
     private static let openAge = Duration.seconds(30 * 86_400)
-    private static let totalBytes: Int64 = 1 << 30
     /// What a neighbour's job may have kept of one log here.
     static let logLimit = 64 << 20
 
@@ -57,11 +56,11 @@ struct LogCopies: Sendable {
         return keep
     }
 
-    /// Removes old copies; answers how many went.
-    func prune(at now: Instant) async throws(LogError) -> Int {
+    /// Removes old copies, and those beyond `totalBytes`; answers how many went.
+    func prune(at now: Instant, totalBytes: Int64 = .max) async throws(LogError) -> Int {
         try await sink.close(openedBefore: now.advanced(by: .zero - Self.openAge))
         return try await sink.prune(
-            LogRetention(age: Self.age, runsPerJob: .max, totalBytes: Self.totalBytes, now: now)
+            LogRetention(age: Self.age, runsPerJob: .max, totalBytes: totalBytes, now: now)
         ).count
     }
 }

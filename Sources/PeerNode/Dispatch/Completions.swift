@@ -133,9 +133,13 @@ package actor Completions {
                 lanes[lane]?[0].dropResults()
                 continue
             } catch {
+                if failures.isMultiple(of: 10) {
+                    log.warning("finish.delayed", ["waiting": "\(count)", "error": "\(error)"])
+                }
                 failures += 1
-                log.warning("finish.delayed", ["waiting": "\(count)", "error": "\(error)"])
-                try? await Task.sleep(for: .milliseconds(min(5_000, 50 << min(failures, 7))))
+                // After an outage, ends must come before claims: see `OutageRecovery`.
+                let longest = error.isCausedByContent ? 5_000 : 500
+                try? await Task.sleep(for: .milliseconds(min(longest, 50 << min(failures, 7))))
                 if Task.isCancelled { return }
                 continue
             }

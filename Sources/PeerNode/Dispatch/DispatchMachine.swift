@@ -123,6 +123,7 @@ package struct DispatchMachine: Sendable {
     /// The runs that claims without an answer have asked for, unless they were opened after all.
     private(set) var unanswered: Set<RunID> = []
     private var successors = SuccessorForecast()
+    private var recovery = OutageRecovery()
     private var sticky = StickyOutlines()
     private var isDraining = false
     private(set) var isDiskWritable = true
@@ -160,9 +161,14 @@ package struct DispatchMachine: Sendable {
                 requests = [:]
                 lanes = [:]
             }
+            let waits = recovery.delaysClaims(
+                isRenewal: session == self.session && until != nil,
+                hadLapsed: !isTrusted(at: now.monotonic),
+                at: now.monotonic
+            )
             self.session = session
             trustedUntil = until
-            return schedule(.trusted(until: until), at: now)
+            return waits ? [] : schedule(.trusted(until: until), at: now)
         case .draining(let isDraining):
             self.isDraining = isDraining || isStopping
             return schedule(.slots(free: freeSlots), at: now)

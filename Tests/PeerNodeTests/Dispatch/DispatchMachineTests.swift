@@ -267,6 +267,16 @@ import Vocabulary
         #expect(told(after: .surveyed(survey)) == [0])
     }
 
+    @Test func `after an outage, ends have time to reach the store before claims`() {
+        var node = Node()
+        _ = node.at(1, .trusted(Self.session, until: .boot + .seconds(7)))
+        _ = node.at(60.1, .heard(.deadlineReached))
+        let isAtWork = [70, 70.1, 72.5].map { second in
+            !node.at(second, .trusted(Self.session, until: .boot + .seconds(second + 6))).isEmpty
+        }
+        #expect(isAtWork == [false, false, true])
+    }
+
     @Test func `what differs from the store's copy is given back, the rest starts`() throws {
         var node = Node()
         let id = try node.firstClaim()

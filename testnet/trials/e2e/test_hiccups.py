@@ -113,14 +113,17 @@ def test_a_late_success_is_not_repeated_and_keeps_its_log(tmp_path: Path) -> Non
     with Cluster(nodes=2) as cluster:
         task = f"echo working; until test -e {gate}; do sleep 0.1; done"
         cluster.add({"pay": {"shell": task, "node_loss": "retry(1)", "where": {"nodes": ["n2"]}}})
-        cluster.rota("job", "run", "pay")
+        cluster.add({"once": {"shell": task, "where": {"nodes": ["n2"]}}})
+        cluster.rota("job", "run", "once", "pay")
+        eventually(lambda: "working" in cluster.rota("run", "logs", "once", codes=range(10)))
         eventually(lambda: "working" in cluster.rota("run", "logs", "pay", codes=range(10)))
         cluster.rota("job", "pause", "pay")
         os.kill(cluster.pid_of("n2"), signal.SIGSTOP)
         gate.touch()
         eventually(lambda: next(cluster.all("runs"))["finished"])
         os.kill(cluster.pid_of("n2"), signal.SIGCONT)
-        eventually(lambda: [run["state"] for run in cluster.all("runs")] == ["succeeded", "lost"])
+        eventually(lambda: [run["state"] for run in cluster.all("runs", job="pay")] == ["succeeded", "lost"])
+        eventually(lambda: "later reported" in cluster.rota("status", codes=range(10)))
         eventually(lambda: "working" in cluster.rota("run", "logs", "pay", codes=range(10)))
 
 
@@ -135,7 +138,24 @@ def test_a_repeated_request_gets_its_first_answer_and_undoes_nothing_newer() -> 
 
         cluster.add({"stuck": {"where": {"nodes": ["x"]}, "shell": "true"}})
         requests = [("DELETE", "jobs/stuck/triggers", None), ("POST", "tokens", {"name": "ci", "role": "reader"})]
+        requests += [("POST", "jobs/stuck:resume", None)]
         first = [send("m1", *request) for request in requests]
         cluster.rota("job", "run", "stuck")
+        cluster.rota("job", "pause", "stuck")
         assert [send("m2", *request) for request in requests] == first
         assert len(cluster.ask("GET", "triggers")["items"]) == 1
+        assert cluster.ask("GET", "jobs/stuck")["status"]["paused"]
+
+
+def test_edits_say_what_they_cannot_change() -> None:
+    with Cluster() as cluster:
+        cluster.add({"stuck": {"schedule": "@every 1s", "jitter": "1h", "where": {"nodes": ["x"]}, "shell": "true"}})
+        for hours in range(2, 8):
+            cluster.rota("job", "set", "stuck", f"jitter={hours}h")
+        cluster.rota("job", "set", "stuck", "jitter=0s", codes=range(1, 10))
+        assert "edited too often" in cluster.notes
+        cluster.rota("job", "run", "stuck")
+        cluster.rota("job", "set", "stuck", "last_day=2020-01-01")
+        assert "its waiting starts will still run: 1" in cluster.notes
+        cluster.rota("job", "next", "stuck")
+        assert "Earlier starts still wait" in cluster.notes

@@ -16,7 +16,7 @@ enum MasterAPI {
             JobRoutes(master: master).routes,
             JobChangeRoutes(master: master).routes.map(\.recognizingRepetitions),
             StartRoutes(master: master).routes.map(\.recognizingRepetitions),
-            PauseRoutes(master: master).routes.map(\.recognizingRepetitions),
+            PauseRoutes(master: master).routes,
             TriggerRoutes(master: master).routes,
             TimerRoutes(master.operations, at: master.settings.name) { job, later in
                 var sight = HindranceSight(master)

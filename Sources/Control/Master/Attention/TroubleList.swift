@@ -211,11 +211,20 @@ extension TroubleList.Entry {
 
     private static func words(of failure: RunRecord) -> Reason? {
         guard RunState.troubles.contains(failure.state) else { return nil }
-        return Reasons.troubles.jobFailing(
+        let words = Reasons.troubles.jobFailing(
             failure.state.rawValue,
             failure.exit?.description,
             failure.finishedAt ?? failure.key.instant
         )
+        return lateReport(of: failure).map(words.adding(note:)) ?? words
+    }
+
+    /// What the node of a lost run has said of it after the takeover.
+    private static func lateReport(of run: RunRecord) -> Reason? {
+        guard let values = run.ending.facts?.reason.values,
+            values["reason"].flatMap(Reason.init(decoding:))?.code == Reasons.endings.nodeLost.code
+        else { return nil }
+        return values["note"].flatMap(Reason.init(decoding:))
     }
 
     /// Failures come last, the newest first.

@@ -1,5 +1,6 @@
 // What somebody should know who starts a job, or changes when it starts.
 
+internal import JobList
 internal import LockLease
 internal import Manifests
 internal import Operations
@@ -8,43 +9,55 @@ internal import Vocabulary
 
 extension MasterParts {
     /// So many of a job's latest runs are searched for one that may still be alive.
-    private static let searchedRuns = 20
+    private static let searchedRuns = 5
 
-    /// Names a lost run of `job` whose task nobody has seen end.
+    /// Names the lost runs of `job` and of its followers whose tasks nobody has seen end.
     ///
     /// A node that is cut off ends its task before the job's next scheduled run, but it cannot know
     /// of a start that somebody asks for meanwhile.
     func overlapWarnings(of job: UID) async -> [Reason] {
-        await warnings { () async throws(Problem) in
-            var filter = RunFilter()
-            filter.job = job
-            filter.limit = Self.searchedRuns
-            for run in try await runs(filter) {
-                if run.state == .lost, run.ending.doubt != nil {
-                    return [Reasons.warnings.lostRunMayBeAlive(run.id, run.node)]
-                }
-                if run.cause == .schedule || run.cause == .after { break }
+        await warnings {
+            let jobs = try await chain(from: job)
+            let recent = try await store.recentRuns(of: jobs, count: Self.searchedRuns)
+            return jobs.compactMap { uid -> Reason? in
+                let run = recent.runs[uid]?.first { $0.mayBeAlive || $0.cause == .schedule }
+                guard let run, run.mayBeAlive else { return nil }
+                return Reasons.warnings.lostRunMayBeAlive(run.id, run.name.name, run.node)
             }
-            return []
         }
+    }
+
+    private func chain(from job: UID) async throws -> [UID] {
+        var found: Set<UID> = []
+        var next: Set = [job]
+        while !next.isEmpty {
+            found.formUnion(next)
+            let definitions = try await replica.definitions(of: Array(next)).values
+            next = Set(try definitions.flatMap { try $0.get().links.followers.values })
+            next.subtract(found)
+        }
+        return found.sorted()
     }
 
     /// Tells of the starts of a job that outlast its schedule.
     func waitingWarnings(of job: ObjectRecord) async -> [Reason] {
-        await warnings { () async throws(Problem) in
-            let waiting = try await ask { store async throws(StoreError) in
-                try await store.waitingTriggers(of: job.uid)
-            }
-            let count = waiting.count(where: \.cause.isOfSchedule)
+        await warnings {
+            let stretches = try JobDocument.decodeBody(job.body).stretches
+            guard stretches.contains(where: { $0.schedule != nil }) else { return [] }
+            let count = try await store.waitingTriggers(of: job.uid).count
             return count == 0 ? [] : [Reasons.warnings.startsStillWait(count, job.key.name)]
         }
     }
 
     /// The request has taken effect by now, so it does not fail for want of its warnings.
-    private func warnings(_ find: () async throws(Problem) -> [Reason]) async -> [Reason] {
+    private func warnings(_ find: () async throws -> [Reason]) async -> [Reason] {
         do { return try await find() } catch {
             log.warning("warnings.unavailable", ["error": "\(error)"])
             return []
         }
     }
+}
+
+extension RunRecord {
+    fileprivate var mayBeAlive: Bool { state == .lost && ending.doubt != nil }
 }

@@ -174,6 +174,12 @@ package final class EditRefusals: Catalogue {
         "No version {version} of {job} is kept.",
         hint: "rota job history {job}"
     )
+    package let jitterEditedTooOften = Refusal<String, Instant>(
+        "jitter-edited-too-often",
+        .conflict,
+        "The jitter of {job} was edited too often; another edit could repeat or drop a run.",
+        hint: "Try again after {at}"
+    )
     package let releaseLacksSecrets = Refusal<[NodeName]>(
         "release-lacks-secrets",
         .conflict,

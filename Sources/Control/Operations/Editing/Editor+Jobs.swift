@@ -1,6 +1,7 @@
 // What every edit of a job is held to, whichever way it comes.
 
 internal import Documents
+internal import Fields
 internal import Gossip
 internal import LockLease
 internal import Manifests
@@ -107,7 +108,7 @@ extension Editor {
             isUsed: { $0.hasContainer || $0.pod != nil }
         )
         try holdBack(
-            "outage_grace",
+            FlowSpec.name(of: \.outageGrace),
             from: fleet.lacking(.outageGrace),
             whoCannot: "read",
             in: steps,

@@ -51,6 +51,7 @@ package struct Editor: Sendable {
             try await demandUnused(after: edits)
             return try await change(Array(zip(edits, former)), guarded: writes, as: caller, intent)
         }
+        try checkJitter(Array(zip(edits, former)))
         try await checkHandovers(Array(zip(edits, former)))
         return try await linking(edits, in: caller.tenant) { linked, guards async throws(Problem) in
             try Self.checkFollowersOfTimers(linked)

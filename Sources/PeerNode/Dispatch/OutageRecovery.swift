@@ -1,0 +1,21 @@
+// When a node claims again after an outage of the store.
+
+internal import Vocabulary
+
+/// Gives all nodes a moment to record the runs that have ended during an outage.
+///
+/// The store still counts those as running, and would skip their jobs' due times for overlap.
+struct OutageRecovery: Sendable {
+    /// Several times as long as ``Completions`` waits between two tries.
+    private static let delay = Duration.seconds(2)
+
+    private var claimsFrom: MonotonicInstant?
+
+    /// Whether claims wait for a later renewal than the one that was answered at `now`.
+    mutating func delaysClaims(isRenewal: Bool, hadLapsed: Bool, at now: MonotonicInstant) -> Bool {
+        // A further lapse does not prolong the wait, or a slow store would get no claims at all.
+        if hadLapsed, claimsFrom == nil { claimsFrom = now.advanced(by: Self.delay) }
+        if !isRenewal || claimsFrom ?? now <= now { claimsFrom = nil }
+        return claimsFrom != nil
+    }
+}
