@@ -129,6 +129,27 @@ import Vocabulary
         }
     }
 
+    /// The etcd store remembers a long backlog from one outlook to the next.
+    @Test(arguments: BackEnd.allCases)
+    func `is listed as it is now, however long it is`(_ backEnd: BackEnd) async throws {
+        let bench = try Bench(backEnd)
+        let job = try await bench.put(gate: Bench.gate(overlap: .allow(limit: nil)))
+        for seconds in [Array<Int64>(-300..<0), [-400], [-500]] {
+            _ = try await bench.store.backfill(
+                order(job, seconds),
+                id: bench.request(),
+                author: "ann"
+            )
+            let waiting = try await bench.store.waitingTriggers(of: job.uid).map(\.id).sorted()
+            for _ in 1...2 {
+                let outlook = try await bench.store.triggerOutlook(perJob: 1_000)
+                #expect(outlook.due.map(\.id).sorted() == waiting)
+                #expect(outlook.waiting == [job.uid: 300])
+            }
+            _ = try await bench.store.cancel(waiting[280], of: job.uid)
+        }
+    }
+
     @Test(arguments: BackEnd.allCases)
     func `does not take a pruned run for one that never was`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)

@@ -72,6 +72,14 @@ final class RunnerHoldTests {
         await runner.end()
     }
 
+    @Test func `an end that would be repeated has the term while the node is there`() async throws {
+        var order = RunOrder.shell("true")
+        order.spec.nodeLoss = .retry(limit: 1)
+        await link.start(order)
+        try await requireEventually { !HoldTerm(ofHoldFile: path).isOver(at: trust.until) }
+        #expect(try await !termWithoutNode().isOver(at: trust.until))
+    }
+
     @Test func `a node that dies in its stop has the term too`() async throws {
         _ = try await runToItsEnd()
         await link.stop(grace: .zero)

@@ -157,6 +157,11 @@ package actor RunKeeper {
     /// Whether a takeover would call a run lost that is known to have ended otherwise.
     var hasEndsToLose: Bool { unrecorded.values.contains { $0.report.state != .lost } }
 
+    /// Whether a takeover would start `run` again, whose end is not recorded yet.
+    func isRepeatedIfLost(_ run: RunID) -> Bool {
+        unrecorded[run].map { $0.order.spec.nodeLoss != .lost } ?? false
+    }
+
     /// Starts a run, if the session is trusted; an order for a run that is known already changes
     /// nothing.
     ///

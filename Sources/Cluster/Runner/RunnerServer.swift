@@ -98,6 +98,10 @@ package actor RunnerServer {
     /// Passes a report on, if a node listens; it is asked for again by the next one.
     func tell(_ report: RunReport) {
         if hasGreeted { node?.gather(RunnerNews.report(report).line) }
+        // This process may die together with its node, and the run would then be done again.
+        if keeper?.assumeIsolated({ $0.isRepeatedIfLost(report.run) }) == true {
+            holdForUnrecordedEnds()
+        }
         releaseHold()
     }
 

@@ -20,6 +20,10 @@ package final class WhyReasons: Catalogue {
         "due-by-timers",
         "by timers; ask about one: rota why {job} --timer KEY"
     )
+    package let inOutageGrace = Sentence<Duration>(
+        "in-outage-grace",
+        "its node is away; the run counts as under way until its outage_grace ({grace}) is over"
+    )
     package let dueOnlyByHand = PlainSentence("due-only-by-hand", "only by hand or by triggers")
     package let dueBySchedule = Sentence<Instant, String, String, Duration?, String>(
         "due-by-schedule",

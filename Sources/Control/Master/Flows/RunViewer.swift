@@ -4,6 +4,7 @@ internal import API
 internal import JobList
 internal import LockLease
 internal import Operations
+internal import Verdicts
 internal import Vocabulary
 
 /// Adds parts, approvals, values and marks to the views of runs.
@@ -21,6 +22,11 @@ struct RunViewer {
         for run in runs {
             let isLost = run.state == .lost || (run.state.isOpen && !live.contains(run.session))
             var view = RunView(run, isLost: isLost)
+            if view.state == .lost, run.state.isOpen, run.values.outageGrace > .zero {
+                let reason = Reasons.why.inOutageGrace(run.values.outageGrace)
+                view.ending = reason
+                view.reason = reason.text
+            }
             if run.cause.isPart { view.parts = parts[run.key.whole] }
             if view.state == .open {
                 if specs[run.key.job] == nil {

@@ -42,6 +42,7 @@ package struct Editor: Sendable {
         try Self.check(edits, knowing: known)
         try await checkApp(Array(zip(edits, former)), of: caller)
         try await checkReleases(Array(zip(edits, former)))
+        try checkJitter(Array(zip(edits, former)))
         try await checkTimers(Array(zip(edits, former)), by: caller)
         try await checkReferences(Array(zip(edits, former)))
         for (edit, old) in zip(edits, former) {
@@ -51,7 +52,6 @@ package struct Editor: Sendable {
             try await demandUnused(after: edits)
             return try await change(Array(zip(edits, former)), guarded: writes, as: caller, intent)
         }
-        try checkJitter(Array(zip(edits, former)))
         try await checkHandovers(Array(zip(edits, former)))
         return try await linking(edits, in: caller.tenant) { linked, guards async throws(Problem) in
             try Self.checkFollowersOfTimers(linked)
