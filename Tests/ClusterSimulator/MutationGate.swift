@@ -69,6 +69,8 @@ package enum MutationGate {
             let hasAlerts = needed(for: mutant).contains(.alerts)
             let drawn = (hasAlerts ? Scenario.withAlerts(seed: seed) : Scenario(seed: seed))
                 .troubles
+                // Most other troubles would excuse the overlap.
+                .filter { _ in mutant != .outageEndsNone }
             let troubles = Trouble.allCases.filter {
                 drawn.contains($0) && ![.blackout, .flows, .quickRetries].contains($0)
                     || needed(for: mutant).contains($0)

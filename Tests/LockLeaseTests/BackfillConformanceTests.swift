@@ -133,7 +133,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `is listed as it is now, however long it is`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
-        let job = try await bench.put(gate: Bench.gate(overlap: .allow(limit: nil)))
+        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
         for seconds in [Array<Int64>(-300..<0), [-400], [-500]] {
             _ = try await bench.store.backfill(
                 order(job, seconds),

@@ -19,6 +19,8 @@ struct SuccessorForecast: Sendable {
         let isSerial: Bool
         /// When none of them was seen at work; `nil` if one has been since.
         var idleAt: Instant?
+        /// Whether the survey before found one at work, so that it may just be between two jobs.
+        var wasBusy = false
 
         init?(before job: UID, in survey: JobSurvey) {
             let jobs = survey.upstream(of: [job])
@@ -110,7 +112,21 @@ struct SuccessorForecast: Sendable {
         case .surveyed(let survey):
             learn(from: survey)
             return revise(&scheduler, now)
-        case .trusted, .heard(.put), .heard(.calendars):
+        case .heard(.put(let jobs)):
+            // Not left to the survey, which may need the store.
+            let running = Dictionary(grouping: entries.values, by: \.grant.key.job)
+            for edited in jobs {
+                for entry in running[edited.uid] ?? [] {
+                    let exclusion = Exclusion(
+                        of: entry.grant.cause,
+                        edited.job.spec,
+                        in: entry.chain
+                    )
+                    entries[entry.grant.run]?.exclusion = exclusion
+                }
+            }
+            return revise(&scheduler, now) + survey(scheduler, now)
+        case .trusted, .heard(.calendars):
             return revise(&scheduler, now) + survey(scheduler, now)
         case _: return []
         }
@@ -121,7 +137,7 @@ struct SuccessorForecast: Sendable {
         var revisions: [UID: Revision] = [:]
         for entry in entries.values {
             let revision = scheduler.knownRevision(of: entry.grant.key.job)
-            if revision != entry.revision || entry.exclusion == .chain {
+            if revision != entry.revision || entry.exclusion == .chain || entry.chain != nil {
                 revisions[entry.grant.key.job] = revision
             }
         }
@@ -134,7 +150,9 @@ struct SuccessorForecast: Sendable {
             guard let revision = survey.revisions[job], let spec = survey.definitions[job]?.spec
             else { continue }
             entry.revision = revision
+            let wasBusy = entry.chain.map { $0.idleAt == nil } ?? false
             entry.chain = Chain(before: job, in: survey)
+            entry.chain?.wasBusy = wasBusy
             entry.exclusion = Exclusion(of: entry.grant.cause, spec, in: entry.chain)
             entries[run] = entry
         }
@@ -180,7 +198,9 @@ struct SuccessorForecast: Sendable {
         case .nothing: return .endOfTime
         case .whatFollowsTakeover: return .epoch
         case .chain:
-            guard let chain = entry.chain, let idleAt = chain.idleAt else { return .epoch }
+            guard let chain = entry.chain, let idleAt = chain.idleAt, !chain.wasBusy else {
+                return .epoch
+            }
             let decided = min(scheduler.cursor(of: chain.first) ?? .epoch, idleAt)
             next = scheduler.nextStart(of: chain.first, after: max(key.instant, decided), at: now)
         case .ownJob(let queues):

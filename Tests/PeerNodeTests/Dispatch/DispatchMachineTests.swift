@@ -265,6 +265,11 @@ import Vocabulary
         #expect(told(after: .surveyed(survey)) == [1_780_272_120])
         survey.running = [Self.b]
         #expect(told(after: .surveyed(survey)) == [0])
+        survey.running = []
+        #expect(told(after: .surveyed(survey)) == [])
+        #expect(told(after: .surveyed(survey)) == [1_780_272_120])
+        entry.job.spec.nodeLoss = .retry(limit: 1)
+        #expect(told(after: .heard(.put([entry]))) == [0])
     }
 
     @Test func `after an outage, ends have time to reach the store before claims`() {
