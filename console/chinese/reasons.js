@@ -807,7 +807,7 @@ export default {
   // The lines of `rota why`.
   'due-with-chain': '{at}，在 {after} 之后，随 {first} 启动',
   'schedule-not-kept': '无法判断：已删除任务的计划不再保留',
-  'in-outage-grace': '其节点已失联；在 outage_grace（{grace}）结束前，该运行仍视为进行中',
+  'in-outage-grace': '其节点已失联；在 outage_grace（{grace:length}）结束前，该运行仍视为进行中',
   'due-only-by-hand': '仅手动或由触发启动',
   'due-by-schedule': '{at}，按 {schedule}（{zone}[[，随机延迟 {jitter:length}]]）：[[{words}||仅手动启动]]',
   'not-by-schedule': '{at} 不在计划 {schedule}（{zone}[[，随机延迟 {jitter:length}]]）中：[[{words}||仅手动启动]]',
