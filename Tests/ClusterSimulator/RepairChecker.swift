@@ -31,6 +31,8 @@ struct RepairChecker {
     var killed: Set<Instant> = []
     /// How many orders have changed something.
     var repairs = 0
+    /// When the late success of a lost run has taken the place of its repetition.
+    var lateSuccesses: [RunID: Int64] = [:]
     private unowned let world: World
     private var attempts: [Place: [Attempt]] = [:]
     /// When a next attempt was last ordered.
@@ -69,9 +71,9 @@ struct RepairChecker {
         let claims = all.compactMap { world.inspector.claimed[$0.record.id] }
         let last = Dictionary(claims.map { ($0.record.key.shard.index, $0) }) { $1 }.values
         return Standing(
-            states: last.map(\.state),
+            states: last.map { lateSuccesses[$0.record.id] == nil ? $0.state : .succeeded },
             newest: newest,
-            endedAt: last.map { $0.closedAt ?? world.now }.max() ?? 0
+            endedAt: last.map { lateSuccesses[$0.record.id] ?? $0.closedAt ?? world.now }.max() ?? 0
         )
     }
 

@@ -250,6 +250,7 @@ extension World {
             }
             completions = completions.filter { store.model.run($0.run)?.session == session }
         }
+        for end in completions where end.state == .succeeded { noteIfLate(end.run) }
         let isDropped =
             mutant == .lateReportDropped
             && completions.allSatisfy { store.model.run($0.run)?.state == .lost }
@@ -259,5 +260,21 @@ extension World {
             : store.model.finish(session, completions: completions, at: storeClock)
         inspector.finished(completions, outcomes, self)
         return outcomes
+    }
+
+    /// The success of a lost run counts in its chain while its repetition has not begun.
+    private func noteIfLate(_ success: RunID) {
+        guard let repairing, let run = store.model.run(success), run.state == .lost else { return }
+        let key = run.key
+        let next = RunKey(
+            job: key.job,
+            instant: key.instant,
+            shard: key.shard,
+            attempt: key.attempt + 1
+        )
+        guard let waiting = store.model.waiting.first(where: { $0.key == next }),
+            waiting.cause == .nodeLoss(of: success) || waiting.cause.isPart
+        else { return }
+        repairing.checker.lateSuccesses[success] = now
     }
 }
