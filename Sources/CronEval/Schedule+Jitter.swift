@@ -60,10 +60,20 @@ extension Schedule {
         guard let newest = changes.last else { return self }
         var periods: [DelayPeriod] = []
         var start = DelayPeriod.earliest
+        var earlier: [(delay: Duration, through: Instant)] = []
         func add(through end: Instant, _ delay: Duration, filter: Schedule? = nil) {
-            guard end > start else { return }
-            periods.append(DelayPeriod(after: start, through: end, delay: delay, filter: filter))
-            start = end
+            // Delays often differ by whole seconds, and two times could then get the same fire. So
+            // while a longer delay still has fires, the shorter one gets a part of a second more.
+            let rivals = earlier.filter { ($0.delay - delay).milliseconds.isMultiple(of: 1_000) }
+            let shared = rivals.map { $0.through.advanced(by: $0.delay - delay) }.max() ?? start
+            let extra = 1 + (earlier.last?.through.unixMilliseconds ?? 0) % 997
+            for (end, delay) in [(min(shared, end), delay + .milliseconds(extra)), (end, delay)]
+            where end > start {
+                periods.append(
+                    DelayPeriod(after: start, through: end, delay: delay, filter: filter)
+                )
+                start = end
+            }
         }
         for change in changes {
             let era = change.former
@@ -85,6 +95,7 @@ extension Schedule {
                 start = max(start, era.until)
             }
             add(through: change.through, delay)
+            earlier.append((delay, change.through))
         }
         let present = Spread.delay(upTo: newest.newJitter, of: seed)
         add(through: DelayPeriod.latest, present)

@@ -38,12 +38,14 @@ extension Checker {
             return time + Int64(StableHash.of("\(account.uid.text)\0jitter") % span)
         }
         var rules = account.edits.first?.job?.spec.rules ?? spec.rules
+        var earlier: [(start: Int64, through: Int64)] = []
         for (before, edit) in zip(account.edits, account.edits.dropFirst()) {
             guard edit.job?.spec.rules.jitter != rules.jitter, let former = before.job?.spec,
                 let edited = edit.job?.spec.rules
             else { continue }
             let editedAt = edit.declaredAt.unixMilliseconds
             if time > editedAt + .minutes(1) {
+                earlier.append((delayed(by: rules), editedAt + .minutes(1)))
                 rules = edited
                 continue
             }
@@ -55,6 +57,13 @@ extension Checker {
             }
             break
         }
-        return delayed(by: rules)
+        let start = delayed(by: rules)
+        // It must not fall on the start of an earlier time that has a longer delay.
+        let mayCollide = earlier.contains { other in
+            let difference = other.start - start
+            return difference.isMultiple(of: 1_000) && time - difference <= other.through
+        }
+        guard mayCollide, let last = earlier.last else { return start }
+        return start + 1 + last.through % 997
     }
 }

@@ -33,7 +33,9 @@ import Vocabulary
         var moved = job.spec
         moved.rules.jitter = .seconds(60)
         let edited = job.edited(with: moved, at: at(90))
-        #expect(edited.eras == [era("@hourly", until: 90)])
+        var ended = era("@hourly", until: 90)
+        ended.keepsDelay = true
+        #expect(edited.eras == [ended])
         var other = moved
         other.rules.clockChanges.gap = .skip
         let eras = edited.edited(with: other, at: at(95)).eras
