@@ -205,6 +205,8 @@ package struct ClaimItem: Equatable, Sendable {
     ///
     /// To a clock that is ahead, an instant that has only just become due looks long missed.
     package var judgedAt: Instant?
+    /// Set while missed times are caught up under `misfire: all(N)`.
+    package var catchUp: CatchUpLimit?
 
     package init(
         job: UID,

@@ -170,12 +170,7 @@ import Vocabulary
             let runs = row?.runs.count ?? 0
             var skips: [SkipReason: Int] = [:]
             for range in row?.skips ?? [] { skips[range.reason, default: 0] += range.count }
-            if nodes > 1, sleeper.skips[.limit] != nil {
-                // A node that takes the job over halfway starts counting again.
-                #expect(runs >= sleeper.runs && skips == [.limit: 24 - runs], "\(sleeper)")
-            } else {
-                #expect(runs == sleeper.runs && skips == sleeper.skips, "\(sleeper)")
-            }
+            #expect(runs == sleeper.runs && skips == sleeper.skips, "\(sleeper)")
         }
         let minutely = fleet.store.jobs[UID("minutely")]
         #expect((minutely?.runs.count ?? 0) >= 1_440 && minutely?.skips.isEmpty == true)

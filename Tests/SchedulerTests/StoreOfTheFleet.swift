@@ -19,6 +19,7 @@ struct StoreOfTheFleet {
         var deletedAt: Instant?
         var runs: [(instant: Instant, claimedAt: Instant)] = []
         var skips: [SkipRange] = []
+        var catchUp: CatchUpLimit.Progress?
     }
 
     struct JobEntryBody {
@@ -97,13 +98,14 @@ struct StoreOfTheFleet {
             return .stale(current: row.entry.revision)
         }
         switch item.subject {
-        case .instants(let from, let to, let runs, let skips):
+        case .instants(let from, let to, var runs, var skips):
             check(item.job, from, to, runs, skips)
             guard row.cursor == from else { return .taken(cursor: row.cursor) }
             guard row.entry.job.pause == nil else { return .disabled }
             guard max(to, item.judgedAt ?? to) <= now.advanced(by: Self.tolerance) else {
                 return .early(clock: now)
             }
+            skips += item.catchUp?.apply(to: &runs, &row.catchUp) ?? []
             row.cursor = to
             row.runs += runs.map { ($0.instant, now) }
             row.skips += skips

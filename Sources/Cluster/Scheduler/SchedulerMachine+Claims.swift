@@ -81,7 +81,7 @@ extension SchedulerMachine {
                 // An item is admitted whole, so one with more runs than the quota never would be.
                 runs: rules.overQuotaSince == nil ? room : min(1, room),
                 catchUps: budget.available(at: now.monotonic),
-                runsBefore: catchUps[slot] ?? 0
+                runsBefore: catchUps[slot].flatMap { $0.cursor == cursor ? $0.runs : nil } ?? 0
             )
         )
         batch.examined += plan.examined
@@ -94,6 +94,18 @@ extension SchedulerMachine {
             }
             return
         }
+        add(plan, of: slot, shared, judgedAt: clock, to: &batch, at: now)
+    }
+
+    private mutating func add(
+        _ plan: VerdictPlan,
+        of slot: JobSlot,
+        _ shared: JobPlan,
+        judgedAt clock: Instant,
+        to batch: inout ClaimBatch,
+        at now: Moment
+    ) {
+        let cursor = jobs[slot].position
         budget.spend(plan.runs.count { $0.cause == .catchUp })
         let runs = plan.runs.map { name($0, at: now) }
         enter(slot, .claiming)
@@ -104,6 +116,12 @@ extension SchedulerMachine {
             calendars: shared.calendars
         )
         if plan.skips.contains(where: { $0.reason != .paused }) { claim.judgedAt = clock }
+        if case .all(let limit) = shared.misfires.policy, plan.catchUpRuns > 0 {
+            claim.catchUp = CatchUpLimit(
+                limit,
+                continuesThrough: plan.end == .complete ? nil : clock
+            )
+        }
         batch.add(
             claim,
             about: .job(
@@ -366,7 +384,7 @@ extension SchedulerMachine {
                     doubt(slot)
                     continue
                 }
-                if case .won = outcome { catchUps[slot] = catchUpRuns }
+                if case .won = outcome { catchUps[slot] = catchUpRuns.map { (to, $0) } }
                 conclude(slot, outcome, to: to, of: request.items[index], at: now)
             }
         }

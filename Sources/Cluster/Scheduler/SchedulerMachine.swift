@@ -73,7 +73,9 @@ package struct SchedulerMachine: Sendable {
     /// How much later each next node tries: what is set, stretched to what is measured.
     var stagger: Duration
     /// Catch-up runs used up by jobs in the midst of a long `all(limit)`.
-    var catchUps: [JobSlot: Int] = [:]
+    ///
+    /// The store enforces the limit. This count only spares claims that it would turn into skips.
+    var catchUps: [JobSlot: (cursor: Instant, runs: Int)] = [:]
 
     var readWishes: [ReadWish] = []
     var readingCount = 0

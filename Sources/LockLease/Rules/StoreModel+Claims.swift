@@ -70,7 +70,7 @@ extension StoreModel {
         facts?.subject = job.uid
         enterFlow(of: job)
         switch item.subject {
-        case .instants(let from, let to, let runs, let skips):
+        case .instants(let from, let to, var runs, var skips):
             if let newer = staleCalendar(of: item, tenant: job.name.tenant) {
                 return .stale(current: newer)
             }
@@ -79,12 +79,15 @@ extension StoreModel {
             guard !claim.isEarly(max(to, item.judgedAt ?? to)) else {
                 return .early(clock: claim.now)
             }
+            var progress = item.catchUp == nil ? nil : catchUpProgress(of: job.uid)
+            skips += item.catchUp?.apply(to: &runs, &progress) ?? []
             let isQueued = pending.values.contains {
                 $0.trigger.key.job == job.uid && $0.trigger.cause == .queued
             }
             let plan = OverlapPlan(runs, job: overlapping(job), isQueued: isQueued)
             let starts = job.gate.flow?.defers == true ? 0 : plan.verdicts.count { $0 == .start }
             guard admit(starts, of: job.name.tenant, at: claim.now) else { return .overQuota }
+            if item.catchUp != nil { save(progress, of: job.uid) }
             for skip in skips { put(skip, of: job.uid, at: claim.now) }
             if plan.supersedesWaiting { supersedeWaiting(job.uid, at: claim.now) }
             if plan.killsOpen {
@@ -98,26 +101,28 @@ extension StoreModel {
             guard let waiting = pending[id], waiting.trigger.key.job == item.job else {
                 return .taken(cursor: job.at)
             }
-            guard job.admits(waiting.trigger.cause) else { return .disabled }
-            guard !claim.isEarly(waiting.trigger.notBefore) else {
-                return .early(clock: claim.now)
-            }
-            if let outcome = detour(
-                of: waiting.trigger,
-                job,
-                by: claim.node,
-                item.sight,
-                at: claim.now
-            ) {
-                return outcome
-            }
-            guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
-            pending[id] = nil
-            let (key, cause) = (waiting.trigger.key, waiting.trigger.cause)
-            return .won([
-                open(run, key, cause, waiting.lineage, of: job.uid, item.sight, for: claim)
-            ])
+            return decide(waiting, as: run, of: job, item.sight, for: claim)
         }
+    }
+
+    private mutating func decide(
+        _ waiting: PendingTrigger,
+        as run: RunID,
+        of job: JobCursor,
+        _ sight: ClaimSight?,
+        for claim: Claim
+    ) -> ClaimOutcome {
+        let trigger = waiting.trigger
+        guard job.admits(trigger.cause) else { return .disabled }
+        guard !claim.isEarly(trigger.notBefore) else { return .early(clock: claim.now) }
+        if let outcome = detour(of: trigger, job, by: claim.node, sight, at: claim.now) {
+            return outcome
+        }
+        guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
+        pending[trigger.id] = nil
+        return .won([
+            open(run, trigger.key, trigger.cause, waiting.lineage, of: job.uid, sight, for: claim)
+        ])
     }
 
     /// The revision of a calendar that `item` knows another state of.

@@ -314,7 +314,8 @@ package struct DispatchMachine: Sendable {
         let rest = request.items.compactMap { item -> ClaimItem? in
             guard let job = found[item.job] else { return nil }
             var item = item
-            if job.hasFlow {
+            // Both need the ledger, and claims that do not should not wait for them.
+            if job.hasFlow || item.catchUp != nil {
                 item.sight = scheduler.sight(for: item, job.spec, job.links, births: job.births)
                 item.sight?.tenant = job.name.tenant
             }

@@ -1,0 +1,55 @@
+// How `misfire: all(N)` counts when several claims or nodes catch up one outage.
+
+package import Vocabulary
+
+/// What a claim says about the missed times that it catches up.
+package struct CatchUpLimit: Equatable, Sendable {
+    /// The runs that an unfinished catch-up has had, which count for the times up to `through`.
+    package struct Progress: Equatable, Sendable {
+        let runs: Int
+        let through: Instant
+    }
+
+    private let limit: Int
+    private let continuesThrough: Instant?
+
+    /// `continuesThrough`: The claimant's clock, if it leaves due times for a later claim.
+    package init(_ limit: Int, continuesThrough: Instant?) {
+        self.limit = limit
+        self.continuesThrough = continuesThrough
+    }
+
+    /// Removes the catch-up runs beyond the limit from `runs`, and returns their skips.
+    package func apply(to runs: inout [PlannedRun], _ progress: inout Progress?) -> [SkipRange] {
+        let missed = runs.filter { $0.cause == .catchUp }.map(\.instant)
+        var used = 0
+        if let progress, missed.first ?? .startOfTime <= progress.through { used = progress.runs }
+        let surplus = missed.dropFirst(max(0, limit - used))
+        if let first = surplus.first {
+            runs.removeAll { $0.cause == .catchUp && $0.instant >= first }
+        }
+        progress = continuesThrough.map {
+            Progress(runs: used + missed.count - surplus.count, through: $0)
+        }
+        return surplus.map { .single($0, because: .limit) }
+    }
+}
+
+extension StoreModel {
+    /// `nil` unless a catch-up of `job` is unfinished.
+    mutating func catchUpProgress(of job: UID) -> CatchUpLimit.Progress? {
+        var reader = CompactReader(value(Self.catchUpKey(job)) ?? [])
+        return try? CatchUpLimit.Progress(runs: Int(reader.number()), through: reader.instant())
+    }
+
+    mutating func save(_ progress: CatchUpLimit.Progress?, of job: UID) {
+        ledger[Self.catchUpKey(job)] = progress.map { progress in
+            var writer = CompactWriter()
+            writer.put(Int64(progress.runs))
+            writer.put(progress.through)
+            return writer.bytes
+        }
+    }
+
+    private static func catchUpKey(_ job: UID) -> String { FlowStep.prefix(of: job) + "catch-up" }
+}

@@ -1,0 +1,35 @@
+import Testing
+import Vocabulary
+
+@testable import LockLease
+
+@Suite struct `The limit of a catch-up` {
+    @Test(arguments: BackEnd.allCases)
+    func `holds across nodes, and begins again with the next outage`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let bench = try Bench(backEnd)
+        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
+        let claims: [(missed: [Int64], continuesThrough: Int64?, started: Int)] = [
+            ([1, 2], 6, 2), ([3, 4], 6, 1), ([5, 6], nil, 0),
+            ([7, 8, 9], 10, 3),
+            // The catch-up before it was never reported as finished.
+            ([11, 12, 13], nil, 3),
+        ]
+        bench.advance(to: 60)
+        var cursor: Int64 = 0
+        for (missed, continuesThrough, started) in claims {
+            var item = bench.item(job, from: cursor, runs: missed, cause: .catchUp)
+            item.catchUp = CatchUpLimit(3, continuesThrough: continuesThrough.map(Bench.at))
+            let (session, request) = (try await bench.session("n\(cursor)"), bench.request())
+            // Twice, as after an answer that was lost.
+            for _ in 1...2 {
+                let outcomes = try await bench.store.claim(session, id: request, items: [item])
+                #expect(outcomes[0].grants.count == started, "\(missed)")
+            }
+            cursor = try #require(missed.last)
+        }
+        let skips = [4, 5, 6].map { SkipRange.single(Bench.at($0), because: .limit) }
+        #expect(try await bench.skips(job) == skips)
+    }
+}
