@@ -7,7 +7,7 @@ import Vocabulary
 /// A bench whose jobs are given as specs, and are called by their names.
 struct FlowBench {
     let bench: Bench
-    let session: SessionID
+    var session: SessionID
     private(set) var jobs: [String: ObjectRecord] = [:]
     var sight = ClaimSight()
 

@@ -29,6 +29,7 @@ import Vocabulary
             }
             let run = try #require(try await bench.other.run(grant.run))
             #expect(run.state == .lost && run.ending.facts != nil && run.ending.doubt == nil)
+            #expect(run.ending.lateState == state)
             #expect(run.reason == "node a was lost; its node later reported: \(state.rawValue)")
         }
         #expect(try await bench.due().map(\.name.name) == ["failed"])
@@ -78,5 +79,51 @@ import Vocabulary
             _ = try await timers.order(.finish([TimerEnd(end, of: TimerKey("k"))]))
             #expect(try await timers.timer().state == state)
         }
+    }
+
+    @Test(arguments: BackEnd.allCases, [1, 3])
+    func `lets a step or shard that never began run, and its chain go on`(
+        _ backEnd: BackEnd,
+        shards: Int64
+    ) async throws {
+        var flow = try await FlowBench(
+            backEnd,
+            ["a": shards > 1 ? ["shards": .integer(shards)] : [:], "b": ["after": "a"]]
+        )
+        let grants = try await flow.tick("a") + flow.take("a")
+        if shards > 1 { try await flow.end(grants.prefix(1)) }
+        try await flow.bench.store.closeSession(flow.session)
+        #expect(try await flow.skips("b") == [.after])
+        for _ in 1...2 { try await flow.end(grants.suffix(2), as: .returned) }
+        flow.session = try await flow.bench.session("heir")
+        let again = try await flow.take()
+        #expect(again.map(\.key.shard) == grants.suffix(2).map(\.key.shard))
+        try await flow.end(again)
+        #expect(try await flow.due() == ["b"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `starts nothing once another job follows the loss`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, ["a": [:], "b": ["after": ["a": "failed"]]])
+        let grants = try await flow.tick("a")
+        try await flow.bench.store.closeSession(flow.session)
+        try await flow.end(grants, as: .returned)
+        #expect(try await flow.due() == ["b"])
+    }
+
+    @Test(arguments: BackEnd.allCases, [false, true])
+    func `leaves the next attempt of a manual start to be withdrawn by a kill`(
+        _ backEnd: BackEnd,
+        isLate: Bool
+    ) async throws {
+        let bench = try Bench(backEnd)
+        let (session, job) = try await (bench.session(), bench.put())
+        let start = try await bench.store.trigger(job.key, id: bench.request(), author: "ann")
+        let grant = try await bench.claim(session, bench.item(job, start)).grant()
+        if isLate { try await bench.store.closeSession(session) }
+        try await bench.finish(session, grant, as: .returned)
+        #expect(try await bench.due().map(\.cause) == [.manual(by: "ann")])
+        _ = try await bench.store.kill(bench.order(grant.run))
+        #expect(try await bench.due().isEmpty)
     }
 }

@@ -315,8 +315,9 @@ extension StoreModel {
             let isNextAttempt =
                 switch waiting.trigger.cause {
                 case .retry, .nodeLoss, .part: true
-                case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .timer:
-                    false
+                // A manual start that was given back keeps its cause.
+                case .manual: run.record.hasNeverBegun && other.attempt == key.attempt + 1
+                case .schedule, .catchUp, .queued, .replacement, .backfill, .after, .timer: false
                 }
             return isNextAttempt && other.job == key.job && other.instant == key.instant
                 && other.shard == key.shard && waiting.lineage.isByHand == run.lineage.isByHand

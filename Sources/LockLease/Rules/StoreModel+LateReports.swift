@@ -23,6 +23,10 @@ extension RunEnding {
     }
 }
 
+extension RunRecord {
+    var hasNeverBegun: Bool { ending.lateState ?? state == .returned }
+}
+
 extension StoreModel {
     /// Records `report` for the closed `run`; answers whether it has changed anything.
     mutating func recordLate(_ report: Completion, of run: StoredRun, at now: Instant) -> Bool {
@@ -44,21 +48,60 @@ extension StoreModel {
             waiting.cause == .nodeLoss(of: id) || waiting.id == run.retry
         {
             replace(waiting, with: report, of: run, at: now)
-        } else if report.state == .returned, waiting == nil, mayStartAfterAll(run) {
-            _ = add(next, of: run.record.name, .nodeLoss(of: id), run.lineage, notBefore: now)
+        } else if report.state == .returned, waiting == nil, mayStartAfterAll(run),
+            reopenStep(of: run.record, at: now)
+        {
+            let cause =
+                run.record.cause.isKept(after: .returned) ? run.record.cause : .nodeLoss(of: id)
+            _ = add(next, of: run.record.name, cause, run.lineage, notBefore: now)
         }
         return true
     }
 
-    /// Whether neither a person nor another job has acted on the loss of `run`.
+    /// Whether nobody has killed or repeated `run`.
     private mutating func mayStartAfterAll(_ run: StoredRun) -> Bool {
         let key = run.record.key
-        guard run.retry == nil, run.record.kill == nil, !run.record.cause.isPart,
-            let job = job(key.job), job.gate.flow == nil, has(.past(key.job, key.instant))
-        else { return false }
-        return !runs.values.map(\.record.key).contains {
-            $0.job == key.job && $0.instant == key.instant && $0.attempt > key.attempt
+        guard run.retry == nil, run.record.kill == nil, has(.past(key.job, key.instant)) else {
+            return false
         }
+        let others = runs.values.map(\.record.key) + triggers(of: key.job).map(\.key)
+        return !others.contains {
+            $0.job == key.job && $0.instant == key.instant && $0.shard == key.shard
+                && $0.attempt > key.attempt
+        }
+    }
+
+    /// Takes the loss of `run` out of its step; answers `false` if its chain has acted on it.
+    private mutating func reopenStep(of run: RunRecord, at now: Instant) -> Bool {
+        let key = run.key
+        guard let job = job(key.job) else { return false }
+        guard job.gate.flow != nil || run.cause.isPart else { return true }
+        var step = step(job.uid, key.instant)
+        if run.cause.isPart {
+            guard !step.parts.isStopped, step.parts.firstAttempt <= key.attempt,
+                step.parts.count == key.shard.count, step.parts.failed.contains(key.shard.index)
+            else { return false }
+        } else if step.phase != .ended || step.attempt != key.attempt {
+            return false
+        }
+        if step.isOver, !step.isAlone {
+            let following = chain(from: job.uid).dropFirst().map { self.step($0.uid, key.instant) }
+            guard following.allSatisfy({ $0.phase == .waiting || $0.phase == .passed }),
+                rivalInstant(of: job, key.instant, evenAsFirst: true) == nil,
+                overtaker(of: step, job, key.instant) == nil
+            else { return false }
+            reopenFollowers(of: job, key.instant, at: now)
+        }
+        step.phase = .begun
+        if run.cause.isPart {
+            step.parts.failed.removeAll { $0 == key.shard.index }
+            step.parts.live.append(key.shard.index)
+            if step.parts.failed.isEmpty {
+                step.state = step.parts.ended > 0 ? .succeeded : .skipped
+            }
+        }
+        save(step, job.uid, key.instant, at: now)
+        return true
     }
 
     /// Records the `success` of `lost` as the attempt that `repetition` would have started.

@@ -275,7 +275,7 @@ extension SessionView {
 
 extension Cause {
     /// Whether the next attempt has it too: a start by hand that never ran must still pass a pause.
-    fileprivate func isKept(after state: RunState) -> Bool {
+    func isKept(after state: RunState) -> Bool {
         if case .manual = self { state == .returned } else { isPart }
     }
 }

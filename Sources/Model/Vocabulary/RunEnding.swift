@@ -37,6 +37,16 @@ package struct RunEnding: Hashable, Sendable {
         if let facts { facts.doubt } else { LegacyEndings.doubt(notedIn: text) }
     }
 
+    /// How a lost run has ended by its node's word, if that came after the takeover.
+    package var lateState: RunState? {
+        guard let note = facts?.reason.values["note"].flatMap(Reason.init(decoding:)) else {
+            return nil
+        }
+        let first = note.values["reason"].flatMap(Reason.init(decoding:)) ?? note
+        guard first.code == Reasons.endings.reportedLate.code else { return nil }
+        return first.values["state"]?.string.flatMap(RunState.init)
+    }
+
     /// The same ending with a further remark behind its reason.
     package func adding(note: Reason?) -> Self {
         guard let note else { return self }

@@ -192,7 +192,7 @@ extension PostgresLeaseStore {
             (SELECT uid FROM open_run WHERE id=$1 UNION ALL SELECT uid FROM closed_run WHERE id=$1)
             """
         let values: [Parameter] = [.text(run.text)]
-        let isNext = "uid IN \(job) AND cause IN ('retry', 'node-loss')"
+        let isNext = "uid IN \(job) AND cause IN ('retry', 'node-loss', 'manual')"
         let answers = try link.round(
             [
                 ServerLink.begin,

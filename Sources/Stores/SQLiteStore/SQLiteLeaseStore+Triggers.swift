@@ -111,7 +111,7 @@ extension SQLiteLeaseStore {
                 guard let run = try file.storedRun(order.run) else { return }
                 model.add(run)
                 try file.loadTriggers(
-                    where: "uid=? AND instant=? AND cause IN ('retry', 'node-loss')",
+                    where: "uid=? AND instant=? AND cause IN ('retry', 'node-loss', 'manual')",
                     [.text(run.record.key.job.text), .instant(run.record.key.instant)],
                     into: &model
                 )
