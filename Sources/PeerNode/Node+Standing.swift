@@ -67,9 +67,9 @@ extension NodeParts {
         flags[.runnerSilent] = doubts.isRunnerSilent
         flags[.sessionLost] = doubts.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
-        let isOut = flags[.draining] || flags[.runnerSilent] || flags[.sessionLost]
+        let isOut = flags[.runnerSilent] || flags[.sessionLost]
         let isPassingOn = doubts.passesWorkersOn(at: SystemClock.monotonic)
-        await broker.setOpen(dispatcher.isDiskWritable && !isOut && !isPassingOn, as: name)
+        await broker.setOpen(dispatcher.takesRuns && !isOut && !isPassingOn, as: name)
     }
 
     /// Lets the dispatcher know who takes part in the race.
@@ -125,6 +125,7 @@ extension NodeParts {
     }
 
     private func lookAtRunner() async {
+        await dispatcher.runner(isOutdated: runner.refusesRuns)
         let isSilent = await runner.look()
         guard health.change({ $0.isRunnerSilent = isSilent }).isRunnerSilent != isSilent else {
             return

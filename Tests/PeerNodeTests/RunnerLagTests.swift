@@ -62,7 +62,7 @@ final class RunnerLagTests: Sendable {
             unstarted.map(\.reason)
                 == [lag.map { "not started: " + $0.refusal(at: late.node) }].compactMap(\.self)
         )
-        #expect(unstarted.allSatisfy { $0.run == late.grant.run && $0.state == .failed })
+        #expect(unstarted.allSatisfy { $0.run == late.grant.run && $0.state == .returned })
         await link.close()
         await runner.end()
     }
@@ -128,7 +128,7 @@ final class RunnerLagTests: Sendable {
         let node = NodeName("n1")
         let words = "its runner is of an older release until nothing runs"
         let mend = "rota node drain n1, and undrain it afterwards"
-        let effect = "; new runs fail here, since it would not keep tenants apart"
+        let effect = "; it takes no new runs, since it would not keep tenants apart"
         let findings = [false, true].map {
             RunnerLag.olderRelease.finding(at: node, refusesRuns: $0)
         }

@@ -29,6 +29,8 @@ package struct DispatchMachine: Sendable {
         case draining(Bool)
         /// Whether the runner has room for its journal, without which it starts nothing.
         case disk(isWritable: Bool)
+        /// Whether the runner is too old for the host's rule, and so is given no runs.
+        case runner(isOutdated: Bool)
         /// This node is leaving: it is drained, whatever the list says from now on.
         case stopping
         /// Runs of this node's former life that are still under way.
@@ -127,6 +129,7 @@ package struct DispatchMachine: Sendable {
     private var sticky = StickyOutlines()
     private var isDraining = false
     private(set) var isDiskWritable = true
+    private(set) var isRunnerOutdated = false
     private(set) var isStopping = false
     package private(set) var session: SessionID?
     private var trustedUntil: MonotonicInstant?
@@ -155,25 +158,15 @@ package struct DispatchMachine: Sendable {
             let actions = schedule(event, at: now)
             let uids = sticky.jobs(in: event)
             return uids.isEmpty ? actions : actions + [.readLastNodes(uids)]
-        case .trusted(let session, let until):
-            // The scheduler drops its requests with the session; none is sent again.
-            if session != self.session || until == nil {
-                requests = [:]
-                lanes = [:]
-            }
-            let waits = recovery.delaysClaims(
-                isRenewal: session == self.session && until != nil,
-                hadLapsed: !isTrusted(at: now.monotonic),
-                at: now.monotonic
-            )
-            self.session = session
-            trustedUntil = until
-            return waits ? [] : schedule(.trusted(until: until), at: now)
+        case .trusted(let session, let until): return trust(session, until: until, at: now)
         case .draining(let isDraining):
             self.isDraining = isDraining || isStopping
             return schedule(.slots(free: freeSlots), at: now)
         case .disk(let isWritable):
             isDiskWritable = isWritable
+            return schedule(.slots(free: freeSlots), at: now)
+        case .runner(let isOutdated):
+            isRunnerOutdated = isOutdated
             return schedule(.slots(free: freeSlots), at: now)
         case .stopping:
             isStopping = true
@@ -203,6 +196,26 @@ package struct DispatchMachine: Sendable {
             return next + schedule(.claimed(id, outcomes), at: now)
         case .failed(let id, let isUnknown): return fail(id, isUnknown: isUnknown, at: now)
         }
+    }
+
+    private mutating func trust(
+        _ session: SessionID?,
+        until: MonotonicInstant?,
+        at now: Moment
+    ) -> [Action] {
+        // The scheduler drops its requests with the session; none is sent again.
+        if session != self.session || until == nil {
+            requests = [:]
+            lanes = [:]
+        }
+        let waits = recovery.delaysClaims(
+            isRenewal: session == self.session && until != nil,
+            hadLapsed: !isTrusted(at: now.monotonic),
+            at: now.monotonic
+        )
+        self.session = session
+        trustedUntil = until
+        return waits ? [] : schedule(.trusted(until: until), at: now)
     }
 
     private mutating func fail(_ id: RequestID, isUnknown: Bool, at now: Moment) -> [Action] {
@@ -246,7 +259,7 @@ package struct DispatchMachine: Sendable {
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
     var freeSlots: Int { takesRuns ? max(0, slots - takenSlots - timers.queues.reserved) : 0 }
-    private var takesRuns: Bool { !isDraining && isDiskWritable }
+    var takesRuns: Bool { !isDraining && isDiskWritable && !isRunnerOutdated }
     private var takenSlots: Int { openRuns.count - min(approvals.count, Self.freeApprovals) }
 
     // MARK: The scheduler's wishes
@@ -505,43 +518,6 @@ package struct DispatchMachine: Sendable {
     }
 }
 
-/// A run that has ended here, for the store to know.
-package struct EndedRun: Sendable {
-    package let session: SessionID
-    package let report: RunReport
-    package let retries: RetryPolicy
-    var lane = CommitLane.plain
-    /// The timer whose run it was.
-    package var timer: TimerKey?
-
-    /// `chance`: In `[0, 1)`; spreads what is tried again.
-    package func completion(chance: Double) -> Completion {
-        var completion = Completion(
-            run: report.run,
-            fence: report.fence,
-            state: report.state,
-            exit: report.exit,
-            ending: report.ending,
-            retryDelay: report.retry ?? delay(chance: chance)
-        )
-        completion.results = report.results
-        completion.dropped = report.dropped
-        completion.hasNoPod = report.hasNoPod
-        completion.lane = lane
-        completion.isFinal = completion.retryDelay < .zero
-        return completion
-    }
-
-    private func delay(chance: Double) -> Duration {
-        let attempt = report.key.attempt
-        guard report.state == .returned else {
-            return retries.delay(beforeAttempt: attempt + 1, chance: chance)
-        }
-        // A node that gives the same run back again and again must not flood the store.
-        return .seconds(min(attempt - 1, 10))
-    }
-}
-
 /// Which jobs stay where they ran, among those that the scheduler is told of.
 private struct StickyOutlines {
     /// How many outlines the list that is being loaded has so far, and which of them are sticky.
@@ -569,20 +545,6 @@ private struct StickyOutlines {
 
     private static func jobs(among entries: [JobEntry]) -> [UID] {
         entries.filter { $0.job.spec.route == .sticky }.map(\.uid)
-    }
-}
-
-extension RetryPolicy {
-    /// How long to wait before `attempt`: doubling from ``backoff``, half of it jitter, bounded.
-    ///
-    /// `attempt`: The attempt to come, from 2.
-    /// `chance`: In `[0, 1)`.
-    /// - SeeAlso: Brooker, "Exponential Backoff and Jitter", 2015.
-    func delay(beforeAttempt attempt: Int, chance: Double) -> Duration {
-        let doublings = min(max(0, attempt - 2), 30)
-        let ceiling = min(backoffLimit, backoff * (1 << doublings))
-        // Half of it is certain, so that a failing task cannot be tried again at once.
-        return ceiling / 2 + ceiling / 2 * chance
     }
 }
 

@@ -164,6 +164,12 @@ package actor Dispatcher: ListHolder {
         handle(.disk(isWritable: isWritable))
     }
 
+    var takesRuns: Bool { machine.takesRuns }
+
+    func runner(isOutdated: Bool) {
+        if isOutdated != machine.isRunnerOutdated { handle(.runner(isOutdated: isOutdated)) }
+    }
+
     /// Stops claiming for good.
     func beginStop() {
         handle(.stopping)

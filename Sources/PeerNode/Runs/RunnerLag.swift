@@ -17,7 +17,7 @@ enum RunnerLag: Equatable, Sendable {
         }
     }
 
-    /// Why a run fails at `node`, whose rule keeps tenants apart.
+    /// Why a run is given back at `node`, whose rule keeps tenants apart.
     func refusal(at node: NodeName) -> String {
         "the runner of \(node) \(words), and would not keep tenants apart as the "
             + "host rule says. It is replaced once nothing runs: rota node drain \(node)"

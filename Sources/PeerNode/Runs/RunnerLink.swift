@@ -114,7 +114,8 @@ package actor RunnerLink {
     private func hand(_ order: RunOrder) {
         guard isReady else { return }
         if let lag, refusesRuns {
-            return fail(order, Reasons.endings.notStarted(lag.refusal(at: order.node)))
+            let why = RunEnding(Reasons.endings.notStarted(lag.refusal(at: order.node)))
+            return receive(.report(RunReport(order.grant, .returned, nil, why)))
         }
         // The line to the runner has a limit, so this is not left to it.
         if let why = SecretMask.refusal(of: order.secrets.values.values) {
@@ -123,7 +124,10 @@ package actor RunnerLink {
         var order = order
         if !knowsFlows { order.spec.mailTo = [] }
         // An older runner ends the task sooner, which is safe.
-        if order.spec.flow.outageGrace != .zero, version < 4 { order.spec.flow.outageGrace = .zero }
+        if order.spec.flow.outageGrace != .zero, version < 4 {
+            log.warning("runner.too-old-for-outage-grace", ["job": order.name.name])
+            order.spec.flow.outageGrace = .zero
+        }
         let isTooNew =
             !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || version < 3 && order.spec.needsVersion3

@@ -203,6 +203,13 @@ import Vocabulary
         #expect(try !claims(of: .shell(ShellTask(command: "true"))))
     }
 
+    @Test func `nothing is claimed while the runner is outdated`() {
+        var node = Node()
+        _ = node.at(1, .runner(isOutdated: true))
+        #expect(node.at(60.1, .heard(.deadlineReached)).filter(\.isDefine).isEmpty)
+        #expect(node.at(60.2, .runner(isOutdated: false)).filter(\.isDefine).count == 1)
+    }
+
     @Test func `an order says when a run that it must exclude could begin`() throws {
         let next = Instant(unixSeconds: 1_780_272_120)
         let table: [((inout JobSpec) -> Void, Instant)] = [

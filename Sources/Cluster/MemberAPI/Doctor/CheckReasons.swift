@@ -30,7 +30,7 @@ package final class CheckReasons: Catalogue {
         "check-runner-lags",
         """
         its runner [[still goes by {path}||is of an older release]] until nothing runs\
-        [[{refuses}; new runs fail here, since it would not keep tenants apart]]
+        [[{refuses}; it takes no new runs, since it would not keep tenants apart]]
         """
     )
     package let logLimitReached = Sentence<Instant>(

@@ -1,0 +1,56 @@
+// The end of a run, and when its next attempt is due.
+
+package import LockLease
+package import Runner
+package import Vocabulary
+
+/// A run that has ended here, for the store to know.
+package struct EndedRun: Sendable {
+    package let session: SessionID
+    package let report: RunReport
+    package let retries: RetryPolicy
+    var lane = CommitLane.plain
+    /// The timer whose run it was.
+    package var timer: TimerKey?
+
+    /// `chance`: In `[0, 1)`; spreads what is tried again.
+    package func completion(chance: Double) -> Completion {
+        var completion = Completion(
+            run: report.run,
+            fence: report.fence,
+            state: report.state,
+            exit: report.exit,
+            ending: report.ending,
+            retryDelay: report.retry ?? delay(chance: chance)
+        )
+        completion.results = report.results
+        completion.dropped = report.dropped
+        completion.hasNoPod = report.hasNoPod
+        completion.lane = lane
+        completion.isFinal = completion.retryDelay < .zero
+        return completion
+    }
+
+    private func delay(chance: Double) -> Duration {
+        let attempt = report.key.attempt
+        guard report.state == .returned else {
+            return retries.delay(beforeAttempt: attempt + 1, chance: chance)
+        }
+        // A node that gives the same run back again and again must not flood the store.
+        return .seconds(min(attempt - 1, 10))
+    }
+}
+
+extension RetryPolicy {
+    /// How long to wait before `attempt`: doubling from ``backoff``, half of it jitter, bounded.
+    ///
+    /// `attempt`: The attempt to come, from 2.
+    /// `chance`: In `[0, 1)`.
+    /// - SeeAlso: Brooker, "Exponential Backoff and Jitter", 2015.
+    func delay(beforeAttempt attempt: Int, chance: Double) -> Duration {
+        let doublings = min(max(0, attempt - 2), 30)
+        let ceiling = min(backoffLimit, backoff * (1 << doublings))
+        // Half of it is certain, so that a failing task cannot be tried again at once.
+        return ceiling / 2 + ceiling / 2 * chance
+    }
+}
