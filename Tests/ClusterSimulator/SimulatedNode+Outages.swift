@@ -59,8 +59,16 @@ extension SimulatedNode {
         if spec.nodeLoss != .lost || spec.flow.pool != nil || isLimited && (isDueSoon || mayWait) {
             return
         }
+        guard !startsAnotherJob(order.name.name, endingAs: .lost) else { return }
         let text = "\(key) was ended in an outage, though nothing could begin in its place"
         world.evidence.report("I24", at: world.now, order.name.name, text)
+    }
+
+    private func startsAnotherJob(_ name: String, endingAs state: RunState) -> Bool {
+        (world.graph?.members ?? [:]).contains { follower, member in
+            guard let end = member.job.spec.flow.after[name] else { return false }
+            return end.isMet(by: state) || startsAnotherJob(follower, endingAs: .skipped)
+        }
     }
 }
 

@@ -72,9 +72,7 @@ extension SimulatedNode {
         ask(isWriting: false) { [unowned world] in
             var running = RunningTimers()
             let timers = world.store.model.timers(.page(job, .running, after: nil, limit: .max))
-            running.runs = timers.filter { $0.at <= through }.compactMap { timer in
-                timer.run.map { (timer.id.key, $0) }
-            }
+            running.add(timers, through: through)
             running.living = Set(world.store.model.sessions.filter(\.isLive).map(\.id))
             return running
         } then: { [unowned self] running, _ in

@@ -56,8 +56,19 @@ package struct TimerCensus: Equatable, Sendable {
 package struct RunningTimers: Sendable {
     package var runs: [(key: TimerKey, attempt: TimerAttempt)] = []
     package var living: Set<SessionID> = []
+    /// The runs for whose end a replacement of their timer is waiting.
+    package private(set) var replaced: Set<RunID> = []
 
     package init() {}
+
+    /// Adds those of the running `timers` that began no later than `through`.
+    package mutating func add(_ timers: [TimerRecord], through: Instant) {
+        for timer in timers where timer.at <= through {
+            guard let attempt = timer.run else { continue }
+            runs.append((timer.id.key, attempt))
+            if timer.next != nil { replaced.insert(attempt.run) }
+        }
+    }
 
     /// The ends of those whose node is gone.
     package var lost: [TimerEnd] {
@@ -97,9 +108,7 @@ extension LeaseStore {
         var after: TimerPlace?
         repeat {
             let page = try await timers(.page(job, .running, after: after, limit: 200))
-            found.runs += page.filter { $0.at <= through }.compactMap { timer in
-                timer.run.map { (timer.id.key, $0) }
-            }
+            found.add(page, through: through)
             after = page.count == 200 ? page.last?.place : nil
         } while after.map({ $0.at <= through }) == true
         guard !found.runs.isEmpty else { return found }

@@ -440,7 +440,7 @@ package struct DispatchMachine: Sendable {
         )
         order.body = job.body
         order.secrets = job.secrets
-        order.successorAt = successors.add(order, by: &scheduler, at: now.wall)
+        order.successorAt = successors.add(order, links: job.links, by: &scheduler, at: now.wall)
         return order
     }
 

@@ -366,7 +366,7 @@ package actor Dispatcher: ListHolder {
             while !missing.isEmpty {
                 survey.definitions.merge(try await definitions(missing.sorted())) { $1 }
                 asked.formUnion(missing)
-                missing = survey.upstream.subtracting(asked)
+                missing = survey.upstream.union(survey.downstream).subtracting(asked)
             }
             if case let upstream = survey.upstream.sorted(), !upstream.isEmpty {
                 let runs = try await store.recentRuns(of: upstream, count: 1).runs.values.joined()

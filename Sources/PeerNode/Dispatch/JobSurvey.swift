@@ -8,7 +8,7 @@ package struct JobSurvey: Sendable {
     /// The jobs that are asked about, each with the revision that the scheduler has.
     package let revisions: [UID: Revision]
     let askedAt: Instant
-    /// Those jobs as they are now, and their ``upstream`` jobs.
+    /// Those jobs as they are now, and their ``upstream`` and ``downstream`` jobs.
     package var definitions: [UID: JobDefinition] = [:]
     /// Those of the ``upstream`` jobs that have an open run.
     package var running: Set<UID> = []
@@ -22,6 +22,32 @@ package struct JobSurvey: Sendable {
         while let uid = rest.popLast() {
             guard let job = definitions[uid], job.spec.isFollower else { continue }
             rest += job.links.after.values.filter { found.insert($0).inserted }
+        }
+        return found
+    }
+
+    /// The jobs that wait for the asked ones, directly or not, as far as `definitions` tell.
+    var downstream: Set<UID> { downstream(of: Array(revisions.keys)) }
+
+    /// Whether another job starts when a run of `job` is recorded as lost.
+    func isFollowedAfterLoss(_ job: UID) -> Bool {
+        let later = downstream(of: [job])
+        return later.contains { uid in
+            guard let follower = definitions[uid] else { return true }
+            return follower.spec.flow.after.contains { name, end in
+                guard let before = follower.links.after[name] else { return false }
+                if before == job { return end.isMet(by: .lost) }
+                return later.contains(before) && end.isMet(by: .skipped)
+            }
+        }
+    }
+
+    private func downstream(of jobs: [UID]) -> Set<UID> {
+        var found: Set<UID> = []
+        var rest = jobs
+        while let uid = rest.popLast() {
+            rest +=
+                definitions[uid]?.links.followers.values.filter { found.insert($0).inserted } ?? []
         }
         return found
     }

@@ -37,6 +37,8 @@ struct SuccessorForecast: Sendable {
     /// Which runs a task must not overlap with.
     private enum Exclusion: Equatable {
         case nothing
+        /// The task only waits for a person, so not even the jobs after it are in its way.
+        case idle
         /// A repetition, or the next run in a pool. Another node can also watch a Pod at once.
         case whatFollowsTakeover
         /// The job's other runs. If it `queues`, a time that meets the run waits for it.
@@ -47,7 +49,7 @@ struct SuccessorForecast: Sendable {
         init(of cause: Cause, _ spec: JobSpec, in chain: Chain? = nil) {
             let isSerial = spec.isFollower ? chain?.isSerial != false : spec.flow.isSerial
             if case .approval = spec.task {
-                self = .nothing
+                self = .idle
             } else if spec.nodeLoss != .lost || spec.flow.pool != nil || spec.pod != nil {
                 self = .whatFollowsTakeover
             } else if cause.timer != nil || spec.overlap == .allow(limit: nil) && !isSerial {
@@ -70,6 +72,9 @@ struct SuccessorForecast: Sendable {
         /// The job's revision at the last survey.
         var revision: Revision?
         var chain: Chain?
+        var hasFollowers = false
+        /// Whether its loss would start a later job of its chain, or its timer's replacement.
+        var isFollowedAfterLoss = false
     }
 
     private var entries: [RunID: Entry] = [:]
@@ -77,15 +82,21 @@ struct SuccessorForecast: Sendable {
     private var waiting: [UID: Int]?
     /// Starts that were the only one of their job, and may be running here by now.
     private var due: Set<RunKey> = []
+    /// First jobs of chains that have just started. Their survey needs no read of the store.
+    private var unsurveyed: Set<UID> = []
 
     /// Follows a run that is about to start, and answers when its successor could begin.
     mutating func add(
         _ order: RunOrder,
+        links: JobLinks,
         by scheduler: inout SchedulerMachine,
         at now: Instant
     ) -> Instant {
         var entry = entry(of: order, cursor: scheduler.cursor(of: order.grant.key.job))
         entry.exclusion = Exclusion(of: order.grant.cause, order.spec)
+        entry.hasFollowers = !links.followers.isEmpty
+        entry.isFollowedAfterLoss = entry.hasFollowers
+        if entry.hasFollowers, !order.spec.isFollower { unsurveyed.insert(order.grant.key.job) }
         entry.successorAt = forecast(for: entry, &scheduler, now) ?? .epoch
         entries[order.grant.run] = entry
         return entry.successorAt
@@ -128,19 +139,37 @@ struct SuccessorForecast: Sendable {
             return revise(&scheduler, now) + survey(scheduler, now)
         case .trusted, .heard(.calendars):
             return revise(&scheduler, now) + survey(scheduler, now)
+        case .timers(.audited(_, let running)):
+            var hasChanged = false
+            for (_, attempt) in running.runs
+            where entries[attempt.run]?.isFollowedAfterLoss == !running.replaced.contains(
+                attempt.run
+            ) {
+                entries[attempt.run]?.isFollowedAfterLoss.toggle()
+                hasChanged = true
+            }
+            return hasChanged ? revise(&scheduler, now) : []
+        case .claimed: return survey(of: exchange(&unsurveyed, with: []), scheduler, now)
         case _: return []
         }
     }
 
     /// Asks about the jobs that may have been edited, and those that depend on their chains.
     private func survey(_ scheduler: SchedulerMachine, _ now: Instant) -> [DispatchMachine.Action] {
-        var revisions: [UID: Revision] = [:]
-        for entry in entries.values {
-            let revision = scheduler.knownRevision(of: entry.grant.key.job)
-            if revision != entry.revision || entry.exclusion == .chain || entry.chain != nil {
-                revisions[entry.grant.key.job] = revision
-            }
+        let open = entries.values.filter { entry in
+            scheduler.knownRevision(of: entry.grant.key.job) != entry.revision
+                || entry.exclusion == .chain || entry.chain != nil || entry.hasFollowers
         }
+        return survey(of: Set(open.map(\.grant.key.job)), scheduler, now)
+    }
+
+    private func survey(
+        of jobs: Set<UID>,
+        _ scheduler: SchedulerMachine,
+        _ now: Instant
+    ) -> [DispatchMachine.Action] {
+        var revisions: [UID: Revision] = [:]
+        for job in jobs { revisions[job] = scheduler.knownRevision(of: job) }
         return revisions.isEmpty ? [] : [.survey(JobSurvey(revisions: revisions, askedAt: now))]
     }
 
@@ -150,6 +179,10 @@ struct SuccessorForecast: Sendable {
             guard let revision = survey.revisions[job], let spec = survey.definitions[job]?.spec
             else { continue }
             entry.revision = revision
+            if entry.grant.cause.timer == nil {
+                entry.hasFollowers = survey.definitions[job]?.links.followers.isEmpty == false
+                entry.isFollowedAfterLoss = survey.isFollowedAfterLoss(job)
+            }
             let wasBusy = entry.chain.map { $0.idleAt == nil } ?? false
             entry.chain = Chain(before: job, in: survey)
             entry.chain?.wasBusy = wasBusy
@@ -195,6 +228,8 @@ struct SuccessorForecast: Sendable {
         let next: Instant?
         switch entry.exclusion {
         case nil: return nil
+        case .idle: return .endOfTime
+        case _ where entry.isFollowedAfterLoss: return .epoch
         case .nothing: return .endOfTime
         case .whatFollowsTakeover: return .epoch
         case .chain:

@@ -279,6 +279,38 @@ import Vocabulary
         #expect(told(after: .heard(.put([entry]))) == [0])
     }
 
+    @Test(arguments: WantedEnd.allCases, WantedEnd.allCases)
+    func `a job that would start after a loss is a successor`(
+        second: WantedEnd,
+        third: WantedEnd
+    ) throws {
+        var node = Node()
+        _ = node.at(1, .triggers([], waiting: [:]))
+        let id = try node.sentClaim()
+        _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
+        let chain = [Self.a, UID("second"), UID("third")]
+        var survey = JobSurvey(revisions: [Self.a: .zero], askedAt: .epoch)
+        for (index, uid) in chain.enumerated() {
+            let job = try #require(node.definitions([uid])[uid])
+            var (spec, links) = (job.spec, JobLinks())
+            links.followers["next"] = chain.dropFirst(index + 1).first
+            if index > 0 {
+                links.after = ["before": chain[index - 1]]
+                spec.flow.after = ["before": index == 1 ? second : third]
+            }
+            survey.definitions[uid] = JobDefinition(
+                name: job.name,
+                digest: .zero,
+                spec: spec,
+                links: links
+            )
+        }
+        let told = node.at(61, .surveyed(survey)).compactMap {
+            if case .successor(_, let time) = $0 { time } else { nil }
+        }
+        #expect(told == (second != .succeeded || third == .ended ? [.epoch] : []))
+    }
+
     @Test func `after an outage, ends have time to reach the store before claims`() {
         var node = Node()
         _ = node.at(1, .trusted(Self.session, until: .boot + .seconds(7)))

@@ -141,6 +141,19 @@ import Vocabulary
         #expect(node.started.map(\.grant.key.attempt) == [2])
     }
 
+    @Test func `tells the runner while a replacement waits for a run`() throws {
+        var node = try TimerNode()
+        try node.set(in: .zero)
+        let key = try #require(node.started.first?.grant.cause.timer)
+        var setting = TimerSetting(.after(.seconds(1)), stamp: 99)
+        setting.replaces = true
+        for wish in [TimerChange.Wish.set(setting), .cancel] {
+            try node.order(.change([TimerChange(wish, of: key)], revision: node.revision, room: 1))
+            try node.wait(.seconds(2))
+        }
+        #expect(node.successors == [.epoch, .endOfTime])
+    }
+
     @Test func `hears of a kill that gossip has not brought`() throws {
         var node = try TimerNode()
         try node.set(in: .zero)

@@ -20,6 +20,7 @@ struct TimerNode {
     private(set) var started: [RunOrder] = []
     private(set) var killed: [RunID] = []
     /// How often it has asked the store.
+    private(set) var successors: [Instant] = []
     private(set) var censuses = 0
     private(set) var claims = 0
     /// Whether the answer to the next claim is lost.
@@ -139,6 +140,7 @@ struct TimerNode {
         for action in machine.handle(event, at: now) {
             switch action {
             case .start(let order): started.append(order)
+            case .successor(_, let time): successors.append(time)
             case .finish(let run):
                 events += try finish(
                     TimerEnd(run.completion(chance: 0), of: try #require(run.timer))
@@ -172,9 +174,7 @@ struct TimerNode {
             ]
         case .audit(let job, let through):
             var running = RunningTimers()
-            running.runs = timers(.running).filter { $0.at <= through }.compactMap { timer in
-                timer.run.map { (timer.id.key, $0) }
-            }
+            running.add(timers(.running), through: through)
             running.living = Set(store.sessions.filter(\.isLive).map(\.id))
             return [.audited(job, running)]
         }
