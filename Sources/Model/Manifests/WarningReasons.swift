@@ -55,9 +55,13 @@ package final class WarningReasons: Catalogue {
     package let lostRunMayBeAlive = Sentence<RunID, String, NodeName>(
         "lost-run-may-be-alive",
         """
-        the lost run {run} of {job} may still be running on {node}, and would overlap with the \
+        the run {run} of {job} may still be running on {node}, and would overlap with the \
         next one; check that host
         """
+    )
+    package let lostRunSucceeded = Sentence<RunID>(
+        "lost-run-succeeded",
+        "the node of the lost run {run} later reported its success, so its work is now done again"
     )
     package let startsStillWait = Sentence<Int, String>(
         "starts-still-wait",

@@ -63,12 +63,18 @@ def never_overlap_when_cut_off(cluster: Cluster, folder: Path) -> None:
     cluster.rota("job", "run", "repeated", "graceful", "manual")
     cluster.rota("job", "run", "occasional", codes=range(10))
     eventually(lambda: len(lines(starts)) == 5)
+    cluster.add({"timed": {"shell": f"touch {folder}/timed; sleep 600", "route": "node=n2", "timers": {}}})
+    cluster.rota("timer", "set", "timed", "k", "--in", "1s")
+    eventually((folder / "timed").exists)
     cluster.cut("n2")
     for name in policies:
         cluster.rota("job", "set", name, "route=node=n1")
     eventually(lambda: len(lines(starts)) == 9, what="the successors begin")
     assert sorted(lines(starts)[5:]) == sorted(f"{name} n1 alone" for name in policies if name != "manual")
     cluster.rota("job", "run", "manual")
+    assert "may still be running on n2" in cluster.notes
+    eventually(lambda: cluster.ask("GET", "jobs/timed/timers/k")["state"] == "failed")
+    cluster.rota("timer", "set", "timed", "k", "--in", "1h", "--replace")
     assert "may still be running on n2" in cluster.notes
     cluster.mend("n2")
     for name in policies:

@@ -64,6 +64,7 @@ enum Timers {
         )
         let view = try await session.api.change(question, key: session.world.clock.uniqueKey())
             .answer
+        for warning in view.warnings { session.warn(warning.text.plain) }
         let due = view.due.map(session.times.withWeekday) ?? ""
         let words =
             view.result.known == .kept
@@ -188,6 +189,7 @@ enum Timers {
             let endpoint = operation == .cancel ? Endpoints.cancelTimer : Endpoints.retryTimer
             do throws(Failure) {
                 let view = try await session.api.change(endpoint(TimerPath(key, of: name))).answer
+                for warning in view.warnings { session.warn(warning.text.plain) }
                 let words =
                     operation == .cancel
                     ? "is cancelled, and will never start" : "will be tried again"
@@ -230,6 +232,7 @@ enum Timers {
                 .items
             {
                 results[item.result.text, default: 0] += 1
+                for warning in item.warnings { session.warn(warning.text.plain) }
             }
             left -= body.items.count
             session.showProgress("\(total - left) of \(total)")

@@ -116,7 +116,9 @@ struct RunRoutes: Sendable {
             as: master.caller(call),
             try call.requestID()
         )
-        return await master.view(ofNew: trigger, waiting: request.query.waiting.wait)
+        var start = await master.view(ofNew: trigger, waiting: request.query.waiting.wait)
+        start.warnings += await master.repetitionWarnings(of: request.path)
+        return start
     }
 
     private func plan(

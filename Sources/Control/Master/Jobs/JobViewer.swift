@@ -3,10 +3,12 @@
 internal import API
 internal import CronEval
 internal import Fields
+internal import Gossip
 internal import JobIndex
 internal import LockLease
 internal import Manifests
 internal import MemberAPI
+internal import Membership
 internal import Operations
 internal import Verdicts
 internal import Vocabulary
@@ -107,7 +109,7 @@ extension MasterParts {
     ) async throws(Problem) -> Reply<JobView> {
         var job = try await JobViewer(master: self, viewer: request.call.principal).view(record)
         job.isTrial = request.query.isTrial
-        if job.status.last?.state.known == .lost {
+        if job.status.last?.state.known == .lost || gossip.members.contains(where: \.mayBeCutOff) {
             job.status.codedWarnings += await overlapWarnings(of: record.uid)
         }
         if job.status.next == nil, job.status.pause == nil, record.version > Version(1) {

@@ -1,8 +1,10 @@
 // What somebody should know who starts a job, or changes when it starts.
 
+internal import Gossip
 internal import JobList
 internal import LockLease
 internal import Manifests
+internal import Membership
 internal import Operations
 internal import Platform
 internal import Vocabulary
@@ -11,7 +13,7 @@ extension MasterParts {
     /// So many of a job's latest runs are searched for one that may still be alive.
     private static let searchedRuns = 5
 
-    /// Names the lost runs of `job` and of its followers whose tasks nobody has seen end.
+    /// Names the runs of `job` and of its followers that may outlast their takeover.
     ///
     /// A node that is cut off ends its task before the job's next scheduled run, but it cannot know
     /// of a start that somebody asks for meanwhile.
@@ -19,11 +21,24 @@ extension MasterParts {
         await warnings {
             let jobs = try await chain(from: job)
             let recent = try await store.recentRuns(of: jobs, count: Self.searchedRuns)
+            let silent = gossip.members.filter(\.mayBeCutOff).map(\.name)
             return jobs.compactMap { uid -> Reason? in
-                let run = recent.runs[uid]?.first { $0.mayBeAlive || $0.cause == .schedule }
-                guard let run, run.mayBeAlive else { return nil }
+                let runs = recent.runs[uid] ?? []
+                let lost = runs.first { $0.mayBeAlive || $0.cause == .schedule }
+                let cutOff = runs.first {
+                    $0.state.isOpen && !$0.outlivesNode && silent.contains($0.node)
+                }
+                guard let run = lost?.mayBeAlive == true ? lost : cutOff else { return nil }
                 return Reasons.warnings.lostRunMayBeAlive(run.id, run.name.name, run.node)
             }
+        }
+    }
+
+    /// Tells somebody who repeats a lost run that it has done its work after all.
+    func repetitionWarnings(of run: RunID) async -> [Reason] {
+        await warnings {
+            let hasSucceeded = try await store.run(run)?.ending.lateState == .succeeded
+            return hasSucceeded ? [Reasons.warnings.lostRunSucceeded(run)] : []
         }
     }
 
@@ -60,4 +75,8 @@ extension MasterParts {
 
 extension RunRecord {
     fileprivate var mayBeAlive: Bool { state == .lost && ending.doubt != nil }
+}
+
+extension Member {
+    var mayBeCutOff: Bool { state != .left && (state != .alive || flags[.sessionLost]) }
 }

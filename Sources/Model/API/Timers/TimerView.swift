@@ -78,6 +78,7 @@ package struct TimerChangeView: Payload {
     package var state: Word<TimerState>?
     package var due: Instant?
     package var run: RunID?
+    package var warnings: [Reason] = []
 
     package init() {}
 
@@ -91,6 +92,7 @@ package struct TimerChangeView: Payload {
         .always("state", \.state, "Where the timer stands now; null if there is none."),
         .always("due", \.due, "The time that it is set for."),
         .always("run", \.run, "Its newest run, if it has started."),
+        .standard("warnings", \.warnings, "Names an earlier run that may still be alive."),
     ])
 }
 
