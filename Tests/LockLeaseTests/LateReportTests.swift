@@ -48,6 +48,9 @@ import Vocabulary
         try await flow.end(grants)
         #expect(try await flow.due() == ["b"])
         #expect(try await Set(flow.runs("a").map(\.state)) == [.lost, .succeeded])
+        #expect(
+            try await Set(flow.runs("a").map(\.cause)) == [.schedule, .nodeLoss(of: grants[0].run)]
+        )
     }
 
     @Test(arguments: BackEnd.allCases)

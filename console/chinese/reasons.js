@@ -205,6 +205,7 @@ export default {
   'result-no-text': '已丢弃：其值不是 UTF-8',
   'results-too-many': '已丢弃：此次运行已设置了 64 个其他返回值',
   'results-too-large': '未传递：返回值合计超过 4 KiB',
+  'results-too-large-for-store': '未传递：为所有后续任务复制的返回值超出了存储的单次写入上限',
   'part-results-too-large': '未传递：所有分片的返回值合计超过 16 KiB，或按后续任务数累计超过 256 KiB',
   'result-forgotten': '不在该次运行仍保留的内容之中',
   'handler-failed': '处理函数失败',
@@ -639,6 +640,7 @@ export default {
   // Why a log cannot be shown or restored.
   'log-node-down': '运行 {run} 的日志在 {node} 上，而该节点已宕机。',
   'log-node-gone': '运行 {run} 的日志在 {node} 上，而该节点不在集群中。',
+  'log-of-late-success': '运行 {run} 没有日志：它记录的是已丢失的运行 {lost} 的成功。',
   'log-removed': '运行 {run} 的日志不在 {node} 上；可能已按保留期限删除。',
   'log-node-silent': '运行 {run} 的日志在 {node} 上，而该节点没有响应：{why}',
   'no-node-for-logs': ['没有在线的节点可以保存备份中的日志。', '请启动 rota-node，并在 rota node list 中确认'],

@@ -57,7 +57,10 @@ package struct FlowStep: Equatable, Sendable {
     var isBlank: Bool { self == FlowStep() }
 
     /// Whether it would have run but for a pause of its job.
-    package var isCut: Bool { phase == .passed && reason == Reasons.steps.stepPaused().text }
+    package var isCut: Bool { phase == .passed && (cutAt != nil || isCutInLegacyRecord) }
+
+    /// Release 0.2.0 stored only this sentence, and no ``cutAt``.
+    private var isCutInLegacyRecord: Bool { reason == "it was paused" }
 
     /// Where all is kept that the store knows of a job's steps.
     package static func prefix(of job: UID) -> String { "local/flow/\(job)/" }

@@ -121,8 +121,7 @@ extension StoreModel {
             id: RunID.make(at: now, using: &random),
             key: key,
             name: repetition.name,
-            cause: repetition.cause.isPart
-                ? repetition.cause : .manual(by: "node \(lost.record.node)"),
+            cause: repetition.cause,
             fence: fence,
             revision: lost.record.revision,
             node: lost.record.node,

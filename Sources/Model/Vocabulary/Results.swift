@@ -27,6 +27,8 @@ package enum ResultLoss: String, CaseIterable, Sendable {
     case parts
     /// The run that may have set it is no longer kept with its results.
     case forgotten
+    /// The store could not take the copies for all later jobs in one commit.
+    case store
 
     /// So many dropped results of one run are named.
     package static let namedLimit = 16
@@ -40,6 +42,7 @@ package enum ResultLoss: String, CaseIterable, Sendable {
         case .total: Reasons.results.resultsTooLarge()
         case .parts: Reasons.results.partResultsTooLarge()
         case .forgotten: Reasons.results.resultForgotten()
+        case .store: Reasons.results.resultsTooLargeForStore()
         }
     }
 }
@@ -53,7 +56,7 @@ package struct RunValues: Equatable, Sendable {
     /// Those that travel; only of a job that others follow.
     package var results: [String: String] = [:]
     package var dropped: [String: ResultLoss] = [:]
-    /// Whether a person has said how it ended, and nothing ran.
+    /// Whether nothing ran, and a person or a lost run's late report has said how it ended.
     package var isMark = false
     package var origin: ChainOrigin?
     package var pod: PodTie?

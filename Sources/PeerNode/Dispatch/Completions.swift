@@ -26,7 +26,7 @@ package actor Completions {
 
         /// The jobs that need a result are then told that it was too large to reach them.
         fileprivate mutating func dropResults() {
-            for name in completion.results.keys { completion.dropped[name] = .total }
+            for name in completion.results.keys { completion.dropped[name] = .store }
             completion.results = [:]
         }
 

@@ -23,6 +23,9 @@ struct LogFinding {
 
     /// The log of `run` where it can be read, and its first line or so.
     func find(_ run: RunRecord) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
+        if run.values.isMark, case .nodeLoss(let lost) = run.cause {
+            throw Refusals.logs.logOfLateSuccess(run.id, lost)
+        }
         guard !run.values.isMark else { throw Refusals.logs.logOfMark(run.id, run.cause.detail) }
         let refusal: Problem
         do throws(Problem) {

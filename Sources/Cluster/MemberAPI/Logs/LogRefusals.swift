@@ -25,6 +25,12 @@ package final class LogRefusals: Catalogue {
         "Run {run} has no log: nothing ran, and {author} has said how it ended.",
         hint: "rota run show {run}"
     )
+    package let logOfLateSuccess = Refusal<RunID, RunID>(
+        "log-of-late-success",
+        .notFound,
+        "Run {run} has no log: it records the success of the lost run {lost}.",
+        hint: "rota run logs {lost}"
+    )
     package let logRemoved = Refusal<RunID, NodeName>(
         "log-removed",
         .notFound,

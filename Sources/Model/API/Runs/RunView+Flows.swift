@@ -57,9 +57,9 @@ extension RunView {
 
         package init() {}
 
-        /// `nil` unless `record` is that of a mark.
+        /// `nil` unless `record` is that of a person's mark.
         package init?(_ record: RunRecord) {
-            guard record.values.isMark else { return nil }
+            guard record.values.isMark, case .manual = record.cause else { return nil }
             author = record.cause.detail
             state = Word(record.state)
             run = record.id

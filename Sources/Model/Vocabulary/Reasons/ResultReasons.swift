@@ -29,6 +29,10 @@ package final class ResultReasons: Catalogue {
         "results-too-large",
         "is not passed on, since the results have more than 4 KiB together"
     )
+    package let resultsTooLargeForStore = PlainSentence(
+        "results-too-large-for-store",
+        "is not passed on, since the copies for all later jobs are too large for the store"
+    )
     package let partResultsTooLarge = PlainSentence(
         "part-results-too-large",
         """
