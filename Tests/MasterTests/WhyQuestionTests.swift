@@ -1,6 +1,7 @@
 import API
 import CronEval
 import Fields
+import Manifests
 import MemberAPI
 import Operations
 import Platform
@@ -18,6 +19,18 @@ import Vocabulary
 
     /// Made at 00:00, hourly until an edit at 06:30, every half hour since, paused from 09:00 on.
     private func timeline(since schedule: String = "*/30 * * * *") throws -> JobTimeline {
+        let spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: schedule)
+        let era = Era(
+            schedule: "0 * * * *",
+            timeZone: "UTC",
+            isPaused: false,
+            until: try at("2026-01-01T06:30:00Z")
+        )
+        let pause = Pause(reason: "", since: try at("2026-01-01T09:00:00Z"))
+        return try timeline(of: Job(spec: spec, pause: pause, eras: [era]))
+    }
+
+    private func timeline(of job: Job) throws -> JobTimeline {
         let born = try at("2026-01-01T00:00:00Z")
         let record = ObjectRecord(
             key: ObjectKey(tenant: "t", kind: .job, name: "j"),
@@ -31,15 +44,6 @@ import Vocabulary
             updatedAt: born,
             author: "li"
         )
-        let spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: schedule)
-        let era = Era(
-            schedule: "0 * * * *",
-            timeZone: "UTC",
-            isPaused: false,
-            until: try at("2026-01-01T06:30:00Z")
-        )
-        let pause = Pause(reason: "", since: try at("2026-01-01T09:00:00Z"))
-        let job = Job(spec: spec, pause: pause, eras: [era])
         return JobTimeline(record: record, job: job, zones: zones)
     }
 
@@ -50,6 +54,35 @@ import Vocabulary
         -> WhyQuestion
     {
         WhyQuestion(try asked.map(at), at: try at(now), along: try timeline())
+    }
+
+    @Test func `finds a time that was edited while it was waiting out its jitter`() throws {
+        var spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: "0 2 * * *")
+        spec.rules.jitter = .seconds(3_600)
+        let (time, now) = try (at("2026-01-02T02:00:00Z"), at("2026-01-02T04:00:00Z"))
+        let start = try #require(try timeline(of: Job(spec: spec)).instant(after: time))
+        let editedAt = time.advanced(by: .seconds(1))
+        let edits: [(change: (inout JobSpec) -> Void, isWithdrawn: Bool)] = [
+            ({ $0.schedule = "0 1 * * *" }, true),
+            ({ $0.schedule = nil }, true),
+            ({ $0.timeZone = "Asia/Tokyo" }, true),
+            ({ $0.rules.bounds.last = .instant(.epoch) }, true),
+            ({ $0.schedule = "0 2,14 * * *" }, false),
+            ({ $0.rules.jitter = .zero }, false),
+        ]
+        for (row, edit) in edits.enumerated() {
+            var edited = spec
+            edit.change(&edited)
+            let timeline = try timeline(of: Job(spec: spec).edited(with: edited, at: editedAt))
+            for asked in [nil, start] + (edit.isWithdrawn ? [time] : []) {
+                let question = WhyQuestion(asked, at: now, along: timeline)
+                #expect(question.at == start, "row \(row)")
+                #expect(
+                    question.calling == (edit.isWithdrawn ? .withdrawn(editedAt: editedAt) : .due),
+                    "row \(row)"
+                )
+            }
+        }
     }
 
     @Test func `means the whole second itself if the job is due then and again within it`() throws {

@@ -100,7 +100,7 @@ extension Operations {
     }
 
     /// Its schedules, by the calendars of this member's copy of the list.
-    func timeline(of record: ObjectRecord, _ job: Job) async -> JobTimeline {
+    package func timeline(of record: ObjectRecord, _ job: Job) async -> JobTimeline {
         JobTimeline(
             record: record,
             job: job,

@@ -10,6 +10,8 @@ package struct WhyFacts: Sendable {
         case due
         /// Calendars took it out, or moved it away.
         case takenOut
+        /// An edit took it off the schedule while it was waiting out its jitter.
+        case withdrawn(editedAt: Instant)
         /// Nothing was due then.
         case notDue
         /// The job runs only by hand or by triggers.

@@ -34,6 +34,11 @@ package struct WhyQuestion: Equatable, Sendable {
     /// Whether no schedule names its instant, so that only a start by hand can have one.
     package var isAboutNothing: Bool { calling == .noSchedule || calling == .notDue }
 
+    /// When an edit took its instant off the schedule, if one did.
+    package var withdrawnAt: Instant? {
+        if case .withdrawn(let time) = calling { time } else { nil }
+    }
+
     /// What `asked` may stand for.
     package static func reach(of asked: Instant) -> ClosedRange<Instant> {
         guard asked.unixMilliseconds % 1_000 == 0 else { return asked...asked }
@@ -57,6 +62,14 @@ package struct WhyQuestion: Equatable, Sendable {
         }
         if let unborn = timeline.unborn(in: reach) { return (unborn, .due) }
         let other = others.filter(reach.contains).min()
+        let end = reach.upperBound
+        let withdrawn = [end, .endOfTime].compactMap {
+            timeline.withdrawnStart(scheduledBy: end, startingBy: $0)
+        }
+        .first { reach.contains($0.start) || reach.contains($0.scheduledAt) }
+        if other == nil, let withdrawn {
+            return (withdrawn.start, .withdrawn(editedAt: withdrawn.editedAt))
+        }
         return (other ?? asked, hasSchedule ? .notDue : .noSchedule)
     }
 
@@ -68,6 +81,11 @@ package struct WhyQuestion: Equatable, Sendable {
         // Later than anything due: a calendar took it out, or moved it away.
         if let bare = timeline.bareInstant(atOrBefore: now), due.map({ $0 < bare }) ?? true {
             return (bare, .takenOut)
+        }
+        if let withdrawn = timeline.withdrawnStart(scheduledBy: now),
+            due ?? .startOfTime <= withdrawn.editedAt
+        {
+            return (withdrawn.start, .withdrawn(editedAt: withdrawn.editedAt))
         }
         if let due = due ?? timeline.instant(after: now) { return (due, .due) }
         let hasSchedule = timeline.span(at: now)?.stretch.schedule != nil

@@ -74,6 +74,10 @@ package final class WhyReasons: Catalogue {
         {before} before||; the nearest: {after} after]]
         """
     )
+    package let withdrawnByEdit = Sentence<Instant>(
+        "withdrawn-by-edit",
+        "an edit at {at} took it off the schedule while it was waiting out its jitter"
+    )
     package let jobMadeLater = Sentence<Instant>(
         "job-made-later",
         "the job was made at {made_at}, after that"

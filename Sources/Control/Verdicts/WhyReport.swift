@@ -68,7 +68,7 @@ package struct WhyReport: Equatable, Sendable {
         }
         let sentence =
             switch facts.calling {
-            case .due, .takenOut: Reasons.why.dueBySchedule
+            case .due, .takenOut, .withdrawn: Reasons.why.dueBySchedule
             case .notDue, .noSchedule: Reasons.why.notBySchedule
             }
         let jitter = facts.job.spec.rules.jitter
@@ -102,8 +102,13 @@ package struct WhyReport: Equatable, Sendable {
             say(.notRun, Reasons.why.caughtUpLater(window))
             return remedies.append(.init(.look, "rota window show \(window)"))
         }
-        // A range of skips may reach over what a calendar took out; it was not among them.
-        if let skip = facts.skip, facts.calling != .takenOut,
+        // A range of skips may reach over what a calendar or an edit took out.
+        let skip: SkipRange? =
+            switch facts.calling {
+            case .takenOut, .withdrawn: nil
+            case .due, .notDue, .noSchedule: facts.skip
+            }
+        if let skip,
             facts.runs.isEmpty
                 || skip.reason != .after && !(skip.reason == .paused && facts.first != nil)
         {
@@ -124,12 +129,13 @@ package struct WhyReport: Equatable, Sendable {
             say(.waiting, reason)
             if facts.runs.isEmpty { verdict = .waiting }
         }
-        guard facts.runs.isEmpty, facts.skip == nil || facts.calling == .takenOut, !isWaiting else {
-            return
-        }
+        guard facts.runs.isEmpty, skip == nil, !isWaiting else { return }
         if let first = facts.first, follows(first, facts) { return }
         switch facts.calling {
         case .takenOut: verdict = .calendar
+        case .withdrawn(let editedAt):
+            verdict = .skipped
+            say(.skipped, Reasons.why.withdrawnByEdit(editedAt))
         case .noSchedule, .notDue: notDue(facts)
         case .due: undecided(facts)
         }

@@ -63,6 +63,13 @@ package final class WarningReasons: Catalogue {
         "lost-run-succeeded",
         "the node of the lost run {run} later reported its success, so its work is now done again"
     )
+    package let startWithdrawn = Sentence<Instant, String>(
+        "start-withdrawn",
+        """
+        the run for {time} was still waiting out its jitter, and is now skipped; to run the job \
+        anyway: rota job run {job}
+        """
+    )
     package let startsStillWait = Sentence<Int, String>(
         "starts-still-wait",
         """

@@ -159,3 +159,11 @@ def test_edits_say_what_they_cannot_change() -> None:
         assert "its waiting starts will still run: 1" in cluster.notes
         cluster.rota("job", "next", "stuck")
         assert "Earlier starts still wait" in cluster.notes
+
+
+def test_a_time_that_an_edit_withdraws_during_its_delay_has_a_verdict() -> None:
+    with Cluster() as cluster:
+        cluster.add({"pay": {"schedule": "* * * * * *", "jitter": "1d", "where": {"nodes": ["x"]}, "shell": "true"}})
+        cluster.rota("job", "set", "pay", "schedule=0 0 29 2 *")
+        assert "was still waiting out its jitter, and is now skipped" in cluster.notes
+        assert cluster.ask("GET", "jobs/pay/why")["verdict"] == "skipped"

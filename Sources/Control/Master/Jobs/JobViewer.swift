@@ -115,6 +115,7 @@ extension MasterParts {
         if job.status.next == nil, job.status.pause == nil, record.version > Version(1) {
             job.status.codedWarnings += await waitingWarnings(of: record)
         }
+        job.status.codedWarnings += await withdrawalWarnings(of: record)
         job.status.warnings = job.status.codedWarnings.map(\.text)
         await complete(&job)
         return .changed(job, request.query, status: status, headers: record.tags)

@@ -64,6 +64,20 @@ extension MasterParts {
         }
     }
 
+    /// Names a time that was waiting out its jitter, and that the schedule no longer has.
+    func withdrawalWarnings(of record: ObjectRecord) async -> [Reason] {
+        await warnings {
+            let (job, now) = (try JobDocument.decodeBody(record.body), clock.now)
+            guard job.eras.contains(where: { $0.rules.jitter > .zero }),
+                let withdrawn = await operations.timeline(of: record, job).withdrawnStart(
+                    scheduledBy: now
+                ),
+                withdrawn.start > now
+            else { return [] }
+            return [Reasons.warnings.startWithdrawn(withdrawn.scheduledAt, record.key.name)]
+        }
+    }
+
     /// The request has taken effect by now, so it does not fail for want of its warnings.
     private func warnings(_ find: () async throws -> [Reason]) async -> [Reason] {
         do { return try await find() } catch {

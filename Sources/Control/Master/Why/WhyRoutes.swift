@@ -40,21 +40,20 @@ struct WhyRoutes: Sendable {
             calendars: await master.calendars.all(of: first.job, in: call.tenant),
             zones: master.zones
         )
-        let byHand = steps.last.flatMap {
-            $0 > timeline.instant(atOrBefore: now) ?? .epoch ? $0 : nil
-        }
         let waiting = try await waiting(record.uid)
-        var asked = request.query.at ?? byHand
-        if asked == nil, WhyQuestion(nil, at: now, along: timeline).isAboutNothing {
-            asked = try await newestInstant(of: record.uid, orOf: waiting)
-        }
-        var others = waiting.map(\.key.instant) + steps
-        if let asked {
-            let found = try await runs(record.uid, in: WhyQuestion.reach(of: asked))
-            others += found.map(\.key.instant)
-        }
-        let question = WhyQuestion(asked, at: now, along: timeline, besides: others)
-        let clock = timeline.clock(at: question.at, of: job, in: request.query.wording.language)
+        let question = try await question(
+            request.query.at,
+            about: record.uid,
+            along: timeline,
+            steps: steps,
+            waiting: waiting,
+            now: now
+        )
+        let clock = timeline.clock(
+            at: question.withdrawnAt ?? question.at,
+            of: job,
+            in: request.query.wording.language
+        )
         var facts = WhyFacts(of: record, job, at: question.at, by: clock, now: now)
         (facts.calling, facts.waiting) = (question.calling, waiting)
         (facts.before, facts.after) = (question.before, question.after)
@@ -91,6 +90,33 @@ struct WhyRoutes: Sendable {
             facts.hindrance = try await HindranceSight(master).cooldown(of: record.uid, job.spec)
         }
         return VerdictView(facts, of: record.uid)
+    }
+
+    /// Finds the instant that `given` stands for; without one, the newest that has a verdict.
+    private func question(
+        _ given: Instant?,
+        about job: UID,
+        along timeline: JobTimeline,
+        steps: [Instant],
+        waiting: [Trigger],
+        now: Instant
+    ) async throws(Problem) -> WhyQuestion {
+        let byHand = steps.last.flatMap {
+            $0 > timeline.instant(atOrBefore: now) ?? .epoch ? $0 : nil
+        }
+        var asked = given ?? byHand
+        let newest = WhyQuestion(nil, at: now, along: timeline)
+        if asked == nil, newest.isAboutNothing || newest.withdrawnAt != nil,
+            let started = try await newestInstant(of: job, orOf: waiting),
+            started > newest.withdrawnAt ?? .startOfTime
+        {
+            asked = started
+        }
+        var others = waiting.map(\.key.instant) + steps
+        if let asked {
+            others += try await runs(job, in: WhyQuestion.reach(of: asked)).map(\.key.instant)
+        }
+        return WhyQuestion(asked, at: now, along: timeline, besides: others)
     }
 
     /// The job whose instants this one has.

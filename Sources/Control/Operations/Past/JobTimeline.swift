@@ -19,6 +19,14 @@ package struct JobTimeline: Sendable {
         package let calendars: [(name: String, calendar: DayCalendar)]?
     }
 
+    /// A scheduled time that was waiting out its jitter when an edit took it off the schedule.
+    package struct WithdrawnStart: Equatable, Sendable {
+        package let scheduledAt: Instant
+        /// The scheduled time with its delay.
+        package let start: Instant
+        package let editedAt: Instant
+    }
+
     /// Oldest first; the last one has no end.
     package let spans: [Span]
     /// What names the instants before the job: its present schedule.
@@ -146,6 +154,23 @@ package struct JobTimeline: Sendable {
         for span in spans where span.through > instant && !span.stretch.isPaused {
             let start = max(instant, span.after)
             if let due = span.schedule?.next(after: start), due <= span.through { return due }
+        }
+        return nil
+    }
+
+    /// The newest time up to `limit` that was to start by `end`, if an edit has withdrawn it.
+    package func withdrawnStart(
+        scheduledBy limit: Instant,
+        startingBy end: Instant = .endOfTime
+    ) -> WithdrawnStart? {
+        for span in spans.dropLast().reversed() {
+            guard let schedule = span.schedule,
+                let start = schedule.newest(through: end, scheduledBy: min(limit, span.through)),
+                start > span.through, bareInstant(atOrBefore: start) != start,
+                instant(atOrBefore: start) != start
+            else { continue }
+            let time = start.advanced(by: .zero - schedule.delay(at: start))
+            return WithdrawnStart(scheduledAt: time, start: start, editedAt: span.through)
         }
         return nil
     }

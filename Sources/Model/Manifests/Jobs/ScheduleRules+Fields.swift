@@ -14,7 +14,7 @@ extension ScheduleRules: Document {
             \.jitter,
             .duration(in: Limits.jitter),
             traits,
-            help: "The longest delay of its instants. Each job gets its own, which never changes.",
+            help: "The longest delay of its instants. Each job gets its own fixed delay.",
             example: "5m"
         )
         .known(as: "random_delay", "splay"),
