@@ -732,6 +732,7 @@ export default {
     '每个请求使用不同的值，如 UUID',
   ],
   'idempotency-key-reused': ['此 Idempotency-Key 之前已随不同的请求体发送过。', '每个请求使用不同的值，如 UUID'],
+  'answer-not-kept': ['带有此 Idempotency-Key 的请求之前已成功，但其响应未被保留。', '请读取该对象以查看其状态。如需重新发送请求，请换一个值'],
   'min-revision-invalid': 'Rota-Min-Revision 是 {value}；请写成 1.4172 的形式。',
   'revision-not-seen': '此主控尚未收到版本 {revision}。',
   'version-needed': ['修改必须注明所依据的版本：If-Match: "3"。', '请先 GET 该对象；其 ETag 即版本'],

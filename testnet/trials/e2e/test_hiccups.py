@@ -8,6 +8,7 @@ import signal
 import subprocess
 import time
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timezone
 from pathlib import Path
 
@@ -139,12 +140,30 @@ def test_a_repeated_request_gets_its_first_answer_and_undoes_nothing_newer() -> 
         cluster.add({"stuck": {"where": {"nodes": ["x"]}, "shell": "true"}})
         requests = [("DELETE", "jobs/stuck/triggers", None), ("POST", "tokens", {"name": "ci", "role": "reader"})]
         requests += [("POST", "jobs/stuck:resume", None)]
-        first = [send("m1", *request) for request in requests]
+        with ThreadPoolExecutor(6) as pool:
+            racing = [[pool.submit(send, master, *request) for master in ["m1", "m2"] * 3] for request in requests]
+        first = [answer for copies in racing for answer in {copy.result() for copy in copies}]
         cluster.rota("job", "run", "stuck")
         cluster.rota("job", "pause", "stuck")
         assert [send("m2", *request) for request in requests] == first
         assert len(cluster.ask("GET", "triggers")["items"]) == 1
         assert cluster.ask("GET", "jobs/stuck")["status"]["paused"]
+        cluster.add({"large": {"shell": "true #" + "x" * 20_000}})
+        send("m1", "POST", "jobs/large:pause")
+        cluster.rota("job", "resume", "large")
+        cluster.session.post(f"{cluster.url}/v1/jobs/large:pause", headers={"Idempotency-Key": "once"})
+        assert not cluster.ask("GET", "jobs/large")["status"].get("paused")
+
+
+def test_a_saved_answer_is_not_given_to_another_token_of_the_same_name() -> None:
+    with Cluster() as cluster:
+        answers = []
+        for _ in range(2):
+            token = cluster.rota("token", "create", "deploy", "--role", "admin").strip()
+            headers = {"Authorization": f"Bearer {token}", "Idempotency-Key": "once"}
+            answers.append(cluster.session.post(f"{cluster.url}/v1/tokens", json={"name": "ci", "role": "reader"}, headers=headers))
+            cluster.rota("token", "revoke", "deploy", "--yes")
+        assert answers[0].json()["token"] not in answers[1].text
 
 
 def test_edits_say_what_they_cannot_change() -> None:

@@ -20,6 +20,8 @@ internal import Vocabulary
 /// - SeeAlso: draft-ietf-httpapi-idempotency-key-header-07, 2.7.
 struct IdempotencyKeys {
     private static let periodSeconds: Int64 = 900
+    /// A repetition waits this long for the first answer, and then assumes that its master has died.
+    private static let longestWait = Duration.seconds(10)
 
     let master: MasterParts
 
@@ -69,25 +71,69 @@ struct IdempotencyKeys {
         under keys: [String],
         isFirst: Bool
     ) async throws(Problem) -> HTTPResponse {
-        let ledger = Ledger(master.store)
-        let vault = master.keys.keys.ring.vault
+        // Names are not unique, and the answer may hold what only this credential may see.
+        let credential = call.principal.token ?? call.principal.session ?? ""
         let query = call.request.query.map { "\($0.name)=\($0.value)" }.sorted()
-        let place = (["answer", try call.requestID().text] + query).joined(separator: " ")
-        let answerKeys = keys.map { $0 + "/answer" }
-        if !isFirst {
-            for saved in try await ledger.values(answerKeys).values {
-                if let answer = SavedAnswer.open(saved, for: place, in: vault) { return answer }
+        let variant = Hashing.digest(Array(([credential] + query).joined(separator: "\u{0}").utf8))
+        let keys = keys.map { "\($0)/\(variant)" }
+        let place = "answer \(try call.requestID().text) \(variant)"
+        let vault = master.keys.keys.ring.vault
+        if let saved = try await awaitTurn(under: keys, isFirst: isFirst) {
+            guard let answer = SavedAnswer.open(saved, for: place, in: vault) else {
+                throw Refusals.routes.answerNotKept()
             }
+            return answer
         }
-        let answer = try await route.answer(call)
-        guard let saved = SavedAnswer.seal(answer, for: place, in: vault) else { return answer }
-        let end = master.clock.now.advanced(by: .seconds(2 * Self.periodSeconds))
-        // A first request has seen to it that its period expires.
-        let expiry: [LedgerWrite] = isFirst ? [] : [.expire(answerKeys[0], at: end)]
-        do { try await ledger.post([.put(answerKeys[0], JSON.bytes(saved))] + expiry) } catch {
+        do throws(Problem) {
+            let answer = try await route.answer(call)
+            await save(SavedAnswer.seal(answer, for: place, in: vault), under: keys[0])
+            return answer
+        } catch {
+            await save(nil, under: keys[0])
+            throw error
+        }
+    }
+
+    /// Returns the saved answer, or `nil` once the request is this master's to carry out.
+    ///
+    /// While a master carries it out, the answer's key holds the time at which it began.
+    private func awaitTurn(under keys: [String], isFirst: Bool) async throws(Problem) -> Value? {
+        let ledger = Ledger(master.store)
+        let deadline = SystemClock.monotonic.advanced(by: Self.longestWait)
+        return try await Ledger.retrying { () async throws(Problem) in
+            var seen = try await ledger.values(keys)
+            while seen.values.contains(where: isUnderWay), SystemClock.monotonic < deadline {
+                guard (try? await Task.sleep(for: .milliseconds(100))) != nil else {
+                    throw Problem(StoreError.unavailable("the request was cancelled"))
+                }
+                seen = try await ledger.values(keys)
+            }
+            if let saved = seen.values.first(where: { $0.integer == nil }) { return saved }
+            let now = master.clock.now
+            let end = now.advanced(by: .seconds(2 * Self.periodSeconds))
+            // A first request has seen to it that its period expires.
+            try await ledger.post(
+                LedgerWrite.replace(keys[0], seen[keys[0]], by: .integer(now.unixMilliseconds))
+                    + (isFirst ? [] : [.expire(keys[0], at: end)])
+            )
+            return nil
+        }
+    }
+
+    private func isUnderWay(_ saved: Value) -> Bool {
+        guard let start = saved.integer else { return false }
+        return Instant(unixMilliseconds: start).duration(to: master.clock.now) < Self.longestWait
+    }
+
+    /// `nil` lets a repetition carry the request out.
+    private func save(_ answer: Value?, under key: String) async {
+        do {
+            try await Ledger(master.store).post([
+                answer.map { .put(key, JSON.bytes($0)) } ?? .remove(key)
+            ])
+        } catch {
             master.log.warning("answer.unsaved", ["error": "\(error)"])
         }
-        return answer
     }
 }
 

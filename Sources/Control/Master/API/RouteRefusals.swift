@@ -40,6 +40,12 @@ package final class RouteRefusals: Catalogue {
         "This Idempotency-Key was sent before with another body.",
         hint: "Another key for every request, such as a UUID"
     )
+    package let answerNotKept = PlainRefusal(
+        "answer-not-kept",
+        .conflict,
+        "The request with this Idempotency-Key has succeeded before, but its answer was not kept.",
+        hint: "Read the object to see its state. To send the request anew, use another key"
+    )
     package let minRevisionInvalid = Refusal<String>(
         "min-revision-invalid",
         .badRequest,

@@ -11,10 +11,10 @@ enum SavedAnswer {
 
     /// `place` names the request, and no other opens the result.
     ///
-    /// `nil` for a failure, a stream or a long answer.
+    /// `nil` for a failure or a stream. Of a long answer, the result says only that it was given.
     static func seal(_ answer: HTTPResponse, for place: String, in vault: Vault) -> Value? {
-        guard answer.status < 300, case .bytes(let body) = answer.body, body.count <= bodyLimit
-        else { return nil }
+        guard answer.status < 300, case .bytes(let body) = answer.body else { return nil }
+        guard body.count <= bodyLimit else { return .string("") }
         let head: Value = [
             "status": .integer(Int64(answer.status)),
             "headers": .array(
