@@ -298,8 +298,16 @@ extension NodeParts {
             let policy = retention.policy(at: SystemClock.wall)
             do {
                 await runner.prune(policy)
-                _ = try await copies?.prune(at: policy.now, totalBytes: policy.totalBytes / 4)
-                try await restoredLogs.prune(at: policy.now)
+                _ = try await copies?.prune(at: policy.now, totalBytes: policy.totalBytes / 4) {
+                    try await replica.definitions(of: $0).compactMapValues {
+                        try? $0.get().name.tenant
+                    }
+                }
+                try await restoredLogs.prune(at: policy.now) {
+                    try await replica.definitions(of: $0).compactMapValues {
+                        try? $0.get().spec.keep.age
+                    }
+                }
                 // One node at a time is enough for the store: the first of the tailers.
                 let alive = gossip.members.aliveNodes.map(\.name)
                 guard TailerChoice.includes(settings.member.name, among: alive) else { continue }

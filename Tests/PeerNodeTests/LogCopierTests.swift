@@ -139,6 +139,54 @@ import Vocabulary
         withExtendedLifetime(folder) {}
     }
 
+    @Test func `one tenant's copies do not push out another's`() async throws {
+        let folder = try TestFolder()
+        let shelf = try LogCopies(dataFolder: folder.path(""))
+        let line = LogLine(stream: .out, at: .epoch, text: [0x61])
+        let page = LogPage(
+            lines: [(offset: 0, line: line)],
+            next: 2,
+            end: 2,
+            isComplete: true,
+            missing: 0..<0
+        )
+        for (index, job) in ["quiet", "loud", "loud", "loud"].enumerated() {
+            _ = try await shelf.take(
+                page,
+                from: 0,
+                of: RunID("R\(index)"),
+                job: UID(job),
+                keep: Retention()
+            )
+        }
+        let removed = try await shelf.prune(at: SystemClock.wall, totalBytes: 4) { jobs in
+            Dictionary(uniqueKeysWithValues: jobs.map { ($0, $0.text) })
+        }
+        #expect(removed == 2)
+        #expect(try await shelf.reader.read(RunID("R0"), from: 0, limit: 10).end == 2)
+        withExtendedLifetime(folder) {}
+    }
+
+    @Test func `a restored log stays as long as its job keeps runs`() async throws {
+        let folder = try TestFolder()
+        let restored = RestoredLogs(path: folder.path("restored.db"), file: RestoredLogs.File())
+        try await SQLiteLogSink(path: restored.path).add(
+            ["audit", "plain"].map {
+                WholeLog(LogBatch(), of: RunID($0), job: UID($0), keep: Retention())
+            }
+        )
+        for (days, expected) in [(29, ["audit", "plain"]), (31, ["audit"]), (366, [])] {
+            try await restored.prune(at: SystemClock.wall.advanced(by: .seconds(days * 86_400))) {
+                _ in
+                [UID("audit"): .seconds(365 * 86_400)]
+            }
+            for run in ["audit", "plain"] {
+                #expect(await (restored.reader(of: RunID(run)) != nil) == expected.contains(run))
+            }
+        }
+        withExtendedLifetime(folder) {}
+    }
+
     @Test func `a run that printed nothing costs no request`() async throws {
         let asked = Mutex(0)
         let server = try HTTPServer(settings: HTTPServerSettings()) { _ in

@@ -206,6 +206,35 @@ package actor SQLiteLogSink: LogSink {
         return pruned
     }
 
+    /// The jobs that have logs here, and whose tenant no ``LogRetention`` has named yet.
+    package func jobsWithoutTenant() throws(LogError) -> [UID] {
+        try LogError.translating { () throws(SQLiteError) in
+            try tables.connection.query("SELECT job FROM log EXCEPT SELECT job FROM log_tenant") {
+                UID($0.text(0))
+            }
+        }
+    }
+
+    /// Gives the jobs whose logs are about to expire at `now` the `ages` that they want by now.
+    package func extendRetention(
+        at now: Instant,
+        ages: @Sendable ([UID]) async throws -> [UID: Duration]
+    ) async throws {
+        let expiring = try tables.connection.query(
+            "SELECT DISTINCT job FROM log WHERE closed_at < ? - keep_age",
+            [.integer(now.unixMilliseconds)]
+        ) { UID($0.text(0)) }
+        let wanted = try await ages(expiring)
+        try inTransaction { () throws(SQLiteError) in
+            for (job, age) in wanted {
+                try tables.connection.run(
+                    "UPDATE log SET keep_age = max(keep_age, ?) WHERE job = ?",
+                    [.integer(age.milliseconds), .text(job.text)]
+                )
+            }
+        }
+    }
+
     /// Removes logs until `find` finds none; answers how many went.
     private func removeAll(
         _ find: () throws(SQLiteError) -> [ExpiredLog]

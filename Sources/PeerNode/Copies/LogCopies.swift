@@ -57,10 +57,16 @@ struct LogCopies: Sendable {
     }
 
     /// Removes old copies, and those beyond `totalBytes`; answers how many went.
-    func prune(at now: Instant, totalBytes: Int64 = .max) async throws(LogError) -> Int {
+    ///
+    /// `tenants` looks up whose jobs these are, so that the tenant with most copies loses first.
+    func prune(
+        at now: Instant,
+        totalBytes: Int64 = .max,
+        tenants: ([UID]) async throws -> [UID: String] = { _ in [:] }
+    ) async throws -> Int {
         try await sink.close(openedBefore: now.advanced(by: .zero - Self.openAge))
-        return try await sink.prune(
-            LogRetention(age: Self.age, runsPerJob: .max, totalBytes: totalBytes, now: now)
-        ).count
+        var policy = LogRetention(age: Self.age, runsPerJob: .max, totalBytes: totalBytes, now: now)
+        policy.tenants = try await tenants(sink.jobsWithoutTenant())
+        return try await sink.prune(policy).count
     }
 }

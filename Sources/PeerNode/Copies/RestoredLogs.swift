@@ -52,15 +52,19 @@ struct RestoredLogs: Sendable {
         return sink
     }
 
-    /// Removes the logs that were restored longer ago than jobs keep logs by default.
-    func prune(at now: Instant) async throws(LogError) {
+    /// Removes old logs: after the default `keep.age`, or after their jobs' `ages` if those are longer.
+    func prune(
+        at now: Instant,
+        ages: @Sendable ([UID]) async throws -> [UID: Duration]
+    ) async throws {
         let age = Retention().age
         guard FileStore.exists(path) else { return }
         let sink = try file.sink(at: path)
         try await sink.close(openedBefore: now.advanced(by: .zero - age))
-        _ = try await sink.prune(
-            LogRetention(age: age, runsPerJob: .max, totalBytes: .max, now: now)
-        )
+        try await sink.extendRetention(at: now, ages: ages)
+        var policy = NodeRetention().policy(at: now)
+        policy.totalBytes = .max
+        _ = try await sink.prune(policy)
     }
 
     private func add(_ log: SavedLog) async throws(LogError) {

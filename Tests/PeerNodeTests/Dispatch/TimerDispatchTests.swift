@@ -148,7 +148,7 @@ import Vocabulary
         var setting = TimerSetting(.after(.seconds(1)), stamp: 99)
         setting.replaces = true
         for wish in [TimerChange.Wish.set(setting), .cancel] {
-            try node.order(.change([TimerChange(wish, of: key)], revision: node.revision, room: 1))
+            try node.order(.change([TimerChange(wish, key)], revision: node.revision, room: 1))
             try node.wait(.seconds(2))
         }
         #expect(node.successors == [.epoch, .endOfTime])

@@ -29,7 +29,7 @@ struct TimerNode {
     private var machine: DispatchMachine
     private var alarm: MonotonicInstant?
     private let definition: JobDefinition
-    private let revision: Revision
+    let revision: Revision
     private let skew: Duration
 
     /// `skew`: How far its wall clock is ahead of the store's.
