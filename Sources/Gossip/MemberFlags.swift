@@ -29,3 +29,8 @@ package struct MemberFlags: OptionSet, Sendable {
         set { self = newValue ? union(flag) : subtracting(flag) }
     }
 }
+
+extension Member {
+    /// Whether its tasks may be going on while it hears nothing from the cluster or the store.
+    package var mayBeCutOff: Bool { state != .left && (state != .alive || flags[.sessionLost]) }
+}

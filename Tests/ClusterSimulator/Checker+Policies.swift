@@ -149,6 +149,18 @@ extension Checker {
                 }
             }
         }
+        // The same holds for a job and those that follow it at the same scheduled time.
+        guard let graph = world.graph, evidence.rollbacks == 0 else { return }
+        for start in evidence.starts {
+            guard let spec = graph.members[start.name]?.job.spec, spec.isFollower else { continue }
+            let before = spec.flow.after.keys.sorted().compactMap { graph.members[$0]?.uid }
+            for older in before.flatMap({ byJob[$0] ?? [] })
+            where older.key.instant == start.key.instant && older.at < start.at
+                && older.endedAt ?? .max > start.at
+            {
+                judge(older, start)
+            }
+        }
     }
 
     private func judge(_ older: Evidence.Start, _ newer: Evidence.Start) {

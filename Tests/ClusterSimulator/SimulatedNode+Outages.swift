@@ -4,6 +4,7 @@ internal import LockLease
 internal import PeerNode
 internal import Runner
 internal import Vocabulary
+import Manifests
 
 extension SimulatedNode {
     func rely(on session: SessionID?, until: MonotonicInstant?) {

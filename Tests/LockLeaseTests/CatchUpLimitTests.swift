@@ -4,9 +4,10 @@ import Vocabulary
 @testable import LockLease
 
 @Suite struct `The limit of a catch-up` {
-    @Test(arguments: BackEnd.allCases)
+    @Test(arguments: BackEnd.allCases, [1, 2])
     func `holds across nodes, and begins again with the next outage`(
-        _ backEnd: BackEnd
+        _ backEnd: BackEnd,
+        nodes: Int
     ) async throws {
         let bench = try Bench(backEnd)
         let job = try await bench.put(gate: Bench.gate(.allow(limit: nil)))
@@ -18,10 +19,11 @@ import Vocabulary
         ]
         bench.advance(to: 60)
         var cursor: Int64 = 0
-        for (missed, continuesThrough, started) in claims {
+        let sessions = try await [bench.session("a"), bench.session("b")]
+        for (index, (missed, continuesThrough, started)) in claims.enumerated() {
             var item = bench.item(job, from: cursor, runs: missed, cause: .catchUp)
             item.catchUp = CatchUpLimit(3, continuesThrough: continuesThrough.map(Bench.at))
-            let (session, request) = (try await bench.session("n\(cursor)"), bench.request())
+            let (session, request) = (sessions[index % nodes], bench.request())
             // Twice, as after an answer that was lost.
             for _ in 1...2 {
                 let outcomes = try await bench.store.claim(session, id: request, items: [item])

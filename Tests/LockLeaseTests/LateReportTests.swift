@@ -114,6 +114,32 @@ import Vocabulary
         #expect(try await flow.due() == ["b"])
     }
 
+    @Test(arguments: BackEnd.allCases)
+    func `starts nothing in a chain that was killed`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": [:], "b": ["after": "a"], "c": ["after": "a"]]
+        )
+        try await flow.end(flow.tick("a"))
+        let grants = try await flow.take("b")
+        try await flow.bench.store.closeSession(flow.session)
+        #expect(try await flow.steer(FlowOrder.kill) == ["c"])
+        try await flow.end(grants, as: .returned)
+        #expect(try await flow.due() == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `starts no shard beside those of a later time`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, ["a": ["shards": 2]])
+        let grants = try await flow.tick("a") + flow.take()
+        try await flow.bench.store.closeSession(flow.session)
+        var heir = flow
+        heir.session = try await flow.bench.session("heir")
+        #expect(try await (heir.tick("a", minute: 2) + heir.take()).count == 2)
+        try await flow.end(grants, as: .returned)
+        #expect(try await flow.due() == [])
+    }
+
     @Test(arguments: BackEnd.allCases, [false, true])
     func `leaves the next attempt of a manual start to be withdrawn by a kill`(
         _ backEnd: BackEnd,

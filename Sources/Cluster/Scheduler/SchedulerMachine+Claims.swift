@@ -380,6 +380,8 @@ extension SchedulerMachine {
             case .job(let slot, let key, let to, let catchUpRuns):
                 guard jobs.holds(slot, key, in: .claiming) else { continue }
                 catchUps[slot] = nil
+                // It may have gone to a lane only for this claim.
+                if request.items[index].catchUp != nil { lanes.jobs.remove(slot) }
                 guard let outcome else {
                     doubt(slot)
                     continue

@@ -141,6 +141,11 @@ extension StoreModel {
         let isAlone = step(first.uid, instant).isAlone
         for job in chain where !isAlone && !busy.contains(job) {
             var step = step(job.uid, instant)
+            if step.state == .lost || !step.parts.failed.isEmpty {
+                // A late report that its run never began must not start it after this.
+                step.parts.isStopped = true
+                save(step, job.uid, instant, at: now)
+            }
             guard step.phase == .waiting else { continue }
             (step.phase, step.state, step.reason) = (
                 .passed, .killed, Reasons.steps.chainKilled(author).text

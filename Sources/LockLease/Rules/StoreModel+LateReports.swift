@@ -77,16 +77,21 @@ extension StoreModel {
         guard let job = job(key.job) else { return false }
         guard job.gate.flow != nil || run.cause.isPart else { return true }
         var step = step(job.uid, key.instant)
+        guard !step.parts.isStopped else { return false }
         if run.cause.isPart {
-            guard !step.parts.isStopped, step.parts.firstAttempt <= key.attempt,
+            // Shards do not wait for `overlap`, so a later time may have taken the place of theirs.
+            guard
+                !step.isOver
+                    || instantsUnderWay(of: job.uid, counting: \.isPart).count < job.capacity
+            else { return false }
+            guard step.parts.firstAttempt <= key.attempt,
                 step.parts.count == key.shard.count, step.parts.failed.contains(key.shard.index)
             else { return false }
         } else if step.phase != .ended || step.attempt != key.attempt {
             return false
         }
         if step.isOver, !step.isAlone {
-            let following = chain(from: job.uid).dropFirst().map { self.step($0.uid, key.instant) }
-            guard following.allSatisfy({ $0.phase == .waiting || $0.phase == .passed }),
+            guard !mayHaveFollowed(job, key.instant),
                 rivalInstant(of: job, key.instant, evenAsFirst: true) == nil,
                 overtaker(of: step, job, key.instant) == nil
             else { return false }
@@ -102,6 +107,21 @@ extension StoreModel {
         }
         save(step, job.uid, key.instant, at: now)
         return true
+    }
+
+    /// Whether a later job may have started because `job` was lost at `instant`.
+    private mutating func mayHaveFollowed(_ job: JobCursor, _ instant: Instant) -> Bool {
+        let members = chain(from: job.uid)
+        let steps = members.dropFirst().map { step($0.uid, instant) }
+        if steps.contains(where: { $0.phase == .begun || $0.phase == .ended }) { return true }
+        // Jobs with schedules of their own keep their steps under other times.
+        let scheduled = members.flatMap(\.flow.followers).compactMap { self.job($0) }.filter {
+            !$0.flow.isFollower
+        }
+        return scheduled.flatMap(\.flow.needs).contains { need in
+            members.contains { $0.uid == need.job }
+                && need.end.isMet(by: need.job == job.uid ? .lost : .skipped)
+        }
     }
 
     /// Records the `success` of `lost` as the attempt that `repetition` would have started.

@@ -31,7 +31,11 @@ struct NodeAPI: Sendable {
     private var routes: [Route] {
         let shared =
             [.health, .readiness(checks), node.events.route] + LogRoutes(node.origin).routes
-        let timers = TimerRoutes(node.operations, at: node.settings.member.name).routes
+        let timers = TimerRoutes(
+            node.operations,
+            at: node.settings.member.name,
+            among: { node.gossip.members }
+        ).routes
         return shared + ownRoutes + memberRoutes + WorkRoutes(node: node).routes + timers
     }
 

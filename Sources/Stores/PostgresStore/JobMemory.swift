@@ -112,7 +112,7 @@ extension JobMemory.Known {
 extension ClaimItem {
     fileprivate var isPlain: Bool {
         switch subject {
-        case .instants: calendars.isEmpty
+        case .instants: calendars.isEmpty && catchUp == nil
         case .trigger: false
         }
     }

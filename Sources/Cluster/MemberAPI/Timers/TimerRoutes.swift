@@ -3,7 +3,9 @@
 internal import API
 internal import HTTPService
 internal import LockLease
+package import Gossip
 package import Operations
+internal import Manifests
 internal import Platform
 internal import Sealing
 package import Vocabulary
@@ -12,6 +14,7 @@ package import Vocabulary
 package struct TimerRoutes: Sendable {
     private let operations: Operations
     private let member: NodeName
+    private let members: @Sendable () -> [Member]
     private let wait: @Sendable (ObjectKey, Instant?) async -> Reason?
 
     /// `wait`: What keeps all nodes from the timers of a job, as far as `member` can tell; or
@@ -19,10 +22,12 @@ package struct TimerRoutes: Sendable {
     package init(
         _ operations: Operations,
         at member: NodeName,
+        among members: @escaping @Sendable () -> [Member],
         wait: @escaping @Sendable (ObjectKey, Instant?) async -> Reason? = { _, _ in nil }
     ) {
         self.operations = operations
         self.member = member
+        self.members = members
         self.wait = wait
     }
 
@@ -62,7 +67,23 @@ package struct TimerRoutes: Sendable {
             stamp: stamp,
             link: call.request.header(TraceContext.header).flatMap(TraceContext.init(traceparent:))
         )
-        return zip(answers, items).map { TimerChangeView($0, key: $1.key) }
+        return zip(answers, items).map { answer, item in
+            var view = TimerChangeView(answer, key: item.key)
+            view.warnings = overlapWarnings(after: answer, of: job)
+            return view
+        }
+    }
+
+    /// Names the timer's last run if it may still be alive when the next one begins.
+    private func overlapWarnings(after answer: TimerAnswer, of job: String) -> [Reason] {
+        guard answer.result == .replaced || answer.result == .retried,
+            let last = answer.timer?.attempts.last
+        else { return [] }
+        let mayBeAlive =
+            last.state.isOpen
+            ? members().contains { $0.name == last.node && $0.mayBeCutOff }
+            : last.state == .lost && last.ending.doubt != nil
+        return mayBeAlive ? [Reasons.warnings.lostRunMayBeAlive(last.run, job, last.node)] : []
     }
 
     /// One change, of which all that was not done is a refusal.

@@ -3,7 +3,6 @@
 internal import API
 internal import Documents
 internal import LockLease
-internal import Manifests
 internal import Vocabulary
 
 extension TimerView {
@@ -81,11 +80,5 @@ extension TimerChangeView {
         run = timer.hasStarted ? timer.run?.run : nil
         // A cancel that is sent again speaks of a round that has been replaced since.
         if answer.result == .started, !timer.hasStarted { run = timer.attempts.last?.run }
-        if told == .replaced || told == .retried, let last = timer.attempts.last,
-            last.state == .lost,
-            last.ending.doubt != nil
-        {
-            warnings = [Reasons.warnings.lostRunMayBeAlive(last.run, key, last.node)]
-        }
     }
 }

@@ -5,6 +5,7 @@ internal import Documents
 internal import Gossip
 internal import HTTPService
 internal import LockLease
+internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations
@@ -127,10 +128,12 @@ struct IdempotencyKeys {
 
     /// `nil` lets a repetition carry the request out.
     private func save(_ answer: Value?, under key: String) async {
-        do {
-            try await Ledger(master.store).post([
-                answer.map { .put(key, JSON.bytes($0)) } ?? .remove(key)
-            ])
+        let ledger = Ledger(master.store)
+        do throws(Problem) {
+            // A sending that has taken too long may find the answer to another one here.
+            let present = try await ledger.values([key])[key]
+            guard present?.string == nil else { return }
+            try await ledger.post(LedgerWrite.replace(key, present, by: answer))
         } catch {
             master.log.warning("answer.unsaved", ["error": "\(error)"])
         }

@@ -18,7 +18,9 @@ enum MasterAPI {
             StartRoutes(master: master).routes.map(\.recognizingRepetitions),
             PauseRoutes(master: master).routes,
             TriggerRoutes(master: master).routes,
-            TimerRoutes(master.operations, at: master.settings.name) { job, later in
+            TimerRoutes(master.operations, at: master.settings.name) {
+                master.gossip.members
+            } wait: { job, later in
                 var sight = HindranceSight(master)
                 return await sight.wait(ofTimersOf: job, at: later)
             }.routes.map(\.recognizingRepetitions),

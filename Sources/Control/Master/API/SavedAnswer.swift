@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// Writes and reads a successful answer; it is encrypted, since it may hold a new token.
 enum SavedAnswer {
-    private static let bodyLimit = 16 << 10
+    private static let bodyLimit = 256 << 10
 
     /// `place` names the request, and no other opens the result.
     ///

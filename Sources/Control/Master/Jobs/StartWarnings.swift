@@ -4,6 +4,7 @@ internal import Gossip
 internal import JobList
 internal import LockLease
 internal import Manifests
+internal import MemberAPI
 internal import Membership
 internal import Operations
 internal import Platform
@@ -72,7 +73,9 @@ extension MasterParts {
                 let withdrawn = await operations.timeline(of: record, job).withdrawnStart(
                     scheduledBy: now
                 ),
-                withdrawn.start > now
+                // Only the edit that has withdrawn it says so.
+                withdrawn.editedAt == job.eras.last?.until,
+                withdrawn.editedAt.duration(to: now) < .seconds(15)
             else { return [] }
             return [Reasons.warnings.startWithdrawn(withdrawn.scheduledAt, record.key.name)]
         }
@@ -89,8 +92,4 @@ extension MasterParts {
 
 extension RunRecord {
     fileprivate var mayBeAlive: Bool { state == .lost && ending.doubt != nil }
-}
-
-extension Member {
-    var mayBeCutOff: Bool { state != .left && (state != .alive || flags[.sessionLost]) }
 }

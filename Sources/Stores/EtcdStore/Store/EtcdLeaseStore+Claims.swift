@@ -377,7 +377,7 @@ extension ClaimItem {
         switch subject {
         case .trigger: false
         case .instants:
-            gate.gate.flow == nil && cursor.special.isEmpty
+            gate.gate.flow == nil && catchUp == nil && cursor.special.isEmpty
                 && (gate.gate.overlap != .replace || cursor.open.count == 0)
         }
     }
