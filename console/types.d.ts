@@ -1988,6 +1988,8 @@ declare namespace API {
     due: string | null;
     /** Its newest run, if it has started. */
     run: string | null;
+    /** Names an earlier run that may still be alive. */
+    warnings?: Array<Reason>;
   }
   interface TimerPageWithTimerCounts {
     /** Those of this page. */

@@ -11,7 +11,7 @@ export default {
   'schedule.*.cron': { form: "code", example: "0 9 * * 1", help: "One schedule, without a zone." },
   'schedule.*.parameters': { form: "map", example: {"region":"eu"}, help: "The values that this schedule gives the job's parameters." },
   'time_zone': { form: "text", isTenantDefault: true, standard: "UTC", example: "Europe/Berlin", help: "The zone in which the schedule is read, by its name in the tz database." },
-  'jitter': { form: "text", standard: "0s", example: "5m", help: "The longest delay of its instants. Each job gets its own, which never changes." },
+  'jitter': { form: "text", standard: "0s", example: "5m", help: "The longest delay of its instants. Each job gets its own fixed delay." },
   'dst': { form: "group", help: "What becomes of times that a change of the clocks skips or repeats." },
   'dst.gap': { form: "text", words: ["next","skip"], isChoice: true, help: "A skipped time fires at the `next` minute, or not at all. If not given: `skip` for a schedule whose second, minute or hour begins with `*`, else `next`." },
   'dst.overlap': { form: "text", words: ["first","last","both"], isChoice: true, help: "Which time round a repeated time fires. If not given: `both` for a schedule whose second, minute or hour begins with `*`, else `first`." },
