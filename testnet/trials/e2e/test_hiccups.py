@@ -162,7 +162,6 @@ def test_a_saved_answer_is_not_given_to_another_token_of_the_same_name() -> None
             token = cluster.rota("token", "create", "deploy", "--role", "admin").strip()
             headers = {"Authorization": f"Bearer {token}", "Idempotency-Key": "once"}
             answers.append(cluster.session.post(f"{cluster.url}/v1/tokens", json={"name": "ci", "role": "reader"}, headers=headers))
-            cluster.rota("token", "rm", "deploy", "--yes")
         assert answers[0].json()["token"] not in answers[1].text
 
 
