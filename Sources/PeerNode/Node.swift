@@ -7,6 +7,7 @@ internal import JobList
 internal import LockLease
 internal import LogSink
 internal import MemberAPI
+internal import Messages
 internal import Operations
 internal import Membership
 package import Platform
@@ -313,7 +314,8 @@ extension NodeParts {
                 guard TailerChoice.includes(settings.member.name, among: alive) else { continue }
                 // A full store takes no sums, and must be pruned all the more.
                 try? await store.addUpRuns()
-                let rows = try await store.prune(StoreRetention())
+                let read = CourierRecord(try await store.ledger(MessageKeys.courier)).place.position
+                let rows = try await store.prune(store.retention(sparing: read, at: policy.now))
                 try await store.pruneTotals(at: policy.now)
                 try await pruneTimers()
                 if rows > 0 { log.info("pruned", ["rows": "\(rows)"]) }

@@ -66,6 +66,20 @@ struct PostgresFlowLockTests {
         #expect(try await flows.due() == ["b"])
     }
 
+    @Test(arguments: [
+        ("SELECT pg_current_xact_id()", 1), ("INSERT INTO event(at, body) VALUES(0, '')", 0),
+    ])
+    func `only a writer of events holds up their feed`(statement: String, visible: Int) async throws
+    {
+        let store = flows.bench.store
+        let head = try await store.eventHead()
+        try hold([Step(statement)])
+        _ = try await flows.tick("a")
+        #expect(try await store.events(after: head, limit: 10)?.count == visible)
+        _ = try member.run([Step("ROLLBACK")], until: PostgresBench.soon)
+        #expect(try await store.events(after: head, limit: 10)?.count == 1)
+    }
+
     @Test func `another tenant's commit holds up no chain`() async throws {
         try hold(await locks(of: "shop"))
         try await flows.end(flows.tick("a"), by: flows.bench.store, in: .flows(tenant: "default"))

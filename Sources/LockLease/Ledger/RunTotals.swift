@@ -118,6 +118,24 @@ extension LeaseStore {
         }
     }
 
+    /// The usual retention, extended to the events that the sums or a reader at `position` lack.
+    package func retention(
+        sparing position: EventPosition?,
+        at now: Instant
+    ) async throws(StoreError) -> StoreRetention {
+        var retention = StoreRetention()
+        let summed = TotalsMark(
+            try await ledger(TotalsMark.key),
+            epoch: try await eventHead().epoch
+        ).added
+        var oldest = now
+        for reader in [summed, position].compactMap(\.self) {
+            oldest = min(oldest, try await events(after: reader, limit: 1)?.first?.at ?? now)
+        }
+        retention.events += oldest.duration(to: now)
+        return retention
+    }
+
     /// Removes the sums of days beyond ``RunTotals/keptDays``.
     package func pruneTotals(at now: Instant) async throws(StoreError) {
         var range = LedgerRange(under: "totals/")

@@ -309,7 +309,7 @@ struct DeltaWriter {
 
     // MARK: Requests and counters
 
-    /// Behind the jobs' rows: only so can a reader tell who may still add events.
+    /// Behind the jobs' rows, by which readers of 0.3.0 tell who may still add events.
     private mutating func putEvents(at now: Instant) {
         guard !delta.events.isEmpty else { return }
         add(

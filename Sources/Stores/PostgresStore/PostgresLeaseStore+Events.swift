@@ -1,8 +1,15 @@
 // The feed of what became of runs, in an order in which nothing comes later with a lower number.
 
 package import LockLease
+internal import Platform
 internal import Postgres
 internal import Vocabulary
+
+/// An open transaction that writes to the table of events.
+struct EventWriter: Hashable {
+    let transaction: String
+    let process: Int64
+}
 
 extension PostgresLeaseStore {
     package func eventHead() async throws(StoreError) -> EventPosition {
@@ -15,7 +22,14 @@ extension PostgresLeaseStore {
         after position: EventPosition,
         limit: Int
     ) async throws(StoreError) -> [RunEventBatch]? {
-        guard let end = try await settledEvents() else { return [] }
+        guard let end = try await settledEvents() else {
+            guard let (writer, since) = eventHoldUp,
+                since.duration(to: SystemClock.monotonic) >= settings.callLimit * 2
+            else { return [] }
+            throw .unavailable(
+                "the feed of events waits for the open transaction of server process \(writer.process)"
+            )
+        }
         guard end.epoch == position.epoch else { return nil }
         let answers = try link.read([
             Step("SELECT min(number) FROM event"),
@@ -39,30 +53,38 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// The highest number below which no transaction can add an event any more; `nil`: somebody's
-    /// transaction stays open, and nobody can tell.
+    /// The highest number below which no transaction can add an event any more.
     ///
-    /// Numbers are taken before their transactions commit, and not in the same order. Whoever has
-    /// taken one up to now has written a job's row before, so it counts among the transactions of
-    /// the statement behind. Once all of these have ended, the numbers up to then are complete.
-    /// <https://www.postgresql.org/docs/current/functions-info.html#FUNCTIONS-INFO-SNAPSHOT>
+    /// Numbers are taken before their transactions commit, and not in the same order. A transaction
+    /// that has taken one holds a lock on the table until it ends. So only those are waited for, and
+    /// no other transaction on the server. `nil`: one of them is still open.
     private func settledEvents() async throws(StoreError) -> EventPosition? {
         let newest = try position(
             of: "SELECT epoch, (SELECT last_value FROM event_number) FROM meta"
         )
-        let sql = """
-            SELECT pg_snapshot_xmin(pg_current_snapshot())::text::int8,
-            pg_snapshot_xmax(pg_current_snapshot())::text::int8
-            """
-        var end: Int64?
+        var writers = try eventWriters()
         // Claims share this connection, so it is asked ever more seldom, some 500 ms in all.
-        for pause in [2, 4, 8, 16, 32, 64, 128, 256] {
-            let open = try link.read(sql).first("a snapshot") { ($0.integer(), $0.integer()) }
-            end = end ?? open?.1
-            if let open, let end, open.0 >= end { return newest }
+        for pause in [2, 4, 8, 16, 32, 64, 128, 256] where !writers.isEmpty {
             do { try await Task.sleep(for: .milliseconds(pause)) } catch { return nil }
+            writers.formIntersection(try eventWriters())
         }
-        return nil
+        if eventHoldUp.map({ writers.contains($0.writer) }) != true {
+            eventHoldUp = writers.first.map { ($0, SystemClock.monotonic) }
+        }
+        return writers.isEmpty ? newest : nil
+    }
+
+    private func eventWriters() throws(StoreError) -> Set<EventWriter> {
+        let sql = """
+            SELECT virtualtransaction, coalesce(pid, 0)::int8 FROM pg_locks
+            WHERE relation='event'::regclass AND mode='RowExclusiveLock' AND granted
+            AND database=(SELECT oid FROM pg_database WHERE datname=current_database())
+            """
+        return Set(
+            try link.read(sql).all("a lock") {
+                EventWriter(transaction: $0.text(), process: $0.integer())
+            }
+        )
     }
 
     private func position(of sql: String) throws(StoreError) -> EventPosition {

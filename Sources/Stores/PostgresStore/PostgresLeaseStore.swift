@@ -31,6 +31,8 @@ package actor PostgresLeaseStore: LeaseStore {
     let pulses: PulseLane
     var memory = JobMemory()
     var runUpkeep = RunUpkeep()
+    /// The transaction that the feed of events is waiting for.
+    var eventHoldUp: (writer: EventWriter, since: MonotonicInstant)?
     private let renewals: PostgresRenewalLane
     private let loop: EventLoop
     private let url: SchemaAddress
