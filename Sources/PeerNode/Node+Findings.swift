@@ -10,7 +10,7 @@ internal import Vocabulary
 
 extension NodeParts {
     var doctor: MemberDoctor {
-        MemberDoctor(settings.member, store: store, gossip: gossip, client: client)
+        MemberDoctor(settings.member, services, client: client)
     }
 
     /// The line of `systemctl status`; it comes only if the node's loop and gossip's both turn.

@@ -94,11 +94,12 @@ package struct Node: Sendable {
             { await server.renewCertificates(by: parts.client, parts.gossip) },
             { await ServiceManager.report { await parts.statusLine() } },
             { await parts.keepStanding() },
-            { await parts.prune() },
+            { await parts.pruneLogs() },
+            { await parts.pruneStore() },
             { await parts.copier?.run() },
             { await parts.examineStore() },
             { await Courier(parts).run(listeningTo: parts.courierBell) },
-            { await parts.compat.watchPings() },
+            { await parts.compat.watchPings(under: parts.monitor) },
             { await parts.catchUpWindows() },
             { await parts.spans?.run() },
             { await PodWarden(parts).run() },
@@ -258,70 +259,5 @@ extension NodeParts {
     private func trust(in session: SessionID?, until: MonotonicInstant?) -> SessionTrust? {
         guard let session, let until else { return nil }
         return SessionTrust(session: session, until: until, term: settings.session.term)
-    }
-
-    /// Tells what the store's own health asks people to do.
-    func examineStore() async {
-        while !Task.isCancelled {
-            do {
-                for warning in try await store.examine() {
-                    log.warning("store.health", ["warning": warning.text])
-                }
-            } catch {
-                log.warning("store.examine-failed", ["error": "\(error)"])
-            }
-            try? await Task.sleep(for: .seconds(60))
-        }
-    }
-
-    /// A job that has lost its timers keeps what they have left as long as any job would.
-    private func pruneTimers() async throws(StoreError) {
-        _ = try await store.pruneTimers { uid in
-            guard let job = try? await replica.definitions(of: [uid])[uid]?.get() else {
-                return nil
-            }
-            return (job.spec.timers ?? TimerSpec()).keep
-        }
-    }
-
-    /// Applies retention to logs here and to the store's records, once in a while.
-    func prune() async {
-        let retention = settings.retention
-        var pause = retention.interval
-        while !Task.isCancelled {
-            try? await Task.sleep(for: pause)
-            guard !Task.isCancelled else { return }
-            let start = SystemClock.monotonic
-            // However much is kept, looking after it takes a twentieth of the time at most.
-            defer {
-                pause = max(retention.interval, start.duration(to: SystemClock.monotonic) * 20)
-            }
-            let policy = retention.policy(at: SystemClock.wall)
-            do {
-                await runner.prune(policy)
-                _ = try await copies?.prune(at: policy.now, totalBytes: policy.totalBytes / 4) {
-                    try await replica.definitions(of: $0).compactMapValues {
-                        try? $0.get().name.tenant
-                    }
-                }
-                try await restoredLogs.prune(at: policy.now) {
-                    try await replica.definitions(of: $0).compactMapValues {
-                        try? $0.get().spec.keep.age
-                    }
-                }
-                // One node at a time is enough for the store: the first of the tailers.
-                let alive = gossip.members.aliveNodes.map(\.name)
-                guard TailerChoice.includes(settings.member.name, among: alive) else { continue }
-                // A full store takes no sums, and must be pruned all the more.
-                try? await store.addUpRuns()
-                let read = CourierRecord(try await store.ledger(MessageKeys.courier)).place.position
-                let rows = try await store.prune(store.retention(sparing: read, at: policy.now))
-                try await store.pruneTotals(at: policy.now)
-                try await pruneTimers()
-                if rows > 0 { log.info("pruned", ["rows": "\(rows)"]) }
-            } catch {
-                log.warning("prune.failed", ["error": "\(error)"])
-            }
-        }
     }
 }

@@ -52,6 +52,7 @@ struct NodeParts: Sendable {
     let listErrand = Errand<Void>()
 
     var store: any LeaseStore { services.store }
+    var monitor: ActivityMonitor { services.monitor }
     var replica: Replica { services.replica }
     var feed: ChangeFeed { services.feed }
     var tailer: StoreTailer { services.tailer }

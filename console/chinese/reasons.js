@@ -1147,6 +1147,8 @@ export default {
   'refused-by': '{author} 已拒绝',
   'check-lacks-zone': '它{what}',
   'check-runner-lags': '在没有任何运行之前，它的执行进程[[仍依照 {path}||仍是旧版本]][[{refuses}；它无法隔离租户，因此不接受新的运行]]',
+  'check-loop-fails': '它的后台工作“{name}”[[持续失败：{error}||一直未结束]]',
+  'check-store-call-fails': '它对存储的“{name}”调用[[持续失败：{error}||没有得到响应]]',
   'check-log-limit-reached': 'log-limit 删除了任务本应保留的日志，最近一次在 {at}',
   'check-raise-log-limit': '请调高该节点的 log-limit，或调低任务的 keep.runs 或 keep.log',
   'check-no-serve-line': '{path}：没有 serve 行，其他租户都共用节点的任务用户',

@@ -6,6 +6,7 @@ package enum Metric: String, CaseIterable, Sendable {
     case revision = "rota_replica_revision"
     case members = "rota_members"
     case storeUp = "rota_store_up"
+    case failures = "rota_activity_failures_total"
     case troubles = "rota_troubles"
     case timers = "rota_timers"
     case timerDelay = "rota_timer_delay_seconds"
@@ -46,6 +47,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .revision: "The list's revision here."
         case .members: "Members by state."
         case .storeUp: "1 if the store has answered this scrape's read in time."
+        case .failures: "Failed passes of background loops, and failed calls to the store."
         case .troubles: "Open incidents; left out if the store does not tell them in time."
         case .timers: "Timers that a job keeps, by state."
         case .timerDelay: "How long the oldest of a job's waiting timers has been due."
@@ -79,6 +81,7 @@ package enum Metric: String, CaseIterable, Sendable {
         switch self {
         case .buildInfo: ["role", "version"]
         case .members: ["state"]
+        case .failures: ["activity"]
         case .troubles: ["tenant", "kind"]
         case .timers: ["tenant", "job", "state"]
         case .timerDelay: ["tenant", "job"]
@@ -94,7 +97,7 @@ package enum Metric: String, CaseIterable, Sendable {
 
     package var teller: Teller {
         switch self {
-        case .buildInfo, .revision, .members, .storeUp: .every
+        case .buildInfo, .revision, .members, .storeUp, .failures: .every
         case .troubles, .timers, .timerDelay, .requests: .master
         case .slots, .activeRuns, .endedRuns, .waitingCompletions, .endsLate, .sessionLost,
             .courierWakes, .jobs,

@@ -146,7 +146,7 @@ package struct Master: Sendable {
             group.addTask { await keepZones() }
             group.addTask { await parts.nodeWatch.run(parts) }
             group.addTask { await pruneLedger() }
-            group.addTask { await parts.compat.watchPings() }
+            group.addTask { await parts.compat.watchPings(under: parts.monitor) }
             group.addTask { await enforceDrainDeadlines() }
             group.addTask { await server.renewCertificates(by: parts.client, parts.gossip) }
             group.addTask {
@@ -167,38 +167,42 @@ package struct Master: Sendable {
     }
 
     private func enforceDrainDeadlines() async {
-        // A store that is away is asked again a moment later.
-        while (try? await Task.sleep(for: Self.patience)) != nil {
-            try? await parts.operations.enforceDrainDeadlines()
+        await parts.monitor.loop("drains", every: Self.patience) {
+            try await parts.operations.enforceDrainDeadlines()
         }
     }
 
     private func pruneLedger() async {
-        while (try? await Task.sleep(for: .seconds(300))) != nil {
-            do {
-                // The time that most members agree on: one wrong clock must not empty the log.
-                let now = parts.clock.now
-                try await parts.store.pruneLedger(at: now)
-                try await parts.store.pruneAudit(
-                    before: now.advanced(by: .zero - parts.api.auditAge)
-                )
-                try await parts.operations.tenancy.finishRemovals()
-            } catch {
-                parts.log.warning("prune.failed", ["error": "\(error)"])
-            }
+        await parts.monitor.loop("prune", every: .seconds(300), isSlow: true) {
+            // The time that most members agree on: one wrong clock must not empty the log.
+            let now = parts.clock.now
+            let steps: [() async throws -> Void] = [
+                { try await parts.store.pruneLedger(at: now) },
+                {
+                    try await parts.store.pruneAudit(
+                        before: now.advanced(by: .zero - parts.api.auditAge)
+                    )
+                },
+                { try await parts.operations.tenancy.finishRemovals() },
+            ]
+            try await steps.attemptEach { try await $0() }
         }
     }
 
     /// Has schedules go by time zone data that is installed while this master runs.
     private func keepZones() async {
         var keeper = ZoneKeeper(parts.zones)
-        while !Task.isCancelled {
+        await parts.monitor.loop(
+            "time-zones",
+            every: Self.patience,
+            isSlow: true,
+            startsAtOnce: true
+        ) {
             let former = parts.zones.release
             if keeper.look(found: ZoneInfoFiles.version, at: SystemClock.monotonic) {
                 await parts.upcoming.renewZones()
                 parts.log.info("tzdata.renewed", ["from": former, "to": parts.zones.release])
             }
-            try? await Task.sleep(for: Self.patience)
         }
     }
 

@@ -41,6 +41,7 @@ struct MasterParts: Sendable {
     let compat: CompatAPI
 
     var store: any LeaseStore { services.store }
+    var monitor: ActivityMonitor { services.monitor }
     var replica: Replica { services.replica }
     var feed: ChangeFeed { services.feed }
     var tailer: StoreTailer { services.tailer }

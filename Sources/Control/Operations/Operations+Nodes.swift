@@ -3,6 +3,7 @@
 internal import JobList
 internal import LockLease
 internal import Manifests
+internal import Platform
 package import Vocabulary
 
 extension Operations {
@@ -54,13 +55,13 @@ extension Operations {
     /// in the name of whoever set it.
     ///
     /// Any number of masters may do so at once: a run's first order counts.
-    package func enforceDrainDeadlines() async throws(Problem) {
-        for node in fleet.nodes {
+    package func enforceDrainDeadlines() async throws {
+        try await fleet.nodes.attemptEach { node in
             let key = NodeDocument.key(of: node)
             // The copy says where to look; the store says whether the drain still holds.
-            guard let seen = try? await editor.replica.record(key),
+            guard let seen = try await editor.replica.record(key),
                 NodeDocument.isDraining(seen.body)
-            else { continue }
+            else { return }
             var filter = RunFilter()
             (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
             let runs = try await ask { store async throws(StoreError) in
@@ -69,10 +70,10 @@ extension Operations {
             }
             guard !runs.isEmpty, let drain = try await editor.current(key),
                 NodeDocument.isDraining(drain.body)
-            else { continue }
+            else { return }
             let isOverdue = NodeDocument.deadline(drain.body).map { $0 <= clock.now } ?? false
             // A node hands its Pods on by itself.
-            for run in runs where run.kill == nil && !run.outlivesNode {
+            try await runs.filter { $0.kill == nil && !$0.outlivesNode }.attemptEach { run in
                 var caller = Caller(name: drain.author, tenant: run.name.tenant, role: .operator)
                 caller.source = AuditSource(name: drain.author, via: "drain of \(node)")
                 if case .approval? = await editor.replica.spec(of: run.key.job)?.task {

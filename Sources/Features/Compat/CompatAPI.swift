@@ -73,12 +73,10 @@ package struct CompatAPI: Sendable {
     }
 
     /// Gives a failed run to each job whose pings have stopped, until it is cancelled.
-    package func watchPings() async {
+    package func watchPings(under monitor: ActivityMonitor) async {
         guard endpoints[.ping] != nil else { return }
-        var place: String?
-        // A store that is away is asked again a moment later.
-        while (try? await Task.sleep(for: .milliseconds(place == nil ? 1_000 : 20))) != nil {
-            place = try? await member.operations.findSilentJobs(after: place)
+        await monitor.loop("pings", every: .seconds(1)) {
+            try await member.operations.findSilentJobs()
         }
     }
 }

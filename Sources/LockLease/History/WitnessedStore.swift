@@ -1,5 +1,6 @@
 // A store with somebody who watches that its history does not go back.
 
+package import Platform
 package import Vocabulary
 
 /// Any store, refused as soon as its history is behind what its ``HistoryWitness`` has seen.
@@ -10,14 +11,20 @@ package import Vocabulary
 package struct WitnessedStore: LeaseStore {
     private let store: any LeaseStore
     private let witness: HistoryWitness
+    private let monitor: ActivityMonitor?
 
-    package init(_ store: any LeaseStore, witness: HistoryWitness) {
+    /// `monitor` is told how each call fares.
+    package init(_ store: any LeaseStore, witness: HistoryWitness, monitor: ActivityMonitor? = nil)
+    {
+        self.monitor = monitor
         self.store = store
         self.witness = witness
     }
 
     /// Makes a call that changes nothing.
     private func reading<Answer>(
+        _ name: String = #function,
+        isSlow: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
         if witness.isInDoubt {
@@ -27,24 +34,35 @@ package struct WitnessedStore: LeaseStore {
                 if error.isOfReach { throw error }
             }
         }
-        return try await noticing(call)
+        return try await noticing(name, isSlow: isSlow, call)
     }
 
     /// Makes a call that a refused store must not answer.
     private func writing<Answer>(
+        _ name: String = #function,
+        isSlow: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
         if witness.isInDoubt { _ = try await look() }
         try witness.check()
-        return try await noticing(call)
+        return try await noticing(name, isSlow: isSlow, call)
     }
 
     private func noticing<Answer>(
+        _ name: String = #function,
+        isSlow: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
+        let ticket = monitor?.begin(.storeCall(name), isSlow: isSlow) ?? 0
         do throws(StoreError) {
-            return try await call(store)
+            if InjectedFault.isEnabled {
+                do { try await InjectedFault.check(name) } catch { throw .unavailable("\(error)") }
+            }
+            let answer = try await call(store)
+            monitor?.end(ticket)
+            return answer
         } catch {
+            monitor?.end(ticket, error: error.isFault ? "\(error)" : nil)
             if error.isOfReach { witness.doubt() }
             throw error
         }
@@ -52,7 +70,7 @@ package struct WitnessedStore: LeaseStore {
 
     private func look() async throws(StoreError) -> StoreIdentity {
         let view = witness.view
-        let identity = try await noticing { store async throws(StoreError) in
+        let identity = try await noticing("identify()") { store async throws(StoreError) in
             try await store.identify()
         }
         try witness.admit(HistoryMark(identity), since: view)
@@ -61,6 +79,16 @@ package struct WitnessedStore: LeaseStore {
 }
 
 extension StoreError {
+    /// Whether the store does not work, as opposed to refusing a request by its rules.
+    fileprivate var isFault: Bool {
+        switch self {
+        case .unavailable, .unknown, .full, .corrupt, .incompatible: true
+        case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
+            .historyRegressed, .anotherStore, .tooLarge, .ledgerChanged:
+            false
+        }
+    }
+
     /// Whether the store could not be reached, so that it may be another when it is back.
     fileprivate var isOfReach: Bool {
         switch self {
@@ -154,7 +182,7 @@ extension WitnessedStore {
     }
 
     package func examine() async throws(StoreError) -> [Reason] {
-        try await reading { store async throws(StoreError) in
+        try await reading(isSlow: true) { store async throws(StoreError) in
             try await store.examine()
         }
     }
@@ -394,7 +422,7 @@ extension WitnessedStore {
     }
 
     package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
-        try await writing { store async throws(StoreError) in
+        try await writing(isSlow: true) { store async throws(StoreError) in
             try await store.prune(retention)
         }
     }

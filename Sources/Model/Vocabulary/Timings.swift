@@ -15,6 +15,12 @@ package struct Timings: Equatable, Sendable {
     package var unrecordedEnds = Duration.seconds(10)
     /// How often a firing alert is sent to Alertmanager again, which forgets it otherwise.
     package var alertRefresh = Duration.seconds(60)
+    /// How long a background loop or a kind of call to the store may fail before that is reported.
+    package var failingActivity = Duration.seconds(20)
+    /// How often a member runs the checks of `rota doctor` on itself.
+    package var selfCheck = Duration.seconds(15)
+    /// How long work may be overdue before that is reported.
+    package var overdueWork = Duration.seconds(60)
 
     /// The values that clusters run with.
     package init() {}
@@ -33,6 +39,9 @@ package struct Timings: Equatable, Sendable {
             case "missing-node": missingNode = duration
             case "unrecorded-ends": unrecordedEnds = duration
             case "alert-refresh": alertRefresh = duration
+            case "failing-activity": failingActivity = duration
+            case "self-check": selfCheck = duration
+            case "overdue-work": overdueWork = duration
             default: return nil
             }
         }

@@ -22,6 +22,7 @@ enum NodeMetrics {
         page.add(.draining, while: status.isDraining)
         page.add(.revision, count: position.revision.sequence)
         page.add(.storeUp, while: isStoreUp)
+        page.addFailures(of: node.monitor)
         page.add(.sessionLost, while: await !node.dispatcher.isTrusted)
         page.add(.courierWakes, count: node.courierBell.wakes)
         await addRace(node, to: &page)

@@ -2,6 +2,7 @@
 
 internal import EtcdStore
 package import LockLease
+package import Platform
 internal import PostgresStore
 internal import SQLiteStore
 
@@ -17,7 +18,8 @@ internal import SQLiteStore
 package func openStore(
     _ url: String,
     isThere: Bool = false,
-    witness: HistoryWitness = HistoryWitness()
+    witness: HistoryWitness = HistoryWitness(),
+    monitor: ActivityMonitor? = nil
 ) throws(StoreError) -> any LeaseStore {
     var settings = SQLiteStoreSettings()
     settings.makesStore = !isThere
@@ -27,7 +29,7 @@ package func openStore(
         case .postgres(let url): try PostgresLeaseStore(url: url)
         case .etcd(let url): EtcdLeaseStore(try EtcdSettings(url: url))
         }
-    return WitnessedStore(store, witness: witness)
+    return WitnessedStore(store, witness: witness, monitor: monitor)
 }
 
 /// Copies the store that a `store:` setting names to the new file `target`.

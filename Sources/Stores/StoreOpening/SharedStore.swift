@@ -15,10 +15,11 @@ package enum SharedStore {
     package static func open(
         _ url: String,
         folder: String,
-        log: DaemonLog
+        log: DaemonLog,
+        monitor: ActivityMonitor? = nil
     ) async throws(StoreError) -> any LeaseStore {
         let witness = HistoryWitness(path: "\(folder)/history")
-        let store = try openStore(url, witness: witness)
+        let store = try openStore(url, witness: witness, monitor: monitor)
         do throws(StoreError) {
             let identity = try await store.identify()
             log.info("store.opened", ["id": identity.id, "head": "\(identity.head.revision)"])

@@ -33,6 +33,14 @@ package final class CheckReasons: Catalogue {
         [[{refuses}; it takes no new runs, since it would not keep tenants apart]]
         """
     )
+    package let loopFails = Sentence<String, String?>(
+        "check-loop-fails",
+        "its background work \"{name}\" [[keeps failing: {error}||does not finish]]"
+    )
+    package let storeCallFails = Sentence<String, String?>(
+        "check-store-call-fails",
+        "its \"{name}\" calls to the store [[keep failing: {error}||get no answer]]"
+    )
     package let logLimitReached = Sentence<Instant>(
         "check-log-limit-reached",
         "log-limit has removed logs that their jobs would have kept, last at {at}"

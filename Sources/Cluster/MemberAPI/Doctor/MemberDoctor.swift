@@ -6,8 +6,9 @@ internal import Fields
 internal import Gossip
 package import HTTPClient
 internal import HTTPService
-package import LockLease
 package import Membership
+internal import LockLease
+internal import Operations
 internal import Platform
 package import Vocabulary
 
@@ -23,28 +24,25 @@ package struct MemberDoctor: Sendable {
     private let settings: MemberSettings
     private let store: any LeaseStore
     private let gossip: GossipDriver
+    private let monitor: ActivityMonitor
     private let client: MemberClient
 
     package init(
         _ settings: MemberSettings,
-        store: any LeaseStore,
-        gossip: GossipDriver,
+        _ services: MemberServices,
         client: MemberClient
     ) {
         self.settings = settings
-        self.store = store
-        self.gossip = gossip
+        store = services.store
+        gossip = services.gossip
+        monitor = services.monitor
         self.client = client
     }
 
     /// The route that answers the findings of every member, and `more` of this one.
     package func route(_ more: @escaping @Sendable () async -> [Finding] = { [] }) -> Route {
         Route("GET", Self.path, .cluster) { _ in
-            async let ports = ports()
-            let own =
-                Finding.ofHost(folder: settings.dataFolder)
-                + Finding.certificates(client.certificates, at: SystemClock.wall)
-            let findings = await own + [Finding.store { store }] + more() + ports
+            let findings = await findings(callingOn: Self.peerLimit, more)
             return .json(HostFindingsView(findings.views(of: settings.name.text)).value)
         }
     }
@@ -57,11 +55,22 @@ package struct MemberDoctor: Sendable {
         return findings.isEmpty ? nil : findings
     }
 
-    private func ports() async -> [Finding] {
+    private func findings(
+        callingOn peerCount: Int,
+        _ more: () async -> [Finding]
+    ) async -> [Finding] {
+        async let ports = ports(of: peerCount)
+        let own =
+            Finding.ofHost(folder: settings.dataFolder)
+            + Finding.certificates(client.certificates, at: SystemClock.wall) + monitor.findings
+        return await own + [Finding.store { store }] + more() + ports
+    }
+
+    private func ports(of peerCount: Int) async -> [Finding] {
         let present = gossip.members.filter(\.isPresent)
         let ring =
             present.filter { $0.name > settings.name } + present.filter { $0.name < settings.name }
-        let peers = Array(ring.prefix(Self.peerLimit))
+        let peers = Array(ring.prefix(peerCount))
         let replies = await client.ask(peers, Endpoints.health().path, within: .seconds(5))
         let faults = peers.compactMap { peer -> Finding? in
             if case .failure(let error) = replies[peer.name] { return .unreached(peer.name, error) }

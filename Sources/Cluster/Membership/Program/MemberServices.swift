@@ -53,6 +53,7 @@ package struct MemberServices: Sendable {
     }
 
     package var store: any LeaseStore
+    package let monitor: ActivityMonitor
     package let replica: Replica
     package let feed: ChangeFeed
     package let tailer: StoreTailer
@@ -69,13 +70,15 @@ package struct MemberServices: Sendable {
     /// - Throws: The first thing that could not be opened, as a sentence.
     package static func open(
         _ plan: Plan,
-        openStore: (_ url: String, _ folder: String, DaemonLog) async throws -> any LeaseStore,
+        openStore: (_ url: String, _ folder: String, DaemonLog, ActivityMonitor) async throws ->
+            any LeaseStore,
         log: DaemonLog,
         onChange: @escaping @Sendable (GossipNews) -> Void
     ) async throws -> MemberServices {
         let folder = plan.member.dataFolder
         try FileStore.makePrivateFolder(folder)
-        let store = try await openStore(plan.member.storeURL, folder, log)
+        let monitor = ActivityMonitor(patience: plan.member.timings.failingActivity, log: log)
+        let store = try await openStore(plan.member.storeURL, folder, log, monitor)
         let replica = try Replica(ReplicaSettings(path: "\(folder)/list.db"))
         let feed = ChangeFeed(replica)
         let tailer = StoreTailer(store: store, list: replica, log: log)
@@ -93,6 +96,7 @@ package struct MemberServices: Sendable {
         )
         return MemberServices(
             store: store,
+            monitor: monitor,
             replica: replica,
             feed: feed,
             tailer: tailer,

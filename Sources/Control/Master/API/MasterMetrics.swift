@@ -25,6 +25,7 @@ enum MasterMetrics {
             page.add(.members, count: count, state)
         }
         page.add(.storeUp, while: await isStoreUp)
+        page.addFailures(of: master.monitor)
         troubles?.add(to: &page)
         for (method, status, count) in master.requests.all() {
             page.add(.requests, count: count, "\(status)", method)

@@ -18,12 +18,7 @@ struct DoctorRoutes: Sendable {
 
     var routes: [Route] {
         [
-            MemberDoctor(
-                master.settings,
-                store: master.store,
-                gossip: master.gossip,
-                client: master.client
-            ).route(),
+            master.doctor.route(),
             Route(Endpoints.checks, .clusterRole(.operator)) { _ in
                 var list = Listing<FindingView, Nothing>()
                 list.items = await findings()
@@ -116,4 +111,8 @@ struct DoctorRoutes: Sendable {
             return [.fail(.store, Reasons.checks.storeFailed("\(error)"), mend: mend)]
         }
     }
+}
+
+extension MasterParts {
+    var doctor: MemberDoctor { MemberDoctor(settings, services, client: client) }
 }

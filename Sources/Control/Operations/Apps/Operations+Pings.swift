@@ -5,6 +5,7 @@ internal import Documents
 internal import JobList
 package import LockLease
 internal import Manifests
+internal import Platform
 package import Vocabulary
 
 extension Operations {
@@ -47,16 +48,11 @@ extension Operations {
     /// Gives a failed run to each of the next 200 jobs that has gone down; any member may.
     ///
     /// - Returns: Where the next call goes on.
-    package func findSilentJobs(after key: String?) async throws(Problem) -> String? {
-        var range = LedgerRange(under: PingState.prefix)
-        range.after = key ?? range.after
-        let entries = try await ask { store async throws(StoreError) in
-            try await store.ledger(in: range, limit: 200)
-        }
-        for entry in entries {
+    package func findSilentJobs() async throws {
+        try await store.ledger(under: PingState.prefix).attemptEach { entry in
             let state = try? JSON.parse(entry.value)
             guard
-                let found = try? await editor.replica.record(
+                let found = try await editor.replica.record(
                     uid: UID(String(entry.key.dropFirst(PingState.prefix.count)))
                 ), let job = try? JobDocument.decodeBody(found.body),
                 case .ping(let task) = job.spec.task,
@@ -66,11 +62,14 @@ extension Operations {
                     zones: editor.zones,
                     at: clock.now
                 )
-            else { continue }
-            // A ping or another member may be faster.
-            try? await record(.silence(why), "", "", of: found, after: state)
+            else { return }
+            do throws(Problem) {
+                try await record(.silence(why), "", "", of: found, after: state)
+            } catch {
+                // A ping or another member may be faster, or the job may be busy or gone by now.
+                if error.kind.status >= 500, error != .overtaken { throw error }
+            }
         }
-        return entries.count == 200 ? entries.last?.key : nil
     }
 
     private func record(

@@ -4,6 +4,7 @@ internal import Documents
 internal import Gossip
 package import LockLease
 internal import Manifests
+internal import Platform
 package import Vocabulary
 
 /// Knows from the store alone which tenants there are, and keeps additions and removals apart.
@@ -138,7 +139,9 @@ package struct Tenancy: Sendable {
 
     /// Clears the ledger of the tenants whose removal has begun; any number of masters may.
     package func finishRemovals() async throws(Problem) {
-        for (name, stored) in try await ledger.values(under: LedgerKind.removal.prefix) {
+        try await ledger.values(under: LedgerKind.removal.prefix).attemptEach {
+            name,
+            stored async throws(Problem) in
             try await finishRemoval(of: name, stored: stored)
         }
     }

@@ -4,6 +4,7 @@ internal import API
 internal import Fields
 internal import LockLease
 internal import Manifests
+internal import Platform
 package import Vocabulary
 
 extension Operations {
@@ -15,13 +16,15 @@ extension Operations {
     /// - Complexity: One read of the store while no window has ended.
     package func catchUpWindows() async throws(Problem) {
         let ledger = Ledger(store)
-        for (name, stored) in try await ledger.values(under: LedgerKind.window.prefix) {
+        try await ledger.values(under: LedgerKind.window.prefix).attemptEach {
+            name,
+            stored async throws(Problem) in
             let window = MaintenanceWindow(lenient: stored)
-            guard window.plan.until <= clock.now else { continue }
+            guard window.plan.until <= clock.now else { return }
             // A restore brings the windows before their jobs.
             guard try await unfinishedRestore() == nil else { return }
             let rest = window.plan.catchesUp ? try await catchUp(window) : nil
-            guard rest != window else { continue }
+            guard rest != window else { return }
             do throws(Problem) {
                 let key = LedgerKind.window.key(name)
                 try await ledger.post(LedgerWrite.replace(key, stored, by: rest?.written))

@@ -1,0 +1,79 @@
+// A node's periodic work; each function goes on until its task is cancelled.
+
+internal import Gossip
+internal import JobList
+internal import LockLease
+internal import LogSink
+internal import Membership
+internal import Messages
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+extension NodeParts {
+    /// The first nodes by name look, so that the store's load does not grow with the fleet.
+    private static let windowKeepers = 3
+
+    /// Nodes catch up after windows, so that this needs no master.
+    func catchUpWindows() async {
+        await monitor.loop("windows", every: .seconds(5), isSlow: true) {
+            guard members.aliveNodes.count(where: { $0.name < name }) < Self.windowKeepers else {
+                return
+            }
+            try await operations.catchUpWindows()
+        }
+    }
+
+    /// Logs what the store's own health asks people to do.
+    func examineStore() async {
+        await monitor.loop("store-health", every: .seconds(60), isSlow: true, startsAtOnce: true) {
+            for warning in try await store.examine() {
+                log.warning("store.health", ["warning": warning.text])
+            }
+        }
+    }
+
+    func pruneLogs() async {
+        await monitor.loop("log-retention", every: settings.retention.interval, isSlow: true) {
+            let policy = settings.retention.policy(at: SystemClock.wall)
+            await runner.prune(policy)
+            _ = try await copies?.prune(at: policy.now, totalBytes: policy.totalBytes / 4) {
+                try await readableJobs($0).mapValues(\.name.tenant)
+            }
+            try await restoredLogs.prune(at: policy.now) {
+                try await readableJobs($0).mapValues(\.spec.keep.age)
+            }
+        }
+    }
+
+    func pruneStore() async {
+        await monitor.loop("prune", every: settings.retention.interval, isSlow: true) {
+            guard TailerChoice.includes(name, among: members.aliveNodes.map(\.name)) else { return }
+            // A full store takes no sums, and must be pruned all the more.
+            let steps: [() async throws -> Void] = [
+                { try await store.addUpRuns() }, { try await pruneRecords() },
+                { try await store.pruneTotals(at: SystemClock.wall) }, { try await pruneTimers() },
+            ]
+            try await steps.attemptEach { try await $0() }
+        }
+    }
+
+    private func pruneRecords() async throws(StoreError) {
+        let read = CourierRecord(try await store.ledger(MessageKeys.courier)).place.position
+        let rows = try await store.prune(store.retention(sparing: read, at: SystemClock.wall))
+        if rows > 0 { log.info("pruned", ["rows": "\(rows)"]) }
+    }
+
+    /// A job that has lost its timers keeps what they have left as long as any job would.
+    private func pruneTimers() async throws {
+        let jobs = try await readableJobs(Array(store.timerCensus().jobs.keys))
+        _ = try await store.pruneTimers { uid in
+            jobs[uid].map { ($0.spec.timers ?? TimerSpec()).keep }
+        }
+    }
+
+    /// A job that cannot be read is left out here, and has an incident of its own.
+    private func readableJobs(_ uids: [UID]) async throws -> [UID: JobDefinition] {
+        try await replica.definitions(of: uids).compactMapValues { try? $0.get() }
+    }
+}

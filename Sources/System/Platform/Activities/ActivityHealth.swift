@@ -1,0 +1,84 @@
+// Which of a member's activities keep failing, or do not finish.
+
+package import Vocabulary
+
+/// Something that a member does again and again.
+package enum Activity: Hashable, Comparable, Sendable {
+    case loop(String)
+    /// By the name of its method in the store's contract.
+    case storeCall(String)
+
+    package var name: String {
+        switch self {
+        case .loop(let name), .storeCall(let name): name
+        }
+    }
+}
+
+/// Tells lasting failures from passing ones; pure.
+package struct ActivityHealth: Sendable {
+    package enum Fault: Equatable, Sendable {
+        case failing(error: String)
+        case hanging
+    }
+
+    private struct Streak {
+        let first: MonotonicInstant
+        let last: MonotonicInstant
+        let error: String
+    }
+
+    /// A call to the store that nobody has repeated for this long no longer counts as failing.
+    private static let memory = Duration.seconds(15)
+
+    package private(set) var failureCounts: [Activity: Int] = [:]
+    private let patience: Duration
+    private var streaks: [Activity: Streak] = [:]
+    private var running: [Int: (activity: Activity, deadline: MonotonicInstant)] = [:]
+    private var tickets = 0
+
+    /// `patience`: How long an activity may fail. It may take twice as long to finish.
+    package init(patience: Duration) { self.patience = patience }
+
+    /// Returns the ticket for its end. `isSlow`: Its work grows with the data, so it gets 30 times as long.
+    package mutating func begin(_ activity: Activity, isSlow: Bool, at now: MonotonicInstant) -> Int
+    {
+        tickets += 1
+        running[tickets] = (activity, now.advanced(by: patience * (isSlow ? 60 : 2)))
+        return tickets
+    }
+
+    package mutating func end(_ ticket: Int, error: String?, at now: MonotonicInstant) {
+        guard let activity = running.removeValue(forKey: ticket)?.activity else { return }
+        guard let error else {
+            if !streaks.isEmpty { streaks[activity] = nil }
+            return
+        }
+        failureCounts[activity, default: 0] += 1
+        streaks[activity] = Streak(
+            first: streak(of: activity, at: now)?.first ?? now,
+            last: now,
+            error: error
+        )
+    }
+
+    package func faults(at now: MonotonicInstant) -> [Activity: Fault] {
+        var faults: [Activity: Fault] = [:]
+        for activity in streaks.keys {
+            guard let streak = streak(of: activity, at: now),
+                streak.first.duration(to: streak.last) >= patience
+            else { continue }
+            faults[activity] = .failing(error: streak.error)
+        }
+        for (activity, deadline) in running.values where deadline <= now {
+            faults[activity] = .hanging
+        }
+        return faults
+    }
+
+    private func streak(of activity: Activity, at now: MonotonicInstant) -> Streak? {
+        guard let streak = streaks[activity] else { return nil }
+        if case .storeCall = activity, streak.last.duration(to: now) > Self.memory { return nil }
+        return streak
+    }
+}

@@ -1,0 +1,91 @@
+// The one runner of a member's periodic work.
+
+package import Vocabulary
+internal import Synchronization
+
+/// Runs background loops, and keeps track of how they and the calls to the store fare.
+package final class ActivityMonitor: Sendable {
+    /// A loop that has failed is tried again after this long at most.
+    private static let retryInterval = Duration.seconds(10)
+    /// A loop that keeps failing is logged this often.
+    private static let logInterval = Duration.seconds(60)
+
+    private let health: Mutex<ActivityHealth>
+    private let log: DaemonLog
+
+    package init(patience: Duration, log: DaemonLog) {
+        health = Mutex(ActivityHealth(patience: patience))
+        self.log = log
+    }
+
+    package var faults: [Activity: ActivityHealth.Fault] {
+        health.withLock { $0.faults(at: SystemClock.monotonic) }
+    }
+
+    package var failureCounts: [Activity: Int] { health.withLock(\.failureCounts) }
+
+    /// See ``ActivityHealth/begin(_:isSlow:at:)``.
+    package func begin(_ activity: Activity, isSlow: Bool) -> Int {
+        health.withLock { $0.begin(activity, isSlow: isSlow, at: SystemClock.monotonic) }
+    }
+
+    package func end(_ ticket: Int, error: String? = nil) {
+        health.withLock { $0.end(ticket, error: error, at: SystemClock.monotonic) }
+    }
+
+    /// Calls `pass` after each `interval` until the task is cancelled; its errors are logged and counted.
+    ///
+    /// `isSlow`: Its work grows with the data. If it runs once a minute or less, it gets a
+    /// twentieth of the time at most.
+    package func loop(
+        _ name: String,
+        every interval: Duration,
+        isSlow: Bool = false,
+        startsAtOnce: Bool = false,
+        _ pass: () async throws -> Void
+    ) async {
+        var pause = startsAtOnce ? .zero : interval
+        var nextLog = SystemClock.monotonic
+        while await Task.pause(for: pause) {
+            let start = SystemClock.monotonic
+            let ticket = begin(.loop(name), isSlow: isSlow)
+            do {
+                try await InjectedFault.check(name)
+                try await pass()
+                end(ticket)
+                let isPaced = isSlow && interval >= .seconds(60)
+                pause = max(
+                    interval,
+                    isPaced ? start.duration(to: SystemClock.monotonic) * 20 : .zero
+                )
+            } catch {
+                end(ticket, error: "\(error)")
+                pause = min(interval, Self.retryInterval)
+                guard start >= nextLog, !Task.isCancelled else { continue }
+                nextLog = start.advanced(by: Self.logInterval)
+                log.warning("\(name).failed", ["error": "\(error)"])
+            }
+        }
+    }
+}
+
+extension Task<Never, Never> {
+    /// Sleeps, and returns `false` if the task was cancelled, which is the only error of a sleep.
+    @discardableResult
+    package static func pause(for duration: Duration) async -> Bool {
+        (try? await sleep(for: duration)) != nil
+    }
+}
+
+extension Sequence {
+    /// Calls `body` for every element, even after it has failed for one; then throws the first error.
+    package func attemptEach<Failure>(
+        _ body: (Element) async throws(Failure) -> Void
+    ) async throws(Failure) {
+        var first: Failure?
+        for element in self where !Task.isCancelled {
+            do { try await body(element) } catch { first = first ?? error }
+        }
+        if let first { throw first }
+    }
+}

@@ -1,0 +1,22 @@
+// How tests of real clusters make one activity fail or hang.
+
+internal import Vocabulary
+
+/// The failure of an ``Activity`` that a test has asked for.
+///
+/// `ROTA_TEST_FAULTS` names a folder. A file `NAME.fail` or `NAME.hang` in it takes effect until it
+/// is removed.
+package struct InjectedFault: Error, CustomStringConvertible {
+    private static let folder = ProcessVariables.value(of: "ROTA_TEST_FAULTS")
+
+    package static var isEnabled: Bool { folder != nil }
+
+    package var description: String { "ROTA_TEST_FAULTS makes it fail" }
+
+    package static func check(_ name: String) async throws(Self) {
+        guard let folder else { return }
+        while FileStore.exists("\(folder)/\(name).hang"), await Task.pause(for: .milliseconds(200))
+        {}
+        if FileStore.exists("\(folder)/\(name).fail") { throw Self() }
+    }
+}
