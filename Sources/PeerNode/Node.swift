@@ -94,6 +94,7 @@ package struct Node: Sendable {
             { await server.renewCertificates(by: parts.client, parts.gossip) },
             { await ServiceManager.report { await parts.statusLine() } },
             { await parts.keepStanding() },
+            { await parts.doctor.keepChecking { await parts.findings() } },
             { await parts.pruneLogs() },
             { await parts.pruneStore() },
             { await parts.copier?.run() },

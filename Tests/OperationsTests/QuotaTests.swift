@@ -282,23 +282,23 @@ extension Workshop {
     }
 
     @Test func `name a courier that records nothing, and to each its own omissions`() async throws {
-        func concerned(_ tenant: String?) async -> [String?] {
-            await operations.courierTroubles(of: tenant).map(\.tenant)
+        func concerned(_ tenant: String?) async throws -> [String?] {
+            try await operations.courierTroubles(of: tenant).map(\.tenant)
         }
-        #expect(await concerned("acme") == [])
+        #expect(try await concerned("acme") == [])
         workshop.clock.advance(by: .seconds(31))
-        #expect(await concerned("acme") == [nil])
+        #expect(try await concerned("acme") == [nil])
         var record = CourierRecord(nil)
         record.node = "n1"
         record.worked = workshop.clock.now
         record.note(omission: .relaying("something"), in: "other", at: workshop.clock.now)
         try await workshop.store.post([.put(MessageKeys.courier, record.bytes(turn: "1"))])
-        #expect(await concerned("acme") == [])
-        #expect(await concerned(nil) == ["other"])
+        #expect(try await concerned("acme") == [])
+        #expect(try await concerned(nil) == ["other"])
         workshop.clock.advance(by: .seconds(3_600))
-        #expect(await concerned("other") == [nil])
+        #expect(try await concerned("other") == [nil])
         // A courier of release 0.2.0 does not say when it has worked.
         try await workshop.store.post([.put(MessageKeys.courier, Array(#"{"node":"n1"}"#.utf8))])
-        #expect(await concerned(nil) == [])
+        #expect(try await concerned(nil) == [])
     }
 }

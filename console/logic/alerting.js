@@ -28,6 +28,7 @@ const kindTexts = () => ({
   'list-diverged': t`a member's jobs differ`,
   'disk-full': t`a disk is full`,
   'ends-late': t`ends are not recorded`,
+  'check-failed': t`a check of a member fails`,
   'store-trouble': t`the store fails`,
   'channel-trouble': t`a channel fails`,
   'member-trouble': t`a member is unwell`,

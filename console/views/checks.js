@@ -25,6 +25,7 @@ const checkTexts = () => ({
   certificate: t`Certificate`,
   session: t`Session`,
   runner: t`Runner`,
+  background: t`Background work`,
   cgroups: t`Control groups`,
   disk: t`Disk`,
   traces: t`Traces`,

@@ -145,6 +145,11 @@ package struct Master: Sendable {
             group.addTask { await follow() }
             group.addTask { await keepZones() }
             group.addTask { await parts.nodeWatch.run(parts) }
+            group.addTask {
+                await parts.doctor.keepChecking {
+                    await DoctorRoutes(master: parts).findingsOfOthers()
+                }
+            }
             group.addTask { await pruneLedger() }
             group.addTask { await parts.compat.watchPings(under: parts.monitor) }
             group.addTask { await enforceDrainDeadlines() }

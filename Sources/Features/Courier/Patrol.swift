@@ -44,6 +44,7 @@ struct Patrol {
         // Masters show those of the first tenant to all who have none of their own.
         let tenants = Set(alerts.rules.policies.keys).union([Tenancy.standard])
         alerts.saw(allowingForTheStore(members, alerts), for: tenants.sorted(), at: now)
+        alerts.saw(sight.failedChecks, of: members, for: tenants.sorted(), at: now)
         for failure in sight.failures { alerts.ended(failure) }
         for (id, subject) in sight.subjects { alerts.saw(subject, of: id, at: now) }
         for (run, job) in sight.runs { alerts.saw(open: run, of: job, at: now) }
@@ -230,7 +231,7 @@ extension AlertMachine {
     fileprivate mutating func saw(_ members: [Member], for tenants: [String], at now: Instant) {
         let known = Dictionary(members.map { ($0.name.text, $0) }) { $1 }
         // That gossip has forgotten a member does not make it well.
-        for topic in open.keys where topic.kind.subject == .member {
+        for topic in open.keys where topic.kind.subject == .member && topic.kind != .checkFailed {
             guard let member = known[topic.subject] else { continue }
             if member.state == .left {
                 close(topic, as: .deleted, at: now)
@@ -246,6 +247,45 @@ extension AlertMachine {
                     let topic = Incident.Topic(kind, member.name.text, in: tenant)
                     raise(Incident(topic, since: now, reason: reason.text), at: now)
                 }
+            }
+        }
+    }
+
+    /// Takes in all checks that fail; only the first tenant gets the details, which are the cluster's.
+    fileprivate mutating func saw(
+        _ checks: [FailedCheck],
+        of members: [Member],
+        for tenants: [String],
+        at now: Instant
+    ) {
+        let known = Dictionary(members.map { ($0.name.text, $0) }) { $1 }
+        let failing = Dictionary(grouping: checks, by: \.member.text)
+        for topic in open.keys where topic.kind == .checkFailed && failing[topic.subject] == nil {
+            if known[topic.subject]?.isPresent == true {
+                recover(topic, at: now)
+            } else {
+                close(topic, as: .ended, at: now)
+            }
+        }
+        // Checks also fail for what gossip tells sooner, and under kinds of its own.
+        let listed = Set(
+            open.keys.filter { $0.kind.subject == .member && $0.kind != .checkFailed }.map(
+                \.subject
+            )
+        )
+        for (name, failures) in failing where !listed.contains(name) && known[name]?.state != .left
+        {
+            var seen: Set<String> = []
+            let reasons = failures.filter { seen.insert($0.check).inserted }.map(\.reason)
+            let details = reasons.dropFirst().reduce(reasons[0]) { $0.adding(note: $1) }
+            for tenant in tenants {
+                let isFirst = tenant == Tenancy.standard
+                raise(
+                    Incident(.init(.checkFailed, name, in: tenant), since: now, reason: ""),
+                    saying: isFirst ? details : Reasons.incidents.checkFails(),
+                    causes: isFirst ? seen.sorted() : [],
+                    at: now
+                )
             }
         }
     }

@@ -46,6 +46,7 @@ struct PatrolRound: Sendable {
     ) async throws -> Sight {
         var sight = Sight()
         for incident in incidents { sight.subjects[incident.id] = try await subject(of: incident) }
+        sight.failedChecks = try await host.store.failedChecks(at: SystemClock.wall)
         var filter = RunFilter()
         filter.states = [.open]
         filter.before = lastRun

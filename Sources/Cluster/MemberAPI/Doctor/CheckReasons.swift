@@ -33,6 +33,7 @@ package final class CheckReasons: Catalogue {
         [[{refuses}; it takes no new runs, since it would not keep tenants apart]]
         """
     )
+    package let toFix = Sentence<Reason>("check-to-fix", "try: {advice}")
     package let loopFails = Sentence<String, String?>(
         "check-loop-fails",
         "its background work \"{name}\" [[keeps failing: {error}||does not finish]]"

@@ -26,6 +26,8 @@ package struct Finding: Equatable, Sendable {
     package let status: FindingView.Status
     fileprivate let reason: Reason
     fileprivate let remedy: Reason
+    /// The member at fault, if that is not the one that has made the check.
+    private(set) var subject: NodeName?
 
     package var detail: String { reason.text }
     /// What to type, on the member's host; empty if all is well.
@@ -49,6 +51,23 @@ package struct Finding: Equatable, Sendable {
         mend: some FindingWords
     ) -> Self {
         Self(check: check, status: .fail, reason: detail.asReason, remedy: mend.asReason)
+    }
+
+    package func about(_ member: NodeName) -> Self {
+        var finding = self
+        finding.subject = member
+        return finding
+    }
+
+    /// As the list of problems takes it from the member `me`; `nil` unless it has failed.
+    func failure(foundBy me: NodeName) -> FailedCheck? {
+        guard status == .fail else { return nil }
+        let advice = Reasons.checks.toFix((Self.isInImage ? forImage : self).remedy)
+        return FailedCheck(
+            of: subject ?? me,
+            check: check.rawValue,
+            reason: reason.adding(note: advice)
+        )
     }
 
     /// Whether this program runs in one of Rota's images.

@@ -47,6 +47,28 @@ package struct MemberDoctor: Sendable {
         }
     }
 
+    /// Repeats these checks and `more` until cancelled, and reports those that fail twice in a row.
+    package func keepChecking(_ more: () async -> [Finding]) async {
+        var suspects: [FailedCheck] = []
+        // A former life of this member may have left a report.
+        var hasReport = true
+        await monitor.loop("self-check", every: settings.timings.selfCheck) {
+            let failures = await findings(callingOn: 2, more).compactMap {
+                $0.failure(foundBy: settings.name)
+            }
+            let former = exchange(&suspects, with: [])
+            let lasting = failures.filter { failure in
+                former.contains { $0.member == failure.member && $0.check == failure.check }
+            }
+            guard hasReport || !failures.isEmpty else { return }
+            hasReport = true
+            // If this throws, the round does not count: an outage of the store is reported by itself.
+            try await store.report(lasting, by: settings.name, at: SystemClock.wall)
+            hasReport = !lasting.isEmpty
+            suspects = failures
+        }
+    }
+
     /// The findings in an answer of ``route(_:)``; `nil` if it is none.
     package static func findings(in answer: HTTPAnswer) -> [Written<FindingView>]? {
         guard answer.status == 200, let document = try? JSON.parse(answer.body) else { return nil }
@@ -73,7 +95,9 @@ package struct MemberDoctor: Sendable {
         let peers = Array(ring.prefix(peerCount))
         let replies = await client.ask(peers, Endpoints.health().path, within: .seconds(5))
         let faults = peers.compactMap { peer -> Finding? in
-            if case .failure(let error) = replies[peer.name] { return .unreached(peer.name, error) }
+            if case .failure(let error) = replies[peer.name] {
+                return .unreached(peer.name, error).about(peer.name)
+            }
             guard peer.state == .suspect else { return nil }
             return .warn(
                 .ports,

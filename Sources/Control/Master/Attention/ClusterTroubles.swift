@@ -19,7 +19,7 @@ struct ClusterTroubles {
         self.tenant = tenant
     }
 
-    func entries() async -> [TroubleList.Entry] {
+    func entries() async throws(Problem) -> [TroubleList.Entry] {
         var entries = await members()
         if let trouble = master.nodeWatch.trouble {
             let view = AttentionView(.member, trouble, hint: "rota node list")
@@ -35,7 +35,7 @@ struct ClusterTroubles {
             entries.append(entry(.restore, "restore", view))
         }
         // That there is no courier without a node goes without saying.
-        for trouble in await master.courierTroubles(of: tenant)
+        for trouble in try await master.courierTroubles(of: tenant)
         where trouble.tenant != nil || master.nodeWatch.trouble == nil {
             let view = AttentionView(.messages, trouble.what, hint: trouble.hint)
             entries.append(
@@ -85,7 +85,7 @@ extension AttentionView {
 
 extension MasterParts {
     /// What keeps alerts and messages from `tenant`, or from anybody.
-    func courierTroubles(of tenant: String?) async -> [CourierTrouble] {
-        await operations.courierTroubles(of: tenant, nodesSince: nodeWatch.aliveSince)
+    func courierTroubles(of tenant: String?) async throws(Problem) -> [CourierTrouble] {
+        try await operations.courierTroubles(of: tenant, nodesSince: nodeWatch.aliveSince)
     }
 }

@@ -44,8 +44,8 @@ struct TroubleList {
         let now = master.clock.now
         let stored = try await log.incidents(in: nil)
         var alerts = AlertMachine(stored.filter { tenant ?? $0.topic.tenant == $0.topic.tenant })
-        var seen = await ClusterTroubles(master, tenant: tenant).entries()
-        seen += Self.forgottenMembers(among: stored, besides: seen, for: tenant)
+        var seen = try await ClusterTroubles(master, tenant: tenant).entries()
+        seen += Self.storedMemberTroubles(among: stored, besides: seen, for: tenant)
         var filter = RunFilter()
         filter.tenant = tenant
         let open = Dictionary(grouping: try await master.openRuns(filter), by: \.name.tenant)
@@ -101,8 +101,8 @@ struct TroubleList {
         return entries
     }
 
-    /// The members that the courier knows to be down and gossip here has forgotten.
-    private static func forgottenMembers(
+    /// What only the courier knows of members: failed checks, and deaths that gossip here has forgotten.
+    private static func storedMemberTroubles(
         among stored: [Incident],
         besides seen: [Entry],
         for tenant: String?
@@ -110,12 +110,16 @@ struct TroubleList {
         guard let tenant, tenant != Tenancy.standard else { return [] }
         let topics = Set(seen.map(\.incident.topic))
         return stored.compactMap { incident in
-            let topic = Incident.Topic(.nodeDown, incident.topic.subject, in: tenant)
-            guard incident.topic == .init(.nodeDown, topic.subject, in: Tenancy.standard),
+            let topic = Incident.Topic(incident.topic.kind, incident.topic.subject, in: tenant)
+            guard [.nodeDown, .checkFailed].contains(topic.kind),
+                incident.topic.tenant == Tenancy.standard,
                 incident.isListed, incident.wellSince == nil, !topics.contains(topic)
             else { return nil }
-            // Who was told is that tenant's own business.
-            return Entry(topic, Entry(incident, run: nil).view, since: incident.since)
+            // Who was told, and the details of a check, are that tenant's own business.
+            let reason =
+                topic.kind == .checkFailed ? Reasons.incidents.checkFails() : incident.reason
+            let own = Incident(topic, since: incident.since, reason: reason.text)
+            return Entry(topic, Entry(own, run: nil).view, since: incident.since)
         }
     }
 

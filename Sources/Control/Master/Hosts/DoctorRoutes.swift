@@ -14,6 +14,8 @@ internal import Vocabulary
 
 /// `GET /v1/cluster/checks`: what this master sees, and what every member finds by itself.
 struct DoctorRoutes: Sendable {
+    private static let storeAdvice = "rota-master store show"
+
     let master: MasterParts
 
     var routes: [Route] {
@@ -27,6 +29,35 @@ struct DoctorRoutes: Sendable {
         ]
     }
 
+    /// What a master finds without asking members, who check themselves.
+    func findingsOfOthers() async -> [Finding] {
+        let members = await master.listedMembers()
+        let sight = await MemberSight(master)
+        let compared = members.filter(\.isPresent).flatMap { member in
+            FleetFindings.of(
+                member,
+                clockOffset: sight.clockOffset(of: member),
+                lag: sight.lag(of: member)
+            )
+            .map { $0.about(member.name) }
+        }
+        return await compared
+            + askingStore {
+                try await FleetFindings.unheard(racingNodes(), among: members) + storeDisk()
+            }
+    }
+
+    private func racingNodes() async throws(StoreError) -> [NodeName] {
+        try await master.store.sessions().filter(\.isLive).map(\.node.name)
+    }
+
+    /// A read that has failed is a finding, and never counts as nothing found.
+    private func askingStore(_ find: () async throws -> [Finding]) async -> [Finding] {
+        do { return try await find() } catch {
+            return [.fail(.store, Reasons.checks.storeFailed("\(error)"), mend: Self.storeAdvice)]
+        }
+    }
+
     private func findings() async -> [Written<FindingView>] {
         let members = await master.listedMembers()
         async let asked = master.client.ask(
@@ -35,12 +66,12 @@ struct DoctorRoutes: Sendable {
             within: MemberDoctor.patience
         )
         let sight = await MemberSight(master)
-        let sessions = (try? await master.store.sessions()) ?? []
-        var items =
-            (FleetFindings.of(members, racing: sessions.filter(\.isLive).map(\.node.name))
-            + (await store())).views(of: "")
-        items += await master.courierTroubles(of: nil).map(Finding.of).views(of: "")
-        items += await alerting().views(of: "")
+        var racing: [NodeName] = []
+        let stored = await askingStore {
+            racing = try await racingNodes()
+            return try await store() + master.courierTroubles(of: nil).map(Finding.of) + alerting()
+        }
+        var items = (FleetFindings.of(members, racing: racing) + stored).views(of: "")
         if let restore = await master.operations.restoreTrouble() {
             items += [Finding.warn(.store, restore.reason, mend: restore.hint)].views(of: "")
         }
@@ -72,9 +103,9 @@ struct DoctorRoutes: Sendable {
         return items
     }
 
-    /// What keeps people from hearing of trouble; a store that does not answer is found by itself.
-    private func alerting() async -> [Finding] {
-        let incidents = (try? await master.operations.messages.incidents(in: nil)) ?? []
+    /// What keeps people from hearing of trouble.
+    private func alerting() async throws -> [Finding] {
+        let incidents = try await master.operations.messages.incidents(in: nil)
         let refusing = incidents.filter { $0.isListed && $0.topic.kind == .channelTrouble }.map {
             Finding.of(
                 CourierTrouble(
@@ -84,7 +115,7 @@ struct DoctorRoutes: Sendable {
                 )
             )
         }
-        let outdated = (try? await master.replica.messageRules(of: nil).outdatedTenants) ?? []
+        let outdated = try await master.replica.messageRules(of: nil).outdatedTenants
         return refusing
             + outdated.map {
                 .warn(
@@ -95,21 +126,19 @@ struct DoctorRoutes: Sendable {
             }
     }
 
-    private func store() async -> [Finding] {
-        let mend = "rota-master store show"
-        do {
-            var findings = try await master.store.examine().map {
-                Finding.warn(.store, $0, mend: mend)
-            }
-            if case .sqlite(let path) = try StoreURL(master.settings.storeURL),
-                let (free, total) = DiskRoom.bytes(at: path)
-            {
-                findings += [Finding.disk(path, free: free, of: total)].filter { $0.status != .ok }
-            }
-            return findings.isEmpty ? [.ok(.store, "the store reports no trouble")] : findings
-        } catch {
-            return [.fail(.store, Reasons.checks.storeFailed("\(error)"), mend: mend)]
-        }
+    private func store() async throws -> [Finding] {
+        let findings =
+            try await master.store.examine().map {
+                Finding.warn(.store, $0, mend: Self.storeAdvice)
+            } + storeDisk()
+        return findings.isEmpty ? [.ok(.store, "the store reports no trouble")] : findings
+    }
+
+    private func storeDisk() throws -> [Finding] {
+        guard case .sqlite(let path) = try StoreURL(master.settings.storeURL),
+            let (free, total) = DiskRoom.bytes(at: path)
+        else { return [] }
+        return [Finding.disk(path, free: free, of: total)].filter { $0.status != .ok }
     }
 }
 

@@ -32,16 +32,15 @@ enum FleetFindings {
                 )
             )
         }
-        for name in racing where !members.contains(where: { $0.name == name }) {
-            findings.append(
-                .fail(
-                    .ports,
-                    Reasons.checks.gossipUnheard(name),
-                    mend: Reasons.checks.openGossip()
-                )
-            )
+        return findings + unheard(racing, among: members)
+    }
+
+    /// The nodes that have a session, and that gossip does not know.
+    static func unheard(_ racing: [NodeName], among members: [Member]) -> [Finding] {
+        racing.filter { name in !members.contains { $0.name == name } }.map {
+            .fail(.ports, Reasons.checks.gossipUnheard($0), mend: Reasons.checks.openGossip())
+                .about($0)
         }
-        return findings
     }
 
     private static func agreement(

@@ -45,9 +45,7 @@ extension Operations {
         }
     }
 
-    /// Gives a failed run to each of the next 200 jobs that has gone down; any member may.
-    ///
-    /// - Returns: Where the next call goes on.
+    /// Gives a failed run to each job whose pings have stopped; any member may.
     package func findSilentJobs() async throws {
         try await store.ledger(under: PingState.prefix).attemptEach { entry in
             let state = try? JSON.parse(entry.value)

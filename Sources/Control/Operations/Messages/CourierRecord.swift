@@ -214,20 +214,23 @@ package struct CourierTrouble: Equatable, Sendable {
 }
 
 extension Operations {
-    /// The troubles that concern `tenant`, or anybody; none while the store does not answer.
+    /// The troubles that concern `tenant`, or anybody.
     ///
     /// They are read from the age of the courier's record, since one that cannot commit cannot say
     /// so either. `nodesSince`: Since when some node has been alive, if one is.
     package func courierTroubles(
         of tenant: String?,
         nodesSince: Instant? = nil
-    ) async -> [CourierTrouble] {
-        let channels = try? await editor.replica.page(of: .channel, in: nil, after: nil, limit: 1)
-        guard let stored = try? await store.ledger(keys: [MessageKeys.courier]) else { return [] }
-        let record = CourierRecord(stored[MessageKeys.courier])
+    ) async throws(Problem) -> [CourierTrouble] {
+        let channels = try await editor.replica.page(of: .channel, in: nil, after: nil, limit: 1)
+        let record = CourierRecord(
+            try await ask { store async throws(StoreError) in
+                try await store.ledger(MessageKeys.courier)
+            }
+        )
         // Nodes of 0.2.0 have a courier only where there is a channel.
-        let needed = [channels?.first?.createdAt, nodesSince].compactMap(\.self).max()
-        guard let needed, channels?.first != nil || record.worked != nil else { return [] }
+        let needed = [channels.first?.createdAt, nodesSince].compactMap(\.self).max()
+        guard let needed, channels.first != nil || record.worked != nil else { return [] }
         return record.troubles(since: needed, at: clock.now)
             .filter { tenant == nil || $0.tenant == nil || $0.tenant == tenant }
     }

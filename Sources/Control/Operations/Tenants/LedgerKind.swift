@@ -62,6 +62,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case totalsMark = "local/totals"
     case acceptance = "local/accepted"
     case courier = "local/courier"
+    case failedChecks = "local/failed-checks/"
     case request = "local/request/"
     case expiry = "expiry/"
     /// Is there for a moment, while a restore tries how much the store takes.
@@ -109,7 +110,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         // A tenant that has users or tokens is not removed.
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .courier,
-            .request, .expiry, .userTurn, .sizeProbe, .acceptance:
+            .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks:
             .cluster
         }
     }

@@ -108,6 +108,33 @@ package struct AlertMachine: Sendable {
         changed[incident.id] = topic.tenant
     }
 
+    /// The same for a problem that can have several `causes`; each new one is sent as a new alert.
+    package mutating func raise(
+        _ incident: Incident,
+        saying reason: Reason,
+        causes: [String],
+        at now: Instant
+    ) {
+        var incident = incident
+        incident.facts[Incident.reasonFact] = reason.text.cut(to: 600)
+        incident.codedReason = reason.asValue
+        let former = self[incident.topic]
+        raise(incident, at: now)
+        let new = Set(causes).subtracting(former?.causes ?? []).sorted()
+        func update(_ known: inout Incident) {
+            known.facts = incident.facts
+            known.codedReason = incident.codedReason
+            // An incident of 0.3.0 does not say which causes it was sent for.
+            if !new.isEmpty, !known.causes.isEmpty { known.progress = [:] }
+            known.causes += new
+        }
+        if !new.isEmpty {
+            change(incident.topic, update)
+        } else if former?.facts != incident.facts {
+            noteRepetition(of: incident.topic, update)
+        }
+    }
+
     private mutating func relapse(_ incident: Incident, facts: [String: String], at now: Instant) {
         incidents[incident.id]?.last = max(now, incident.last)
         guard let wellSince = incident.wellSince else { return }

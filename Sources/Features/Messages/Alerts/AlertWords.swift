@@ -59,6 +59,7 @@ package struct AlertWords {
         case .noWorker: say("NO WORKER", "无 Worker")
         case .diskFull: say("DISK FULL", "磁盘已满")
         case .endsLate: say("ENDS LATE", "结束未记录")
+        case .checkFailed: say("CHECK FAILED", "检查未通过")
         case .channelTrouble: say("CHANNEL TROUBLE", "渠道故障")
         case .succeeded: say("SUCCEEDED", "成功")
         case .killed: say("KILLED", "已终止")

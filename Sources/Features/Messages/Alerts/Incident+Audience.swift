@@ -9,7 +9,9 @@ extension Incident {
     package static let audienceBytes = 128 << 10
 
     /// About as many bytes as it takes in a commit.
-    var size: Int { 1_000 + audienceSize + untold.reduce(0) { $0 + $1.size } }
+    var size: Int {
+        (codedReason == nil ? 1_000 : 3_000) + audienceSize + untold.reduce(0) { $0 + $1.size }
+    }
 
     /// Whether messages about it are owed, whatever policies and silences say by now.
     var owesMessages: Bool { closed != nil || !untold.isEmpty }

@@ -19,6 +19,8 @@ extension Incident {
         case listDiverged = "list-diverged"
         case diskFull = "disk-full"
         case endsLate = "ends-late"
+        /// A check of `rota doctor` keeps failing for a member.
+        case checkFailed = "check-failed"
         case storeTrouble = "store-trouble"
         case channelTrouble = "channel-trouble"
         /// No troubles, but a policy may ask to hear of them.
@@ -49,7 +51,7 @@ extension Incident.Kind {
         case .noWorker: .app
         case .channelTrouble: .channel
         case .nodeDown, .runnerSilent, .sessionLost, .clockOff, .listDiverged, .diskFull, .endsLate,
-            .memberTrouble:
+            .checkFailed, .memberTrouble:
             .member
         case .storeTrouble, .courierTrouble, .valueMissing, .restore: .cluster
         }
@@ -61,9 +63,12 @@ extension Incident.Kind {
     package var isOfJob: Bool { subject == .job }
     package var isTrouble: Bool { self != .succeeded && self != .killed }
 
-    /// Whether the courier can find it; the others only a master sees, when it is asked.
+    /// The kind by which a policy that does not name this one still asks for it.
+    var impliedBy: Self? { [.timers: .failed, .checkFailed: .nodeDown][self] }
+
+    /// Only a master sees some of the others. The rest are implied, which covers policies of 0.3.0.
     private var isTold: Bool {
-        ![.memberTrouble, .courierTrouble, .valueMissing, .restore].contains(self)
+        ![.checkFailed, .memberTrouble, .courierTrouble, .valueMissing, .restore].contains(self)
     }
 
     /// Whether no work is lost yet.

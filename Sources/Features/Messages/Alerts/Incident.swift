@@ -65,6 +65,10 @@ package struct Incident: Equatable, Sendable {
     package private(set) var since: Instant
     /// What templates can print of its last occurrence.
     package var facts: [String: String]
+    /// Its reason with code and values; `nil` if only the sentence among its facts is stored.
+    var codedReason: Value?
+    /// The causes that it has had, each of which was worth an alert.
+    var causes: [String] = []
     package var labels: [String] = []
     /// How often it has occurred in a row.
     package var count = 1
@@ -216,6 +220,8 @@ extension Incident: Document {
         Field("paused", \.isPaused, .flag, help: "Whether its job is paused."),
         Field("cause", \.cause, .document(defaults: .blank), help: "What explains it."),
         Field("failures", \.failures, .map(of: .anyInteger, count: .max), help: "By schedule."),
+        Field("coded", \.codedReason, .data, help: "Its reason, with code and values."),
+        Field("causes", \.causes, .anyTexts, help: "Those that it has had."),
         Field("recalls", \.recalls, .anyInteger, help: "How often it was told again."),
         Field("acknowledged", \.isAcknowledged, .flag, help: "Whether tools were told so."),
     ]

@@ -81,6 +81,10 @@ package final class IncidentReasons: Catalogue {
         "ends-late",
         "runs have ended on it, and the store does not record that"
     )
+    package let checkFails = PlainSentence(
+        "check-fails",
+        "a check fails; an operator of the cluster sees which with rota doctor"
+    )
     package let sessionUnrenewed = PlainSentence(
         "session-unrenewed",
         "the store does not renew its session, so it starts no run"
@@ -120,5 +124,8 @@ extension Incident {
     private static let reasons = StoredSentences(of: Reasons.incidents)
 
     /// Why it is open, with a code; how a run has ended is relayed.
-    package var reason: Reason { Self.reasons.reason(saying: facts[Self.reasonFact] ?? "") }
+    package var reason: Reason {
+        codedReason.flatMap(Reason.init(decoding:))
+            ?? Self.reasons.reason(saying: facts[Self.reasonFact] ?? "")
+    }
 }

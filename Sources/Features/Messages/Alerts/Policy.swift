@@ -34,8 +34,7 @@ package struct Policy: Sendable {
     /// Whether `incident` is its business, and has lasted long enough to be one.
     package func wants(_ incident: Incident, at now: Instant) -> Bool {
         let topic = incident.topic
-        // Who wants to hear of failed runs would not want to miss those of timers.
-        guard kinds.contains(topic.kind) || topic.kind == .timers && kinds.contains(.failed) else {
+        guard kinds.contains(topic.kind) || topic.kind.impliedBy.map(kinds.contains) == true else {
             return false
         }
         guard topic.kind.isOfJob else { return true }

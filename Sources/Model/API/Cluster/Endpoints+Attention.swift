@@ -78,7 +78,7 @@ package struct AttentionView: Payload {
                 case .timers: .timers
                 case .noWorker: .worker
                 case .nodeDown, .runnerSilent, .sessionLost, .clockOff, .listDiverged, .diskFull,
-                    .endsLate,
+                    .endsLate, .checkFailed,
                     .memberTrouble:
                     .member
                 case .storeTrouble: .store

@@ -1,0 +1,54 @@
+// What members leave in the ledger when a check of `rota doctor` keeps failing.
+
+package import LockLease
+package import Vocabulary
+internal import Documents
+
+/// A check that fails for one member.
+package struct FailedCheck: Equatable, Sendable {
+    /// The member at fault, which need not be the one that has made the check.
+    package let member: NodeName
+    /// Its name in `rota doctor`.
+    package let check: String
+    package let reason: Reason
+
+    package init(of member: NodeName, check: String, reason: Reason) {
+        self.member = member
+        self.check = check
+        self.reason = reason
+    }
+}
+
+extension LeaseStore {
+    /// Replaces the report of `member`, which has to repeat it for as long as it holds.
+    package func report(
+        _ failures: [FailedCheck],
+        by member: NodeName,
+        at now: Instant
+    ) async throws(StoreError) {
+        let key = LedgerKind.failedChecks.key(member.text)
+        let items = failures.prefix(20).map { failure -> Value in
+            [
+                "member": .string(failure.member.text), "check": .string(failure.check),
+                "reason": failure.reason.asValue,
+            ]
+        }
+        let report: Value = ["at": .integer(now.unixMilliseconds), "items": .array(items)]
+        try await post([items.isEmpty ? .remove(key) : .put(key, JSON.bytes(report))])
+    }
+
+    /// What members have reported in the last three minutes; older reports are of members that are gone.
+    package func failedChecks(at now: Instant) async throws(Problem) -> [FailedCheck] {
+        let oldest = now.advanced(by: .seconds(-180)).unixMilliseconds
+        return try await Ledger(self).values(under: LedgerKind.failedChecks.prefix)
+            .filter { $0.value["at"]?.integer ?? 0 > oldest }.flatMap { $0.value.items("items") }
+            .map { item in
+                let reason = item["reason"].flatMap(Reason.init(decoding:)) ?? .relaying("")
+                return FailedCheck(
+                    of: NodeName(item.text("member")),
+                    check: item.text("check"),
+                    reason: reason
+                )
+            }
+    }
+}
