@@ -226,8 +226,8 @@ let package = Package(
             "Verdicts",
             in: .control,
             on: [
-                "API", "CronEval", "Gossip", "LockLease", "Manifests", "Membership", "Operations",
-                "Vocabulary",
+                "API", "CronEval", "Gossip", "JobList", "LockLease", "Manifests", "Membership",
+                "Operations", "Vocabulary",
             ]
         ),
         module(

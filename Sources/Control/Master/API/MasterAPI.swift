@@ -8,6 +8,7 @@ internal import HTTPService
 internal import MemberAPI
 internal import Operations
 internal import Synchronization
+internal import Verdicts
 
 /// Puts the routes of all resources together.
 enum MasterAPI {

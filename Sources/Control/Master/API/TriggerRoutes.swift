@@ -91,6 +91,15 @@ struct TriggerRoutes: Sendable {
 }
 
 extension HindranceSight {
+    init(_ master: MasterParts) {
+        self.init(
+            store: master.store,
+            replica: master.replica,
+            editor: master.editor,
+            members: master.members
+        )
+    }
+
     /// `trigger` with what it waits for; `isDue`: whether the store would let a node claim it.
     mutating func view(
         of trigger: Trigger,

@@ -6,6 +6,7 @@ internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Operations
+internal import Verdicts
 internal import Vocabulary
 
 extension MasterParts {

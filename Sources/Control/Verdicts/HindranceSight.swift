@@ -1,30 +1,36 @@
-// What holds up the starts of jobs, as this master sees pools, quotas and nodes.
+// What holds up the starts of jobs, as this member sees pools, quotas and nodes.
 
+package import Gossip
+package import JobList
+package import LockLease
+package import Operations
+package import Vocabulary
 internal import API
-internal import JobList
-internal import LockLease
 internal import Manifests
-internal import MemberAPI
-internal import Membership
-internal import Operations
-internal import Verdicts
-internal import Vocabulary
 
 /// Finds the hindrances of many jobs, and looks at each job, pool and tenant once.
-struct HindranceSight {
-    private let master: MasterParts
+package struct HindranceSight {
+    private let store: any LeaseStore
+    private let replica: Replica
+    private let editor: Editor
+    private let members: [Member]
     private var jobs: [ObjectKey: (uid: UID, job: Job)] = [:]
     private var ofJobs: [ObjectKey: Hindrance?] = [:]
     private var ofPools: [ObjectKey: Hindrance?] = [:]
+    /// By tenant, the job of each open run.
+    private var openRuns: [String: [ObjectKey]] = [:]
     private var idle: [UID: Bool] = [:]
     private var ofTenants: [String: Hindrance?] = [:]
 
-    init(_ master: MasterParts) {
-        self.master = master
+    package init(store: any LeaseStore, replica: Replica, editor: Editor, members: [Member]) {
+        self.store = store
+        self.replica = replica
+        self.editor = editor
+        self.members = members
     }
 
     /// What keeps all nodes from the job; `nil` also for one that is gone or cannot be read.
-    mutating func hindrance(of job: ObjectKey) async throws(Problem) -> Hindrance? {
+    package mutating func hindrance(of job: ObjectKey) async throws(Problem) -> Hindrance? {
         if let known = ofJobs[job] { return known }
         let found = try await find(job)
         ofJobs[job] = .some(found)
@@ -32,9 +38,9 @@ struct HindranceSight {
     }
 
     /// What the timers of a job wait for that are due.
-    mutating func wait(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason? {
+    package mutating func wait(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason? {
         guard let job = await job(key)?.job else { return nil }
-        if job.isPaused(at: later ?? master.clock.now) { return Reasons.waits.awaitsResume() }
+        if job.isPaused(at: later ?? editor.clock.now) { return Reasons.waits.awaitsResume() }
         // Of a time to come only the pauses are known.
         guard later == nil else { return nil }
         if let full = try? await timerShare(of: key.tenant) { return full }
@@ -43,26 +49,26 @@ struct HindranceSight {
     }
 
     /// Whether a start that the store does not offer yet has only other starts before it.
-    mutating func isNextInLine(_ trigger: Trigger) async throws(Problem) -> Bool {
+    package mutating func isNextInLine(_ trigger: Trigger) async throws(Problem) -> Bool {
         if case .backfill = trigger.cause { return false }
-        guard trigger.notBefore <= master.clock.now else { return false }
+        guard trigger.notBefore <= editor.clock.now else { return false }
         return try await isIdle(trigger.key.job)
     }
 
-    private mutating func isIdle(_ job: UID) async throws(Problem) -> Bool {
+    package mutating func isIdle(_ job: UID) async throws(Problem) -> Bool {
         if let known = idle[job] { return known }
         var filter = RunFilter()
         filter.job = job
         filter.states = [.open]
         filter.limit = 1
-        let found = try await master.runs(filter).isEmpty
+        let found = try await runs(filter).isEmpty
         idle[job] = found
         return found
     }
 
     private func rate(of spec: JobSpec, in tenant: String) async -> Hindrance? {
         guard let name = spec.flow.pool,
-            let pool = try? await master.replica.record(
+            let pool = try? await replica.record(
                 ObjectKey(tenant: tenant, kind: .pool, name: name)
             ),
             let rate = PoolSpec(body: pool.body)?.rate
@@ -71,9 +77,9 @@ struct HindranceSight {
     }
 
     /// `nil` for one that is gone or cannot be read.
-    mutating func job(_ key: ObjectKey) async -> (uid: UID, job: Job)? {
+    package mutating func job(_ key: ObjectKey) async -> (uid: UID, job: Job)? {
         if let known = jobs[key] { return known }
-        guard let record = try? await master.replica.record(key), !record.isDeleted,
+        guard let record = try? await replica.record(key), !record.isDeleted,
             let job = try? Editor.decode(record)
         else { return nil }
         jobs[key] = (record.uid, job)
@@ -89,7 +95,6 @@ struct HindranceSight {
             return full
         }
         if let usedUp = try await quota(of: key.tenant) { return usedUp }
-        let members = master.gossip.members
         let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
         guard placement.able.isEmpty else {
             if let busy = try await chain(of: uid, spec) { return busy }
@@ -106,28 +111,28 @@ struct HindranceSight {
     }
 
     private func timerShare(of tenant: String) async throws(Problem) -> Reason? {
-        guard let limit = try await master.editor.tenant(tenant).quotas[.running] else {
+        guard let limit = try await editor.tenant(tenant).quotas[.running] else {
             return nil
         }
-        let use = try await master.ask { store async throws(StoreError) in
+        let use = try await ask { store async throws(StoreError) in
             try await store.ledger(TimerUse.key(tenant: tenant))
         }
         let share = TimerUse.share(of: limit)
         return TimerUse.count(use) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
     }
 
-    func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {
+    package func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {
         guard let length = spec.flow.cooldown else { return nil }
-        let entry = try await master.ask { store async throws(StoreError) in
+        let entry = try await ask { store async throws(StoreError) in
             try await store.ledger(Cooldown.key(job))
         }
-        let end = Cooldown(entry).end(of: length, at: master.clock.now)
-        return end > master.clock.now ? .cooldown(until: end) : nil
+        let end = Cooldown(entry).end(of: length, at: editor.clock.now)
+        return end > editor.clock.now ? .cooldown(until: end) : nil
     }
 
     private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {
         guard spec.flow.isSerial else { return nil }
-        let outcome = try await master.ask { store async throws(StoreError) in
+        let outcome = try await ask { store async throws(StoreError) in
             try await store.steer(.askTurn(job), posting: [])
         }
         guard case .chainBusy(let instant)? = outcome.obstacle else { return nil }
@@ -137,23 +142,48 @@ struct HindranceSight {
     private mutating func pool(_ key: ObjectKey) async throws(Problem) -> Hindrance? {
         if let known = ofPools[key] { return known }
         var found: Hindrance?
-        if let record = try? await master.replica.record(key), !record.isDeleted,
-            let view = try await master.views(ofPools: [record]).first,
-            view.status?.running ?? 0 >= view.spec.read().limit
+        if let record = try? await replica.record(key), !record.isDeleted,
+            let limit = PoolSpec(body: record.body)?.limit, try await use(ofPool: key) >= limit
         {
-            found = .fullPool(key.name, limit: view.spec.read().limit)
+            found = .fullPool(key.name, limit: limit)
         }
         ofPools[key] = .some(found)
         return found
     }
 
+    private mutating func use(ofPool pool: ObjectKey) async throws(Problem) -> Int {
+        if openRuns[pool.tenant] == nil {
+            var filter = RunFilter()
+            filter.tenant = pool.tenant
+            filter.states = [.open]
+            filter.limit = .max
+            openRuns[pool.tenant] = try await runs(filter).map(\.name)
+        }
+        var count = try await ask { store async throws(StoreError) in
+            TimerUse.count(try await store.ledger(TimerUse.key(pool: pool)))
+        }
+        for name in openRuns[pool.tenant] ?? []
+        where await job(name)?.job.spec.flow.pool == pool.name { count += 1 }
+        return count
+    }
+
+    private func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
+        try await ask { store async throws(StoreError) in try await store.runs(filter) }
+    }
+
+    private func ask<Answer>(
+        _ question: (any LeaseStore) async throws(StoreError) -> Answer
+    ) async throws(Problem) -> Answer {
+        do throws(StoreError) { return try await question(store) } catch { throw Problem(error) }
+    }
+
     private mutating func quota(of tenant: String) async throws(Problem) -> Hindrance? {
         if let known = ofTenants[tenant] { return known }
-        let limits = try await master.editor.tenant(tenant).quotas
+        let limits = try await editor.tenant(tenant).quotas
         var found: Hindrance?
         for quota in Hindrance.quotas where found == nil {
             guard let limit = limits[quota] else { continue }
-            if try await master.editor.use(of: quota, in: tenant) >= limit {
+            if try await editor.use(of: quota, in: tenant) >= limit {
                 found = .usedUp(quota, limit: limit)
             }
         }
