@@ -264,6 +264,7 @@ export default {
   Ends: '到期',
   'Ends after (optional)': '有效期（可选）',
   'a check of a member fails': '成员的检查未通过',
+  'work is overdue': '工作逾期',
   'ends are not recorded': '运行结果未能记录',
   'Ends by a callback': '由回调结束',
   'Entry point, one word a line': '入口点，每行一项',

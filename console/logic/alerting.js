@@ -12,6 +12,7 @@ const kindTexts = () => ({
   failed: t`a job fails`,
   lost: t`a run is lost`,
   'not-started': t`a job does not start`,
+  overdue: t`work is overdue`,
   late: t`a start is late`,
   'too-long': t`a run takes too long`,
   'no-node': t`no node may run a job`,

@@ -5,7 +5,7 @@ package import Gossip
 package import JobList
 package import LockLease
 package import Messages
-internal import Operations
+package import Operations
 package import Platform
 package import Sealing
 package import Vocabulary
@@ -29,6 +29,7 @@ package protocol SendingHost: Sendable {
 package protocol CourierHost: SendingHost {
     var tailer: StoreTailer { get }
     var timings: Timings { get }
+    var operations: Operations { get }
     /// Tells the courier, wherever it is, that the store has something for it.
     func wakeCourier() async
 }

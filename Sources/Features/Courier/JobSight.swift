@@ -16,6 +16,10 @@ package struct JobSight: Sendable {
     package private(set) var due: Instant?
     /// The same without backfills and parts, which are meant to wait their turn.
     private(set) var overdue: Instant?
+    /// Its first scheduled time without a verdict, unless it is paused.
+    private(set) var unclaimed: Instant?
+    /// The highest attempt among its waiting starts.
+    private(set) var waitingAttempt = 0
     /// Whether an instant is unclaimed past its deadline.
     private(set) var isMissed = false
     private(set) var hasNode = true
@@ -51,6 +55,8 @@ package struct JobSight: Sendable {
         self.uid = uid
         spec = job.spec
         isPaused = job.isPaused(at: now)
+        self.unclaimed = isPaused ? nil : unclaimed
+        waitingAttempt = starts.map(\.key.attempt).max() ?? 0
         let resumed = max(cooledAt, job.pauseEnd(by: now) ?? .epoch)
         // Only a start by hand passes a pause.
         let free = starts.filter { [isPaused] in !isPaused || $0.cause.isByHand }
@@ -95,7 +101,7 @@ extension Member {
 extension Cause {
     fileprivate var isByHand: Bool { if case .manual = self { true } else { false } }
 
-    fileprivate var waitsItsTurn: Bool {
+    var waitsItsTurn: Bool {
         switch self {
         case .backfill, .part: true
         case .timer, .schedule, .catchUp, .manual, .retry, .nodeLoss, .queued, .replacement, .after:

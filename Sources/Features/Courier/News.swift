@@ -91,6 +91,7 @@ package struct Sight: Sendable {
     package var jobs: [JobSight] = []
     /// Whether all jobs have had their turn with these.
     package var isRoundOver = true
+    package var obligations: [Obligation] = []
     package var failedChecks: [FailedCheck] = []
     /// By the ids of incidents.
     package var subjects: [String: Subject] = [:]

@@ -26,7 +26,12 @@ struct Patrol {
     /// Incidents for which nothing waited at the last look; an event may yet say that it started.
     private var lapsed: Set<Incident.Topic> = []
 
-    init(_ timings: Timings) { self.timings = timings }
+    private var overdue: OverdueWatch
+
+    init(_ timings: Timings) {
+        self.timings = timings
+        overdue = OverdueWatch(timings)
+    }
 
     /// The incidents whose turn it is.
     mutating func turn(among alerts: AlertMachine) -> [Incident] {
@@ -50,6 +55,7 @@ struct Patrol {
         for (run, job) in sight.runs { alerts.saw(open: run, of: job, at: now) }
         let tags = Set(members.filter(\.isPresent).flatMap(\.tags.keys))
         for job in sight.jobs { take(job, tags: tags, into: &alerts, at: now) }
+        overdue.take(sight.obligations, into: &alerts, at: now)
         for topic in alerts.open.keys {
             if topic.kind == .noWorker, tags.contains(AppName(topic.subject, in: topic.tenant).tag)
             {

@@ -25,6 +25,8 @@ struct PatrolRound: Sendable {
     private let facts: FactFinder
     private var lastJob: ObjectKey?
     private var lastRun: RunID?
+    /// Those of the last patrol; their jobs and runs are looked at again out of turn.
+    private var obligations: [Obligation] = []
     /// When the last round began that looked at how each job has last ended, and whether this does.
     private var audit: (began: MonotonicInstant, goesOn: Bool)?
 
@@ -47,12 +49,10 @@ struct PatrolRound: Sendable {
         var sight = Sight()
         for incident in incidents { sight.subjects[incident.id] = try await subject(of: incident) }
         sight.failedChecks = try await host.store.failedChecks(at: SystemClock.wall)
-        var filter = RunFilter()
-        filter.states = [.open]
-        filter.before = lastRun
-        filter.limit = Patrol.page
-        let runs = try await host.store.runs(filter)
-        lastRun = runs.count == Patrol.page ? runs.last?.id : nil
+        let listed = incidents.filter { $0.topic.kind == .overdue }
+        let runs = try await nextRuns(
+            with: obligations.compactMap(\.run) + listed.compactMap { $0[.run].map { RunID($0) } }
+        )
         var specs: [UID: JobSpec] = [:]
         for job in Set(runs.map(\.key.job)) { specs[job] = await host.replica.spec(of: job) }
         sight.runs = runs.reversed().map { ($0, specs[$0.key.job]) }
@@ -63,7 +63,16 @@ struct PatrolRound: Sendable {
         }
         let page = try await nextJobs()
         sight.isRoundOver = lastJob == nil
-        sight.jobs = try await jobs(page, watching: watched)
+        var records = page
+        for key in Set(obligations.map(\.job) + listed.compactMap(\.topic.job)).subtracting(
+            page.map(\.key)
+        ) {
+            if let record = try await host.replica.record(key) { records.append(record) }
+        }
+        sight.jobs = try await jobs(records, watching: watched)
+        var finder = ObligationFinder(host, following: obligations, at: SystemClock.wall)
+        obligations = try await finder.obligations(in: sight)
+        sight.obligations = obligations
         guard audit?.goesOn == true else { return sight }
         var last: [RunRecord] = []
         for run in try await facts.lastEnds(of: page.map(\.uid)) {
@@ -71,6 +80,20 @@ struct PatrolRound: Sendable {
         }
         sight.failures = try await facts.ends(last.filter { RunState.troubles.contains($0.state) })
         return sight
+    }
+
+    /// The next page of open runs, and those of `others` that are still open.
+    private mutating func nextRuns(with others: [RunID]) async throws(StoreError) -> [RunRecord] {
+        var filter = RunFilter()
+        filter.states = [.open]
+        filter.before = lastRun
+        filter.limit = Patrol.page
+        var runs = try await host.store.runs(filter)
+        lastRun = runs.count == Patrol.page ? runs.last?.id : nil
+        for id in Set(others).subtracting(runs.map(\.id)) {
+            if let run = try await host.store.anyRun(id), run.state.isOpen { runs.append(run) }
+        }
+        return runs
     }
 
     /// A page that is short is not the last; only an empty one is.

@@ -25,8 +25,12 @@ struct StartPace {
         let kept = (try? reader.number()) ?? 0
         // What a clock has written that was far ahead must not hold the pool up for as long.
         let isAbsurd = kept > now + rate.period.length.milliseconds * 1_000
+        fullAt = Instant(unixMilliseconds: ((isAbsurd ? 0 : kept) + capacity * interval) / 1_000)
         empty = max(isAbsurd ? 0 : kept, now - capacity * interval)
     }
+
+    /// When the bucket is full, or was: from then on the rate holds nothing back.
+    let fullAt: Instant
 
     var room: Int { Int(max(0, now - empty) / interval) }
 

@@ -30,6 +30,17 @@ package enum PoolLimit {
     }
 }
 
+extension LeaseStore {
+    /// Until when the rate of `pool` explains that a start waits; long past if it has no rate.
+    package func pacedUntil(of pool: ObjectKey, at now: Instant) async throws(StoreError) -> Instant
+    {
+        let name = PoolName(pool)
+        let stored = try await ledger(keys: [name.rateKey, name.paceKey])
+        let rate = stored[name.rateKey].flatMap { StartRate(String(decoding: $0, as: UTF8.self)) }
+        return rate.map { StartPace($0, stored[name.paceKey], at: now).fullAt } ?? .epoch
+    }
+}
+
 /// Who may be using a pool.
 ///
 /// Places are not counted up and down: the jobs' open runs are the count, so none can leak.

@@ -255,7 +255,9 @@ extension Incident {
     fileprivate var hint: String {
         switch topic.kind.subject {
         case .job:
-            guard let run = self[.run] else { return "rota why \(topic.subject)" }
+            guard let run = self[.run], topic.kind != .overdue else {
+                return "rota why \(topic.subject)"
+            }
             return topic.kind == .approval ? "rota run show \(run)" : "rota run logs \(run)"
         case .app: return "rota worker list"
         case .channel: return "rota channel test \(topic.subject)"

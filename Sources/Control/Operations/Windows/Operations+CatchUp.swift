@@ -34,6 +34,28 @@ extension Operations {
         }
     }
 
+    /// The windows whose catch-up waits neither for a pause nor for its turn, with a job that is behind.
+    package func stuckCatchUps() async throws(Problem) -> [(
+        window: String, job: ObjectKey, obstacle: Reason
+    )] {
+        try await Ledger(store).values(under: LedgerKind.window.prefix).compactMap { _, stored in
+            let window = MaintenanceWindow(lenient: stored)
+            guard let obstacle = window.obstacle, !Self.isMereWait(obstacle),
+                let behind = window.behind,
+                let name = behind.first(where: { $0 == obstacle.values["job"]?.string })
+                    ?? behind.first
+            else { return nil }
+            return (window.id, ObjectKey(tenant: window.tenant, kind: .job, name: name), obstacle)
+        }
+    }
+
+    private static func isMereWait(_ obstacle: Reason) -> Bool {
+        [
+            Refusals.windows.awaitsPause.code, Refusals.starts.chainBusy.code,
+            Refusals.starts.instantUnderWay.code,
+        ].contains(obstacle.code)
+    }
+
     /// The id of the window that will catch up what a pause takes out of `job` at `instant`.
     package func window(
         catchingUp instant: Instant,
@@ -99,7 +121,8 @@ extension Operations {
                     }
                     behind.remove(name)
                 } catch {
-                    rest.obstacle = error.reason
+                    // One that takes a person must not be hidden by one that passes.
+                    if rest.obstacle.map(Self.isMereWait) != false { rest.obstacle = error.reason }
                 }
             }
         }

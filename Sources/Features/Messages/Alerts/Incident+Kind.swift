@@ -5,7 +5,10 @@ extension Incident {
     package enum Kind: String, CaseIterable, Sendable {
         case unreadable
         case noNode = "no-node"
-        case failed, lost, approval
+        case failed, lost
+        /// Something that Rota owes the job is past its time.
+        case overdue
+        case approval
         case notStarted = "not-started"
         case tooLong = "too-long"
         case late
@@ -46,7 +49,7 @@ extension Incident.Kind {
     package var subject: Subject {
         switch self {
         case .unreadable, .noNode, .failed, .lost, .approval, .notStarted, .tooLong, .late, .timers,
-            .succeeded, .killed:
+            .overdue, .succeeded, .killed:
             .job
         case .noWorker: .app
         case .channelTrouble: .channel
@@ -64,11 +67,14 @@ extension Incident.Kind {
     package var isTrouble: Bool { self != .succeeded && self != .killed }
 
     /// The kind by which a policy that does not name this one still asks for it.
-    var impliedBy: Self? { [.timers: .failed, .checkFailed: .nodeDown][self] }
+    var impliedBy: Self? {
+        [.timers: .failed, .overdue: .notStarted, .checkFailed: .nodeDown][self]
+    }
 
     /// Only a master sees some of the others. The rest are implied, which covers policies of 0.3.0.
     private var isTold: Bool {
-        ![.checkFailed, .memberTrouble, .courierTrouble, .valueMissing, .restore].contains(self)
+        ![.overdue, .checkFailed, .memberTrouble, .courierTrouble, .valueMissing, .restore]
+            .contains(self)
     }
 
     /// Whether no work is lost yet.
@@ -92,7 +98,8 @@ extension Incident.Kind {
 
     private static var broaderKinds: [Self: [Self]] {
         [
-            .late: [.notStarted, .noNode], .notStarted: [.noNode], .endsLate: [.sessionLost],
+            .late: [.notStarted, .noNode, .overdue], .notStarted: [.noNode],
+            .endsLate: [.sessionLost],
             .listDiverged: [.sessionLost],
         ]
     }

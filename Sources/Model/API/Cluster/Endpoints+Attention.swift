@@ -73,7 +73,7 @@ package struct AttentionView: Payload {
                 case .failed, .lost, .succeeded, .killed: .failing
                 case .noNode: .homeless
                 case .unreadable: .unreadable
-                case .notStarted, .late, .tooLong: .waiting
+                case .notStarted, .late, .tooLong, .overdue: .waiting
                 case .approval: .approval
                 case .timers: .timers
                 case .noWorker: .worker

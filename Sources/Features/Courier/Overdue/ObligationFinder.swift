@@ -1,0 +1,189 @@
+// Reads what is past its time, and leaves out the waiting that somebody has asked for.
+
+internal import Gossip
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import Messages
+internal import Operations
+internal import Verdicts
+internal import Vocabulary
+
+/// Finds the obligations of one patrol.
+struct ObligationFinder {
+    /// So many of a tenant's obligations of one kind are followed at a time.
+    private static let tenantShare = 100
+    /// A run that was given back this often in a row counts as one start that does not begin.
+    private static let giveBackLimit = 5
+
+    private let host: any CourierHost
+    private let former: Set<Obligation.Work>
+    private let now: Instant
+    private let cutoff: Instant
+    private var hindrances: HindranceSight
+
+    /// `former`: What the last patrol has found.
+    init(_ host: any CourierHost, following former: [Obligation], at now: Instant) {
+        self.host = host
+        self.former = Set(former.map(\.work))
+        self.now = now
+        cutoff = now.advanced(by: .zero - host.timings.obligationDelay)
+        hindrances = HindranceSight(
+            store: host.store,
+            replica: host.replica,
+            editor: host.operations.editor,
+            members: host.members
+        )
+    }
+
+    /// Those of all waiting starts and windows, and of the jobs and runs in `sight`.
+    mutating func obligations(in sight: Sight) async throws -> [Obligation] {
+        try await ofStarts() + ofSchedules(sight.jobs) + ofGiveBacks(sight.jobs)
+            + ofRuns(sight.runs.map(\.run)) + ofWindows()
+    }
+
+    /// The store offers only starts whose back-off is over and for which `overlap` has room.
+    private mutating func ofStarts() async throws -> [Obligation] {
+        let due = try await host.store.dueTriggers(perJob: 1).filter { $0.notBefore <= cutoff }
+        var found: [Obligation] = []
+        for start in share(of: due, by: { ($0.name, .start($0.key)) }) {
+            guard let job = await hindrances.job(start.name)?.job,
+                !(job.isPaused(at: now) && start.cause.waitsInPause),
+                try await !isHindered(start.name, at: start.key.instant),
+                try await !awaitsTurn(start, of: job)
+            else { continue }
+            found.append(unstarted(.start(start.key), of: start.name, start.key.job, job.spec))
+        }
+        return found
+    }
+
+    private mutating func ofSchedules(_ jobs: [JobSight]) async throws -> [Obligation] {
+        let due = jobs.compactMap { job in
+            job.unclaimed.flatMap {
+                $0 <= cutoff ? (job: job, key: RunKey(job: job.uid, instant: $0)) : nil
+            }
+        }
+        var found: [Obligation] = []
+        for (job, key) in share(of: due, by: { ($0.job.key, .scheduledTime($0.key)) }) {
+            guard let spec = job.spec, try await !isHindered(job.key, at: key.instant) else {
+                continue
+            }
+            found.append(unstarted(.scheduledTime(key), of: job.key, job.uid, spec))
+        }
+        return found
+    }
+
+    /// Each attempt of such a run is punctual, so that no single start is ever overdue.
+    private func ofGiveBacks(_ jobs: [JobSight]) async throws -> [Obligation] {
+        let suspects = jobs.filter { !$0.isPaused && $0.waitingAttempt > Self.giveBackLimit }
+        guard !suspects.isEmpty else { return [] }
+        let recent = try await host.store.recentRuns(
+            of: suspects.map(\.uid),
+            count: Self.giveBackLimit
+        ).runs
+        return suspects.compactMap { job in
+            let ended = (recent[job.uid] ?? []).filter { !$0.state.isOpen }
+            guard let spec = job.spec, let last = ended.first,
+                ended.allSatisfy({ $0.state == .returned })
+            else { return nil }
+            let key = RunKey(
+                job: job.uid,
+                instant: ended.map(\.key.instant).min() ?? last.key.instant
+            )
+            return Obligation(
+                .start(key),
+                of: job.key,
+                uid: job.uid,
+                spec,
+                cause: Reasons.overdue.givenBack(last.ending.reason)
+            )
+        }
+    }
+
+    private func ofRuns(_ open: [RunRecord]) async throws -> [Obligation] {
+        let old = open.filter { $0.claimedAt <= cutoff && !$0.isUnwatched }
+        guard !old.isEmpty else { return [] }
+        let living = Set(
+            try await host.store.sessions().filter { $0.isLive && !$0.isGone }.map(\.id)
+        )
+        var found: [Obligation] = []
+        for (uid, runs) in Dictionary(grouping: old, by: \.key.job) {
+            guard let record = try await host.replica.record(uid: uid),
+                let spec = JobDocument.salvage(record.body)?.job.spec
+            else { continue }
+            found += runs.compactMap {
+                Obligation(
+                    ofOpen: $0,
+                    spec,
+                    editedAt: record.updatedAt,
+                    isOrphaned: !living.contains($0.session),
+                    by: cutoff
+                )
+            }
+        }
+        return share(of: found) { ($0.job, $0.work) }
+    }
+
+    private mutating func ofWindows() async throws -> [Obligation] {
+        var found: [Obligation] = []
+        for (window, name, obstacle) in try await host.operations.stuckCatchUps() {
+            guard let (uid, job) = await hindrances.job(name) else { continue }
+            found.append(
+                Obligation(.catchUp(window: window), of: name, uid: uid, job.spec, cause: obstacle)
+            )
+        }
+        return found
+    }
+
+    /// Whether a limit that somebody has set holds the job back, or a lack that has its own incident.
+    private mutating func isHindered(_ job: ObjectKey, at instant: Instant) async throws -> Bool {
+        switch try await hindrances.hindrance(of: job) {
+        case nil: false
+        case .fullPool, .usedUp, .cooldown, .noNode, .noWorker: true
+        case .busyChain(let other): other != instant
+        case .pacedPool(let name, _):
+            try await host.store.pacedUntil(
+                of: ObjectKey(tenant: job.tenant, kind: .pool, name: name),
+                at: now
+            ) > cutoff
+        }
+    }
+
+    /// Whether `start` is one of many that were asked for together, and an earlier one is at work.
+    private mutating func awaitsTurn(_ start: Trigger, of job: Job) async throws -> Bool {
+        guard start.cause.waitsItsTurn || start.cause == .catchUp else { return false }
+        guard try await hindrances.isIdle(start.key.job) else { return true }
+        guard case .backfill = start.cause, !job.links.followers.isEmpty else { return false }
+        return try await host.store.steer(.askTurn(start.key.job), posting: []).obstacle != nil
+    }
+
+    private func unstarted(
+        _ work: Obligation.Work,
+        of job: ObjectKey,
+        _ uid: UID,
+        _ spec: JobSpec
+    ) -> Obligation {
+        let members = host.members
+        let able = Set(Placement(of: uid, spec, tenant: job.tenant, among: members).able)
+        let hasRoom = members.contains { able.contains($0.name) && $0.load.running < $0.load.slots }
+        return Obligation(
+            work,
+            of: job,
+            uid: uid,
+            spec,
+            cause: hasRoom ? nil : Reasons.overdue.slotsBusy()
+        )
+    }
+
+    /// Of each tenant, those that were found before, and others by chance so that all get their turn.
+    private func share<Item>(
+        of items: [Item],
+        by identity: (Item) -> (job: ObjectKey, work: Obligation.Work)
+    ) -> [Item] {
+        Dictionary(grouping: items) { identity($0).job.tenant }.values.flatMap { own in
+            var own = own.shuffled()
+            _ = own.partition { !former.contains(identity($0).work) }
+            return own.prefix(Self.tenantShare)
+        }
+    }
+}

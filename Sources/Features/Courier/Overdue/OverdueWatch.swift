@@ -1,0 +1,64 @@
+// From obligations that stay unmet to incidents.
+
+internal import Messages
+internal import Vocabulary
+
+/// Lists a job once one of its obligations has been seen at every patrol for long enough; pure.
+///
+/// A single look proves little: a pool may have a free place for a moment, and after an outage all
+/// work is behind.
+struct OverdueWatch {
+    /// No more than this counts between two patrols, in case the store was away.
+    private static let longestStep = Duration.seconds(10)
+
+    private let patience: Duration
+    private var ages: [Obligation.Work: Duration] = [:]
+    private var watchedFor = Duration.zero
+    private var lastPatrol: Instant?
+
+    init(_ timings: Timings) { patience = timings.overdueWork - timings.obligationDelay }
+
+    /// `obligations` has to repeat those of the last call that are still unmet.
+    mutating func take(
+        _ obligations: [Obligation],
+        into alerts: inout AlertMachine,
+        at now: Instant
+    ) {
+        let step = min(max(.zero, (lastPatrol ?? now).duration(to: now)), Self.longestStep)
+        lastPatrol = now
+        watchedFor += step
+        ages = Dictionary(obligations.map { ($0.work, ages[$0.work].map { $0 + step } ?? .zero) }) {
+            $1
+        }
+        let overdue = obligations.filter {
+            ages[$0.work, default: .zero] >= patience + $0.allowance
+        }
+        for (job, found) in Dictionary(grouping: overdue, by: \.job) {
+            guard let first = found.min(by: { $0.reason.text < $1.reason.text }) else { continue }
+            var incident = Incident(
+                .init(.overdue, of: job),
+                since: now,
+                reason: "",
+                job: first.spec
+            )
+            incident.job = first.uid
+            incident[.run] = first.run?.text
+            alerts.raise(incident, saying: first.reason, causes: [first.reason.code], at: now)
+        }
+        // A new courier cannot tell yet whether what its predecessor has listed is still overdue.
+        let listed = Set((watchedFor < patience * 2 ? obligations : overdue).map(\.job))
+        for topic in alerts.open.keys
+        where topic.kind == .overdue && topic.job.map(listed.contains) != true {
+            if alerts[topic]?.isPaused == true {
+                alerts.close(topic, as: .paused, at: now)
+            } else {
+                alerts.recover(topic, at: now)
+            }
+        }
+    }
+}
+
+extension Timings {
+    /// How long after its time work is first looked into, so that punctual work costs no reads.
+    var obligationDelay: Duration { overdueWork / 4 }
+}

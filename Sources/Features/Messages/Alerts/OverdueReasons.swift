@@ -1,0 +1,42 @@
+// What is overdue, in words.
+
+package import Vocabulary
+
+extension Reasons {
+    package static let overdue = OverdueReasons()
+}
+
+/// Work that is past its time, with the cause where that is known.
+package final class OverdueReasons: Catalogue {
+    package let start = Sentence<Instant, Reason?, String>(
+        "overdue-start",
+        """
+        its run for {time} is due and has not begun[[, because {cause}||, for no known reason]]; \
+        see rota why {job} and rota doctor
+        """
+    )
+    package let kill = Sentence<RunID, String>(
+        "overdue-kill",
+        "run {run} was to be killed, and has still not ended; see rota why {job}"
+    )
+    package let timeout = Sentence<RunID, String>(
+        "overdue-timeout",
+        "run {run} is past the job's timeout, and has still not ended; see rota why {job}"
+    )
+    package let takeover = Sentence<RunID>(
+        "overdue-takeover",
+        "the node of run {run} is gone, and no other node has closed the run; see rota doctor"
+    )
+    package let catchUp = Sentence<String, Reason?>(
+        "overdue-catch-up",
+        "its catch-up is stuck (rota window show {window})[[: {cause}]]"
+    )
+    package let slotsBusy = PlainSentence(
+        "overdue-slots-busy",
+        "no node that may run it has a free slot"
+    )
+    package let givenBack = Sentence<Reason?>(
+        "overdue-given-back",
+        "nodes keep giving it back[[ ({why})]]"
+    )
+}

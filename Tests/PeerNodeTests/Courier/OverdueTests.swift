@@ -1,0 +1,99 @@
+// Work that is past its time, and checks that keep failing.
+
+import Gossip
+import Messages
+import Operations
+import Testing
+import Vocabulary
+
+@testable import Courier
+
+@Suite struct `Overdue work` {
+    private let office = PostOffice(nodes: 2, policy: ["when": ["not-started", "node-down"]])
+
+    /// The kind of each alert, and `nil` for the end of one.
+    private var told: [Incident.Kind?] {
+        office.arrived.compactMap(\.message.alert).map { $0.isRecovery ? nil : $0.kind }
+    }
+
+    private func owe(_ work: @escaping (Instant) -> Obligation.Work?) {
+        let run = office.run(.open)
+        office.sight = { now in
+            var sight = Sight()
+            if let work = work(now) {
+                sight.obligations = [
+                    Obligation(work, of: run.name, uid: run.key.job, PostOffice.job)
+                ]
+            }
+            return sight
+        }
+    }
+
+    @Test func `is sent once, outlasts its courier, and recovers when it is done`() {
+        owe { _ in .kill(RunID("R")) }
+        office.pass(seconds: 40)
+        #expect(told == [])
+        office.pass(seconds: 15)
+        #expect(told == [.overdue] && office.incidents.map(\.reason.code) == ["overdue-kill"])
+        office.stalled = [office.courier]
+        office.pass(seconds: 300)
+        #expect(told == [.overdue] && !office.stalled.contains(office.courier))
+        owe { _ in nil }
+        office.pass(seconds: 5)
+        #expect(told == [.overdue, nil])
+    }
+
+    @Test func `is neither a queue that moves, nor what an outage has held up`() {
+        owe { .start(RunKey(job: UID("etl"), instant: Instant(unixSeconds: $0.unixSeconds / 30))) }
+        office.pass(seconds: 300)
+        owe { _ in .kill(RunID("R")) }
+        for (isAway, seconds) in [(false, 10), (true, 300), (false, 10)] {
+            office.isStoreAway = isAway
+            office.pass(seconds: seconds)
+        }
+        #expect(told == [])
+    }
+
+    @Test func `of an open run is its takeover, its kill or its timeout`() {
+        let id = office.run(.open).id
+        let table:
+            [(
+                timeout: Int?, killGrace: Int?, editedAt: Int, isOrphaned: Bool,
+                owes: Obligation.Work?
+            )] = [
+                (nil, nil, 0, false, nil), (nil, nil, 0, true, .takeover(id)),
+                (60, nil, 0, false, .timeout(id)), (600, nil, 0, false, nil),
+                (60, nil, 590, false, nil),
+                (nil, 10, 0, false, .kill(id)), (nil, 900, 0, false, nil),
+            ]
+        for row in table {
+            var (run, spec) = (office.run(.open), PostOffice.job)
+            spec.timeout = row.timeout.map { .seconds($0) }
+            run.kill = row.killGrace.map {
+                KillOrder(run: id, author: "ann", grace: .seconds($0), requestedAt: office.now)
+            }
+            let found = Obligation(
+                ofOpen: run,
+                spec,
+                editedAt: office.now.advanced(by: .seconds(row.editedAt)),
+                isOrphaned: row.isOrphaned,
+                by: office.now.advanced(by: .seconds(600))
+            )
+            #expect(found?.work == row.owes, "\(row)")
+        }
+    }
+
+    @Test func `each further check that fails is a new alert`() {
+        for checks in [["ports"], ["ports", "certificate"], ["certificate"], ["ports"], []] {
+            office.sight = { _ in
+                var sight = Sight()
+                sight.failedChecks = checks.map {
+                    FailedCheck(of: NodeName("n2"), check: $0, reason: .relaying($0))
+                }
+                return sight
+            }
+            office.pass(seconds: 70)
+        }
+        #expect(told == [.checkFailed, .checkFailed, nil])
+    }
+}
