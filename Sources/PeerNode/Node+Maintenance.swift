@@ -64,16 +64,22 @@ extension NodeParts {
         if rows > 0 { log.info("pruned", ["rows": "\(rows)"]) }
     }
 
-    /// A job that has lost its timers keeps what they have left as long as any job would.
     private func pruneTimers() async throws {
         let jobs = try await readableJobs(Array(store.timerCensus().jobs.keys))
-        _ = try await store.pruneTimers { uid in
-            jobs[uid].map { ($0.spec.timers ?? TimerSpec()).keep }
+        _ = try await store.pruneTimers { uid, state in
+            jobs[uid]?.spec.retention(ofTimersIn: state)
         }
     }
 
     /// A job that cannot be read is left out here, and has an incident of its own.
     private func readableJobs(_ uids: [UID]) async throws -> [UID: JobDefinition] {
         try await replica.definitions(of: uids).compactMapValues { try? $0.get() }
+    }
+}
+
+extension JobSpec {
+    /// An expired timer waits for a person, unless its job no longer has timers to retry or cancel.
+    func retention(ofTimersIn state: TimerState) -> Duration? {
+        state == .expired && timers != nil ? nil : (timers ?? TimerSpec()).keep
     }
 }

@@ -294,13 +294,13 @@ import Vocabulary
         timers.bench.advance(to: 100)
         try await timers.change(.cancel, "young")
         try await timers.set("waiting", at: 500)
-        #expect(try await timers.bench.store.pruneTimers { _ in nil } == 0)
-        #expect(try await timers.bench.store.pruneTimers { _ in .seconds(60) } == 1)
+        #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 0)
+        #expect(try await timers.bench.store.pruneTimers { _, _ in .seconds(60) } == 1)
         try await timers.bench.delete("a")
         #expect(try await timers.claim().obstacle == .gone)
-        #expect(try await timers.bench.store.pruneTimers { _ in nil } == 3)
+        #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 3)
         try await timers.end(running, as: .returned)
-        #expect(try await timers.bench.store.pruneTimers { _ in nil } == 1)
+        #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 1)
         #expect(try await timers.bench.store.timerCensus().jobs.isEmpty)
     }
 

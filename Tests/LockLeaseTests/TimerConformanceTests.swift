@@ -233,7 +233,7 @@ import Vocabulary
         try await timers.set()
         let first = try await timers.take()
         try await timers.end(first)
-        #expect(try await timers.bench.store.pruneTimers { _ in .zero } == 1)
+        #expect(try await timers.bench.store.pruneTimers { _, _ in .zero } == 1)
         #expect(try await timers.set() == .created)
         #expect(try #require(try await timers.take().first).fence > first[0].fence)
     }

@@ -30,6 +30,7 @@ import Workers
         Refusals.starts, Refusals.tenants, Refusals.timers, Refusals.windows, Refusals.workers,
         Reasons.checks, Reasons.courier, Reasons.due,
         Reasons.endings, Reasons.faults, Reasons.fields, Reasons.general, Reasons.incidents,
+        Reasons.overdue,
         Reasons.jobs, Reasons.store,
         Reasons.messages, Reasons.obstacles, Reasons.omissions, Reasons.remedies, Reasons.requests,
         Reasons.results,

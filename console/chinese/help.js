@@ -35,8 +35,8 @@ export default {
   'How long a run is kept.': '运行记录的保留时长。',
   'How long a run may take before it is ended. Without it, as long as it likes.':
     '运行超过此时长将被终止。不填则不限时。',
-  'How long a timer is kept once it is done, cancelled or expired. So long its key starts nothing more.':
-    '定时器完成、取消或过期后的保留时长。在此期间，同一个键不会再触发启动。',
+  "How long a timer's key starts nothing more once it is done, cancelled or expired.":
+    '定时器完成、取消或过期后，其键在多长时间内不再启动任何运行。',
   'How long after the level before.': '距上一级的时长。',
   "How long an instant of the job's own schedule waits for the jobs in after.":
     '任务自身的计划时间到达后，最多等待 after 中的任务多久。',

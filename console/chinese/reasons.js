@@ -963,6 +963,8 @@ export default {
   'overdue-catch-up': '它的补跑已停滞（rota window show {window}）[[：{cause}]]',
   'overdue-slots-busy': '可运行它的节点都没有空闲槽位',
   'overdue-given-back': '节点反复将它退回[[（{why}）]]',
+  'timer-retried': '定时器正在重试；最早的 {key} 自 {since} 起已到期[[：{why}]]',
+  'timers-stranded': '定时器自 {since} 起已到期，但应用已不再声明其任务；请重新声明该任务，或取消这些定时器',
   'session-unrenewed': '存储未续期其会话，因此它不启动任何运行',
   'ends-late': '其上已有运行结束，但存储未能记录',
   'no-node-alive': '没有存活的节点，任何任务都不会启动',

@@ -69,6 +69,8 @@ package struct WhyFacts: Sendable {
     package var skip: SkipRange?
     /// A run that was under way when the instant was skipped for overlap.
     package var rival: RunRecord?
+    /// The oldest of its timers that is at a further attempt, and how the last one has ended.
+    package var timerRetry: Reason?
     package var cursor: Instant?
     /// How many records of later runs there are, where nothing is known of this instant.
     package var newerRuns: Int?

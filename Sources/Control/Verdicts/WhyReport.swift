@@ -82,6 +82,7 @@ package struct WhyReport: Equatable, Sendable {
         }
         guard !counts.isEmpty else { return say(.timers, Reasons.why.noTimers()) }
         say(.timers, Reasons.why.timersCounted(counts))
+        if let retry = facts.timerRetry { say(.more, retry) }
         if let first = timers.oldest[.waiting] {
             let words = Reasons.why
             say(

@@ -5,6 +5,7 @@ internal import LockLease
 package import MemberAPI
 package import Membership
 package import Operations
+package import Platform
 internal import Vocabulary
 
 /// Serves `/compat/NAME/…` and `/ping/…` at any member; `docs/reference/compat.md` describes them.

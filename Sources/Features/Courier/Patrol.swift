@@ -108,6 +108,8 @@ struct Patrol {
         if let trouble = job.timers {
             alerts.raise(
                 job.incident(.timers, trouble.reason, since: trouble.since, at: now),
+                saying: trouble.reason,
+                causes: trouble.causes,
                 at: now
             )
         } else if job.isPaused {

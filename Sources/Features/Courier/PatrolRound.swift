@@ -49,10 +49,19 @@ struct PatrolRound: Sendable {
         var sight = Sight()
         for incident in incidents { sight.subjects[incident.id] = try await subject(of: incident) }
         sight.failedChecks = try await host.store.failedChecks(at: SystemClock.wall)
-        let listed = incidents.filter { $0.topic.kind == .overdue }
-        let runs = try await nextRuns(
-            with: obligations.compactMap(\.run) + listed.compactMap { $0[.run].map { RunID($0) } }
+        let census = try await host.store.timerCensus()
+        let timers = try await TimerTrouble.all(
+            in: census,
+            on: host,
+            lateness: host.timings.overdueWork
         )
+        let listed = incidents.filter { $0.topic.kind == .overdue }
+        let runs =
+            try await longRunningTimers(in: census)
+            + nextRuns(
+                with: obligations.compactMap(\.run)
+                    + listed.compactMap { $0[.run].map { RunID($0) } }
+            )
         var specs: [UID: JobSpec] = [:]
         for job in Set(runs.map(\.key.job)) { specs[job] = await host.replica.spec(of: job) }
         sight.runs = runs.reversed().map { ($0, specs[$0.key.job]) }
@@ -64,12 +73,13 @@ struct PatrolRound: Sendable {
         let page = try await nextJobs()
         sight.isRoundOver = lastJob == nil
         var records = page
-        for key in Set(obligations.map(\.job) + listed.compactMap(\.topic.job)).subtracting(
-            page.map(\.key)
-        ) {
+        let urgent =
+            obligations.map(\.job) + listed.compactMap(\.topic.job)
+            + timers.keys.shuffled().prefix(Patrol.page)
+        for key in Set(urgent).subtracting(page.map(\.key)) {
             if let record = try await host.replica.record(key) { records.append(record) }
         }
-        sight.jobs = try await jobs(records, watching: watched)
+        sight.jobs = try await jobs(records, timers: timers, watching: watched)
         var finder = ObligationFinder(host, following: obligations, at: SystemClock.wall)
         obligations = try await finder.obligations(in: sight)
         sight.obligations = obligations
@@ -92,6 +102,17 @@ struct PatrolRound: Sendable {
         lastRun = runs.count == Patrol.page ? runs.last?.id : nil
         for id in Set(others).subtracting(runs.map(\.id)) {
             if let run = try await host.store.anyRun(id), run.state.isOpen { runs.append(run) }
+        }
+        return runs
+    }
+
+    /// The oldest open runs of each job's timers, the newest first; short ones cost no read.
+    private func longRunningTimers(in census: TimerCensus) async throws(StoreError) -> [RunRecord] {
+        let cutoff = census.clock.advanced(by: .zero - CourierMachine.beat)
+        var runs: [RunRecord] = []
+        for (uid, job) in census.jobs where job.oldest[.running] ?? .endOfTime <= cutoff {
+            let timers = try await host.store.timers(.page(uid, .running, after: nil, limit: 100))
+            runs += timers.reversed().compactMap { timer in timer.run.map(timer.record) }
         }
         return runs
     }
@@ -147,7 +168,7 @@ struct PatrolRound: Sendable {
         let record = try await host.replica.record(key)
         var run: RunRecord?
         if [.tooLong, .approval].contains(topic.kind), let id = incident[.run] {
-            run = try await host.store.run(RunID(id))
+            run = try await host.store.anyRun(RunID(id))
             // Its record is pruned, so that it has long been over.
             guard run != nil else { return .gone }
         }
@@ -156,6 +177,7 @@ struct PatrolRound: Sendable {
 
     private func jobs(
         _ records: [ObjectRecord],
+        timers: [ObjectKey: TimerTrouble],
         watching watched: Set<ObjectKey>
     ) async throws -> [JobSight] {
         guard !records.isEmpty else { return [] }
@@ -165,9 +187,6 @@ struct PatrolRound: Sendable {
         let starts = try await starts(of: records, watching: watched)
         let members = host.members
         var sights: [JobSight] = []
-        let census = try await host.store.timerCensus()
-        let hasTimers = records.contains { census.jobs[$0.uid] != nil }
-        let full = hasTimers ? try await host.store.fullTimerQuotas(in: census) : [:]
         for record in records {
             guard let job = try? JobDocument.decodeBody(record.body) else {
                 sights.append(JobSight(unreadable: record))
@@ -198,12 +217,7 @@ struct PatrolRound: Sendable {
                 starts: starts[record.uid] ?? [],
                 at: now
             )
-            sight.timers = TimerTrouble(
-                census.jobs[record.uid],
-                of: job,
-                full: full[record.uid],
-                at: census.clock
-            )
+            sight.timers = timers[record.key]
             if sight.due != nil || watched.contains(record.key) { sight.place(among: members) }
             sights.append(sight)
         }

@@ -1,7 +1,10 @@
 // What is wrong with the timers of one job.
 
 package import LockLease
+internal import JobList
+internal import Manifests
 internal import Messages
+internal import Operations
 package import Vocabulary
 
 /// One trouble for all timers of a job, until none has failed or expired or is late, and there is
@@ -9,34 +12,102 @@ package import Vocabulary
 ///
 /// A good run does not end it, or it would come and go with every timer.
 package struct TimerTrouble: Equatable, Sendable {
-    /// So long a due timer may wait.
-    package static let lateness = Duration.seconds(60)
-
     package let reason: Reason
     package let since: Instant
+    /// The codes of the parts of its reason.
+    let causes: [String]
 
     /// `nil` if all is well with `timers` of `job`; `now` is by the store's clock.
     ///
     /// `full`: The tenant's quota, if it is used up and this job is the one to say so.
-    package init?(_ timers: TimerCensus.Job?, of job: Job, full: Int?, at now: Instant) {
-        guard let timers else { return nil }
+    /// `retried`: The oldest timer that is at a further attempt.
+    /// `pacedUntil`: Until when the rate of the job's pool explains a wait.
+    package init?(
+        _ timers: TimerCensus.Job,
+        of job: Job,
+        full: Int? = nil,
+        retried: TimerRecord? = nil,
+        pacedUntil: Instant = .epoch,
+        lateness: Duration = Timings().overdueWork,
+        at now: Instant
+    ) {
         // Nobody could retry or cancel them in a job that takes none.
         let expired = job.spec.timers == nil ? nil : timers.counts[.expired]
-        let due = timers.oldest[.waiting].map { max($0, job.timersFree(by: now)) }
-        let late = due.flatMap {
-            !job.isPaused(at: now) && $0.duration(to: now) >= Self.lateness ? $0 : nil
+        func overdue(_ due: Instant) -> Instant? {
+            let since = max(due, job.timersFree(by: now))
+            return !job.isPaused(at: now) && since.duration(to: now) >= lateness ? since : nil
+        }
+        let late = timers.oldest[.waiting].flatMap { overdue(max($0, pacedUntil)) }
+        let failing = retried?.firstTurn.flatMap(overdue)
+        // Nobody has chosen this pause: a release of the app has left the job out.
+        let isDropped = job.pause?.parts.allSatisfy { $0.owner.kind == .code } == true
+        let stranded = timers.oldest[.waiting].flatMap {
+            isDropped && $0.duration(to: now) >= lateness ? $0 : nil
         }
         let words = Reasons.incidents
         let found: [(reason: Reason?, since: Instant?)] = [
             (timers.counts[.failed].map { words.timersFailed($0) }, timers.oldest[.failed]),
             (expired.map { words.timersExpired($0) }, timers.oldest[.expired]),
+            (failing == nil ? nil : retried?.retryReason, failing),
+            (stranded.map { Reasons.overdue.timersStranded($0) }, stranded),
             (late.map { words.timersLate($0) }, late),
             (full.map { words.timersFull($0, timers.total) }, nil),
         ]
         let reasons = found.compactMap(\.reason)
         guard let first = reasons.first else { return nil }
         reason = reasons.dropFirst().reduce(first) { Reasons.general.withNote($0, $1) }
+        causes = reasons.map(\.code)
         since = found.first { $0.reason != nil }?.since ?? now
+    }
+}
+
+extension TimerTrouble {
+    /// Those of the jobs in `census`.
+    package static func all(
+        in census: TimerCensus,
+        of tenant: String? = nil,
+        on host: some SendingHost,
+        lateness: Duration
+    ) async throws -> [ObjectKey: Self] {
+        guard !census.jobs.isEmpty else { return [:] }
+        let full = try await host.store.fullTimerQuotas(in: census, of: tenant)
+        let retried = try await host.store.oldestRetriedTimers()
+        let cutoff = census.clock.advanced(by: .zero - lateness)
+        var troubles: [ObjectKey: Self] = [:]
+        for (uid, timers) in census.jobs {
+            let isBehind = timers.oldest[.waiting] ?? .endOfTime <= cutoff
+            guard let key = timers.name, key.tenant == tenant ?? key.tenant,
+                isBehind || retried[uid] != nil || full[uid] != nil || timers.counts[.failed] != nil
+                    || timers.counts[.expired] != nil,
+                let record = try await host.replica.record(key),
+                let job = JobDocument.salvage(record.body)?.job
+            else { continue }
+            var paced = Instant.epoch
+            if isBehind, let name = job.spec.flow.pool {
+                paced = try await host.store.pacedUntil(
+                    of: ObjectKey(tenant: key.tenant, kind: .pool, name: name),
+                    at: census.clock
+                )
+            }
+            troubles[key] = Self(
+                timers,
+                of: job,
+                full: full[uid],
+                retried: retried[uid],
+                pacedUntil: paced,
+                lateness: lateness,
+                at: census.clock
+            )
+        }
+        return troubles
+    }
+}
+
+extension TimerRecord {
+    /// Says since when it is being retried, and how its last attempt has ended.
+    package var retryReason: Reason {
+        let last = attempts.last { !$0.state.isOpen }
+        return Reasons.overdue.timerRetried(id.key.text, firstTurn ?? plan.due, last?.ending.reason)
     }
 }
 

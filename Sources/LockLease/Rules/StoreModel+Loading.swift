@@ -25,7 +25,7 @@ extension StoreModel {
     }
 
     package mutating func add(_ timer: TimerRecord) {
-        timers[timer.id] = timer
+        set(timer, as: timer.id)
     }
 
     /// Adds a skip that a call looks at and leaves as it is, so that its age does not matter.

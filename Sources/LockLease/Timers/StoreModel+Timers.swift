@@ -65,7 +65,7 @@ extension StoreModel {
         case .purge(let state, let through, let limit):
             guard state.isSettled || job == nil && state != .running else { break }
             let old = timers(of: order.job, state).prefix(limit).filter { $0.at <= through }
-            for timer in old { timers[timer.id] = nil }
+            for timer in old { set(nil, as: timer.id) }
             call.outcome.removed = old.count
         case .restore(let saved):
             guard job != nil else { return TimerOutcome(.gone, at: now) }
@@ -96,7 +96,7 @@ extension StoreModel {
         var timer = timer
         // A run from before an acceptance is known as such until it is closed.
         if timer.state != .running || old?.state != .running { timer.epoch = call.acceptance.epoch }
-        timers[timer.id] = timer
+        set(timer, as: timer.id)
         call.outcome.hasChanged = true
         if old == nil { call.outcome.added += 1 }
     }

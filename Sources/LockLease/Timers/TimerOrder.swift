@@ -110,6 +110,8 @@ package struct TimerSetting: Equatable, Sendable {
     package var data = TimerData()
     /// Whether it takes the place of one with the same key.
     package var replaces = false
+    /// The job's `timers.keep`. An expired timer is not pruned, but its key is free after that long.
+    package var keep: Duration?
     /// The same for a repetition of the request, and otherwise not.
     package var stamp: UInt64
     /// The request, if it is traced.

@@ -145,20 +145,15 @@ extension LeaseStore {
 
     /// Removes what is settled for longer than `keep` says, and all that deleted jobs have left.
     ///
-    /// - Parameter keep: How long a job keeps its timers; `nil` if that is not known.
+    /// - Parameter keep: How long a job keeps its timers in a state; `nil` leaves them alone.
     /// - Returns: How many went.
     /// - Throws: The store's errors; what went before one stays gone.
     package func pruneTimers(
-        keep: (UID) async -> Duration?
+        keep: (UID, TimerState) -> Duration?
     ) async throws(StoreError) -> Int {
         let census = try await timerCensus()
         var count = 0
         for (uid, job) in census.jobs {
-            var through = Instant.endOfTime
-            if job.name != nil {
-                guard let keep = await keep(uid) else { continue }
-                through = census.clock.advanced(by: .zero - keep)
-            }
             // No node looks after the runs of a job that it does not have.
             if job.name == nil, job.counts[.running] != nil {
                 let lost = try await runningTimers(of: uid, through: .endOfTime).lost
@@ -166,8 +161,13 @@ extension LeaseStore {
                     _ = try await timers(TimerOrder(.finish(lost), of: uid), posting: [])
                 }
             }
-            for (state, oldest) in job.oldest where oldest <= through {
-                guard state.isSettled || job.name == nil else { continue }
+            for (state, oldest) in job.oldest {
+                var through = Instant.endOfTime
+                if job.name != nil {
+                    guard state.isSettled, let keep = keep(uid, state) else { continue }
+                    through = census.clock.advanced(by: .zero - keep)
+                }
+                guard oldest <= through else { continue }
                 // In small commits, between which others get on.
                 let order = TimerOrder(.purge(state, through: through, limit: 500), of: uid)
                 while !Task.isCancelled,

@@ -23,6 +23,10 @@ extension TimerRecord {
 
     /// Takes `setting` for a key that is there.
     mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerAnswer.Result {
+        if state == .expired, let keep = setting.keep, at.advanced(by: keep) <= now {
+            self = Self(id, setting, at: now)
+            return .created
+        }
         guard setting.replaces, !remembers(setting.stamp) else {
             return .kept
         }

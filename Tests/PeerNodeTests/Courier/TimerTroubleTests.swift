@@ -6,6 +6,8 @@ import Manifests
 import Testing
 import Vocabulary
 
+@testable import PeerNode
+
 @Suite struct `The trouble of timers` {
     private static let now = Instant(unixSeconds: 1_800_000_000)
     private var job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
@@ -37,5 +39,25 @@ import Vocabulary
         #expect(code([.waiting: 600], of: paused) == nil)
         #expect(code([.waiting: 600], of: paused.resumed(at: ago(59))) == nil)
         #expect(code([.waiting: 600], of: paused.resumed(at: ago(60))) == "timers-late")
+    }
+
+    @Test func `is no wait for a rate, until the rate would allow a start`() {
+        var timers = TimerCensus.Job()
+        timers.oldest = [.waiting: ago(600)]
+        let found = [-5, 59, 60].map {
+            TimerTrouble(timers, of: job, pacedUntil: ago($0), at: Self.now) != nil
+        }
+        #expect(found == [false, false, true])
+    }
+
+    @Test func `includes timers of a job that its app has dropped`() {
+        let part = Pause.Part.undeclared(by: "shop")
+        #expect(code([.waiting: 60], of: job.paused(by: [.ofApp("shop")], at: ago(900))) == nil)
+        #expect(code([.waiting: 60], of: job.paused(by: [part], at: ago(900))) == "timers-stranded")
+    }
+
+    @Test func `does not end by pruning`() {
+        #expect(job.spec.retention(ofTimersIn: .expired) == nil)
+        #expect(job.spec.retention(ofTimersIn: .done) == TimerSpec().keep)
     }
 }

@@ -7,6 +7,7 @@ internal import JobList
 internal import LockLease
 internal import Manifests
 internal import MemberAPI
+internal import Membership
 internal import Messages
 internal import Operations
 internal import Vocabulary
@@ -82,23 +83,26 @@ struct TroubleList {
         of tenant: String?
     ) async throws(Problem) -> [Entry] {
         let census = try await master.editor.timerCensus()
-        var entries: [Entry] = []
-        let full = try await master.store.fullTimerQuotas(in: census, of: tenant)
-        for (uid, timers) in census.jobs {
-            guard let key = timers.name, key.tenant == tenant ?? key.tenant,
-                let record = try? await master.replica.record(key),
-                let job = try? Editor.decode(record),
-                let trouble = TimerTrouble(timers, of: job, full: full[uid], at: census.clock)
-            else { continue }
+        let troubles: [ObjectKey: TimerTrouble]
+        do {
+            troubles = try await TimerTrouble.all(
+                in: census,
+                of: tenant,
+                on: master,
+                lateness: master.settings.timings.overdueWork
+            )
+        } catch {
+            throw error as? Problem ?? Problem(error as? StoreError ?? .unavailable("\(error)"))
+        }
+        return troubles.map { key, trouble in
             let view = AttentionView(
                 .timers,
                 job: key.name,
                 trouble.reason,
                 hint: "rota timer list \(key.name)"
             )
-            entries.append(Entry(.init(.timers, of: key), view, since: trouble.since))
+            return Entry(.init(.timers, of: key), view, since: trouble.since)
         }
-        return entries
     }
 
     /// What only the courier knows of members: failed checks, and deaths that gossip here has forgotten.

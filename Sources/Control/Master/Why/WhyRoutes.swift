@@ -1,6 +1,7 @@
 // Why a job did, did not, or will not start.
 
 internal import API
+internal import Courier
 internal import Verdicts
 internal import Manifests
 internal import Membership
@@ -178,6 +179,9 @@ struct WhyRoutes: Sendable {
         var sight = HindranceSight(master)
         let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers
+        facts.timerRetry = try await master.ask { store async throws(StoreError) in
+            try await store.oldestRetriedTimers()[record.uid]?.retryReason
+        }
         facts.timerWait = isDue ? await sight.wait(ofTimersOf: record.key, at: nil) : nil
     }
 

@@ -1,6 +1,7 @@
 // Pings, and their absence, as runs.
 
 package import CronEval
+internal import API
 internal import Documents
 internal import JobList
 package import LockLease

@@ -15,6 +15,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
 
     case version = "version/"
     case flowStep = "local/flow/"
+    case timerRetry = "local/timer-retry/"
     case backfill = "local/backfill/"
     case backfilled = "backfilled/"
     case window = "window/"
@@ -97,7 +98,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .incident, .silence, .pingUUID: .namedInValue
         case .inbox, .outbox: .message
         case .message: .messageAndPart
-        case .version, .flowStep: .jobAndPart
+        case .version, .flowStep, .timerRetry: .jobAndPart
         case .ping: .job
         case .totals: .dayAndTenant
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolTimers: .tenantAnd(":")

@@ -86,6 +86,7 @@ package struct HookDelivery: Sendable {
         }
         guard hook.only.allSatisfy({ text(of: $0.key, document) == $0.value }) else { return nil }
         var setting = TimerSetting(.after(.zero), stamp: 0)
+        setting.keep = spec.timers?.keep
         setting.link = headers[TraceContext.header].flatMap(TraceContext.init(traceparent:))
         let given = hook.parameters.compactMapValues { text(of: $0, document) }
         if let part = spec.flow.lacking(in: given).compactMap({ hook.parameters[$0] }).min() {

@@ -38,6 +38,7 @@ extension TimerRequest {
             throw .field(at == nil ? "in" : "at", Refusals.timers.timerTooFar())
         }
         var setting = TimerSetting(time, stamp: stamp)
+        setting.keep = spec.timers?.keep
         setting.replaces = existing?.known == .replace
         switch latest {
         case nil: break

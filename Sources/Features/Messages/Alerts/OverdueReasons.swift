@@ -39,4 +39,15 @@ package final class OverdueReasons: Catalogue {
         "overdue-given-back",
         "nodes keep giving it back[[ ({why})]]"
     )
+    package let timerRetried = Sentence<String, Instant, Reason?>(
+        "timer-retried",
+        "timers are being retried; the oldest, {key}, has been due since {since}[[: {why}]]"
+    )
+    package let timersStranded = Sentence<Instant>(
+        "timers-stranded",
+        """
+        timers have been due since {since}, but the app no longer declares their job; declare it \
+        again, or cancel them
+        """
+    )
 }

@@ -12,8 +12,8 @@ extension TimerSpec: Document {
             \.keep,
             .duration(in: .seconds(60)...(.seconds(400 * 86_400))),
             help:
-                "How long a timer is kept once it is done, cancelled or expired. So long "
-                + "its key starts nothing more."
+                "How long a timer's key starts nothing more once it is done, cancelled or "
+                + "expired."
         ),
         Field(
             "deadline",

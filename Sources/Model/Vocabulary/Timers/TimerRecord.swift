@@ -12,7 +12,7 @@ package enum TimerState: String, CaseIterable, Hashable, Sendable {
     /// It stays so until somebody retries or cancels it.
     case failed
 
-    /// Whether it is removed once its job's `keep` is over.
+    /// Whether it may be removed once its job's `keep` is over.
     package var isSettled: Bool {
         switch self {
         case .done, .cancelled, .expired: true

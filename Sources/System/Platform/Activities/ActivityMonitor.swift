@@ -1,7 +1,7 @@
 // The one runner of a member's periodic work.
 
-package import Vocabulary
 internal import Synchronization
+internal import Vocabulary
 
 /// Runs background loops, and keeps track of how they and the calls to the store fare.
 package final class ActivityMonitor: Sendable {

@@ -1,0 +1,57 @@
+import Testing
+import Vocabulary
+
+@testable import LockLease
+
+@Suite struct `The oldest timer that is being retried` {
+    @Test(arguments: BackEnd.allCases, [false, true])
+    func `is found until it succeeds, fails for good or is cancelled`(
+        _ backEnd: BackEnd,
+        hasQuota: Bool
+    ) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 1])
+        let store = timers.bench.store
+        if hasQuota {
+            try await store.post([RunQuota(running: 200, starts: nil).write(for: "default")])
+        }
+        func oldest() async throws -> String? {
+            try await store.oldestRetriedTimers()[timers.uid]?.id.key.text
+        }
+        try await timers.set("first")
+        try await timers.change(.set(timers.setting(1)), (1...47).map { "k\($0)" })
+        timers.bench.advance(to: 2)
+        let grants = try await timers.claim(limit: 48).grants
+        #expect(try await oldest() == nil)
+        try await timers.end(grants, as: .failed)
+        #expect(try await oldest() == "first")
+        _ = try await timers.change(.cancel, "first")
+        let retries = try await timers.claim(limit: 48).grants
+        try await timers.end(Array(retries.dropFirst()))
+        #expect(try await oldest() == retries.first?.cause.timer?.text)
+        let left = try await store.ledger(under: "local/timer-retry/")
+        try await timers.end(Array(retries.prefix(1)), as: .failed)
+        #expect(try await store.ledger(under: "local/timer-retry/") == [] && left.count == 1)
+        // As if a member of 0.3.0 had ended it.
+        try await store.post(left.map { .put($0.key, $0.value) })
+        #expect(try await oldest() == nil)
+        #expect(try await store.ledger(under: "local/timer-retry/") == [])
+    }
+}
+
+@Suite struct `An expired timer` {
+    @Test(arguments: BackEnd.allCases)
+    func `frees its key after the job's keep, without being pruned`(_ backEnd: BackEnd) async throws
+    {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set()
+        timers.bench.advance(to: 10)
+        _ = try await timers.claim { $0.deadline = .seconds(1) }
+        for (second, result) in [(69, .kept), (70, .created)] as [(Int64, TimerAnswer.Result)] {
+            timers.bench.advance(to: second)
+            var setting = timers.setting(100)
+            setting.keep = .seconds(60)
+            #expect(try await timers.change(.set(setting)) == result)
+        }
+        #expect(try await timers.counts() == [.waiting: 1])
+    }
+}
