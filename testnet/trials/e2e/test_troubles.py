@@ -26,7 +26,7 @@ FOR_EVER = "sleep 900"
 
 @pytest.fixture(autouse=True)
 def short_graces(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("ROTA_TEST_TIMINGS", "missing-worker=10s,missing-node=5s,unrecorded-ends=2s")
+    monkeypatch.setenv("ROTA_TEST_TIMINGS", "missing-worker=10s,missing-node=5s,unrecorded-ends=2s,overdue-work=20s,self-check=2s")
 
 
 def running(tenant: Tenant, job: str, spec: Document) -> None:
@@ -184,6 +184,27 @@ def ping_missing(tenant: Tenant) -> Row:
     return row("a ping stays out, and somebody starts its job by hand", tenant, "failed", "nas")
 
 
+def timer_retried(tenant: Tenant) -> Row:
+    tenant.add(remind={"shell": "exit 3", "timers": {}, "retries": {"limit": 20, "backoff": "3m"}})
+    tenant.rota("timer", "set", "remind", "k", "--in", "1s")
+    eventually(lambda: "being retried" in tenant.rota("why", "remind"))
+    return row("a timer waits for its next attempt", tenant, "timers", "remind")
+
+
+def timer_hangs(tenant: Tenant) -> Row:
+    tenant.apply("policy", "slow", channel="ops", when=["too-long"], longer_than="2s")
+    tenant.add(remind={"shell": FOR_EVER, "timers": {}})
+    tenant.rota("timer", "set", "remind", "k", "--in", "1s")
+    return row("a timer's run hangs", tenant, "too-long", "remind")
+
+
+def catch_up_stuck(tenant: Tenant) -> Row:
+    tenant.add(fetch={"shell": "true", "schedule": "@every 4s"}, convert={"shell": "true", "after": "fetch"})
+    tenant.rota("window", "add", "convert", "--for", "20s", "--catch-up", "--yes")
+    tenant.rota("job", "set", "fetch", "serial=true")
+    return row("a window cannot catch up", tenant, "overdue", "convert")
+
+
 def acknowledged(tenant: Tenant) -> Row:
     fails(tenant)
     eventually(tenant.told, what="the failure is told")
@@ -203,6 +224,7 @@ def two_troubles(tenant: Tenant) -> Row:
 
 
 CASES = [
+    timer_retried, timer_hangs, catch_up_stuck,
     no_workers, start_without_worker, fails, times_out, part_fails, bad_count("count_is_fraction", "echo ::set count=3.0"),
     bad_count("count_is_huge", "echo ::set count=20000"), bad_count("count_is_missing", "true"), full_pool, start_without_node,
     due_without_node, follower_without_node, always_replaced, held_up, before_never_ran, before_never_ends, cut_by_pause, approval_waits,
@@ -295,6 +317,19 @@ def test_no_node_alive() -> None:
         # The node itself is counted too.
         listed = Trouble("node-down", "no node is alive")
         hold(Row("all nodes are dead", tenant, listed, Trouble("node-down", "all nodes"), count=2))
+
+
+def test_node_with_a_broken_host_rule() -> None:
+    with first_tenant(Cluster()) as tenant:
+        other = Tenant(tenant.cluster, tenant.webhook, "other")
+        rule = tenant.cluster.folder / "host.rule"
+        rule.write_text("tenant lab user no-such-user\n")
+        tenant.cluster.restart("n1", "--host-rule", str(rule))
+        hold(row("a check of the doctor fails", tenant, "check-failed", "n1"))
+        assert "useradd no-such-user" in tenant.rota("status")
+        assert "a check fails" in other.rota("status") and "no-such-user" not in other.rota("status")
+        rule.write_text("")
+        eventually(lambda: "all is well" in tenant.rota("status"))
 
 
 def test_silent_runner() -> None:

@@ -1,0 +1,152 @@
+"""Whatever fails or hangs, work gets done or `rota status` and an alert say that it does not.
+
+The judge knows only what it has ordered, and which files the tasks have written.
+"""
+
+import re
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+
+import pytest
+import requests
+
+from cluster import ROOT, Cluster, eventually
+from troubles import ANY_EXIT, PATIENCE_SECONDS, first_tenant
+from watched import Document, Tenant
+
+CLAIM = "claim(_:id:items:)"
+LOOPS = ["windows", "drains", "pings", "prune", "log-retention", "store-health", "time-zones", "self-check"]
+# The others run only with --full.
+USUAL = {(CLAIM, "hang"), ("drains", "fail")}
+
+
+def store_calls() -> list[str]:
+    """The methods of the store's contract that can fail, as Swift names them."""
+    contract = (ROOT / "Sources/LockLease/LeaseStore.swift").read_text().partition("\n}\n")[0]
+    methods = re.findall(r"func (\w+)\(([^)]*)\) async throws", contract)
+    labels = [re.findall(r"(?:^|,)\s*(\w+)", parameters) for _, parameters in methods]
+    return [f"{name}({''.join(label + ':' for label in own)})" for (name, _), own in zip(methods, labels)]
+
+
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    if "activity" in metafunc.fixturenames:
+        cases = [(name, fault) for name in store_calls() + LOOPS for fault in ("fail", "hang")]
+        assert USUAL <= set(cases)
+        metafunc.parametrize(("activity", "fault"), cases if metafunc.config.getoption("--full") else sorted(USUAL))
+
+
+@pytest.fixture
+def faults(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    monkeypatch.setenv("ROTA_TEST_FAULTS", str(tmp_path))
+    monkeypatch.setenv("ROTA_TEST_TIMINGS", "overdue-work=16s,failing-activity=6s,self-check=2s")
+    return tmp_path
+
+
+def in_seconds(seconds: int) -> str:
+    return (datetime.now(timezone.utc) + timedelta(seconds=seconds)).isoformat(timespec="seconds")
+
+
+class Judge:
+    """Orders one piece of each kind of work. An order that is refused, or gets no answer, is not owed."""
+
+    def __init__(self, tenant: Tenant, folder: Path) -> None:
+        self.tenant = tenant
+        self.folder = folder
+        self.owed: list[str] = []
+        done = f"touch {folder}/$ROTA_JOB"
+        until_killed = f"trap '{done}; exit' TERM; {done}.began; sleep 900 & wait"
+        jobs: dict[str, Document] = {
+            "scheduled": {"shell": done, "schedule": "@every 3s", "overlap": "allow"},
+            "first": {"shell": "true"},
+            "follower": {"shell": done, "after": "first"},
+            "retried": {"shell": f"test $ROTA_ATTEMPT -gt 1 && {done}", "retries": {"limit": 1, "backoff": "1s"}},
+            "sharded": {"shell": f"mkdir {folder}/one-shard || {done}", "shards": 2},
+            "timed": {"shell": done, "timers": {}},
+            "backfilled": {"shell": done, "schedule": "@yearly"},
+            "killed": {"shell": until_killed},
+        }
+        tenant.add(**{name: spec | {"route": "node=n1"} for name, spec in jobs.items()})
+        tenant.add(drained={"shell": until_killed, "route": "node=n2"})
+        for name in "killed", "drained":
+            tenant.start(name)
+            eventually((folder / f"{name}.began").exists)
+        self.run_to_kill = tenant.runs("killed")[0]["id"]
+
+    def order(self) -> None:
+        orders: dict[str, tuple[str, str, Document]] = {
+            "follower": ("POST", "jobs/first/runs", {}),
+            "retried": ("POST", "jobs/retried/runs", {}),
+            "sharded": ("POST", "jobs/sharded/runs", {}),
+            "timed": ("PUT", "jobs/timed/timers/k", {"in": "1s"}),
+            "backfilled": ("POST", "jobs/backfilled:backfill", {"from": in_seconds(-366 * 86_400), "to": in_seconds(0)}),
+            "killed": ("POST", f"runs/{self.run_to_kill}:kill", {}),
+            "drained": ("POST", "nodes/n2:drain", {"deadline": in_seconds(10)}),
+        }
+        with ThreadPoolExecutor(len(orders)) as pool:
+            accepted = list(pool.map(lambda order: self.is_accepted(*order), orders.values()))
+        (self.folder / "scheduled").unlink(missing_ok=True)
+        self.owed = ["scheduled"] + [name for name, is_accepted in zip(orders, accepted) if is_accepted]
+
+    def is_accepted(self, method: str, path: str, body: Document) -> bool:
+        cluster = self.tenant.cluster
+        try:
+            answer = cluster.session.request(method, f"{cluster.url}/v1/{path}", json=body, timeout=10)
+        except requests.Timeout:
+            return False
+        assert answer.ok or answer.status_code >= 500, answer.text
+        return answer.ok
+
+    def undone(self) -> list[str]:
+        return [name for name in self.owed if not (self.folder / name).exists()]
+
+    def is_called_well(self) -> bool:
+        return "all is well" in self.tenant.rota("status", codes=tuple(ANY_EXIT))
+
+
+def patiently(condition: Callable[[], object], describe: Callable[[], object]) -> None:
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while not condition():
+        assert time.monotonic() < deadline, describe()
+        time.sleep(1)
+
+
+def test_work_is_done_or_reported(activity: str, fault: str, faults: Path) -> None:
+    with first_tenant(Cluster(nodes=2)) as tenant:
+        tenant.rota("policy", "set", "ops", "late_by=15m")
+        judge = Judge(tenant, faults)
+        (faults / f"{activity}.{fault}").touch()
+        judge.order()
+        patiently(lambda: not judge.undone() or tenant.told() and not judge.is_called_well(), judge.undone)
+        print(f"{activity} {fault}: {len(judge.owed)} owed, undone {judge.undone()}, alerts {tenant.told()}")
+        if activity == CLAIM:
+            patiently(lambda: {("overdue", "first"), ("overdue", "scheduled")} <= set(tenant.told()), tenant.told)
+        (faults / f"{activity}.{fault}").unlink()
+        patiently(lambda: not judge.undone() and judge.is_called_well(), lambda: (judge.undone(), tenant.rota("status")))
+
+
+def test_waiting_that_was_asked_for_is_no_problem(faults: Path) -> None:
+    with first_tenant(Cluster()) as tenant:
+        tenant.rota("policy", "set", "ops", "late_by=15m")
+        tenant.apply("pool", "one", limit=1)
+        tenant.apply("pool", "slow", limit=9, rate="1/h")
+        long = {"shell": "sleep 900"}
+        started: dict[str, Document] = {
+            "queued": long | {"overlap": "queue"},
+            "pooled": long | {"overlap": "allow", "pool": "one"},
+            "paced": {"shell": "true", "overlap": "allow", "pool": "slow"},
+            "backing-off": {"shell": "false", "overlap": "allow", "retries": {"limit": 1, "backoff": "4m"}},
+        }
+        tenant.add(**started, timed={"shell": "true", "timers": {}, "pool": "slow"})
+        tenant.add(first={"shell": "true", "schedule": "@yearly"}, second=long | {"after": "first"})
+        for turn in "ab":
+            tenant.rota("job", "run", *started)
+            tenant.rota("timer", "set", "timed", turn, "--in", "1s")
+        tenant.cluster.ask("POST", "jobs/first:backfill", {"from": in_seconds(-999 * 86_400), "to": in_seconds(0)})
+        # Once a later timer is reported, all of these have waited for longer than that takes.
+        tenant.add(witness=started["backing-off"] | {"timers": {}})
+        tenant.rota("timer", "set", "witness", "k", "--in", "10s")
+        patiently(tenant.told, tenant.told)
+        assert [item["job"] for item in tenant.cluster.ask("GET", "attention")["items"]] == ["witness"]
