@@ -16,7 +16,7 @@ extension NodeParts {
 
     /// Nodes catch up after windows, so that this needs no master.
     func catchUpWindows() async {
-        await monitor.loop("windows", every: .seconds(5), isSlow: true) {
+        await monitor.loop("windows", every: .seconds(5)) {
             guard members.aliveNodes.count(where: { $0.name < name }) < Self.windowKeepers else {
                 return
             }
@@ -59,8 +59,15 @@ extension NodeParts {
     }
 
     private func pruneRecords() async throws(StoreError) {
-        let read = CourierRecord(try await store.ledger(MessageKeys.courier)).place.position
-        let rows = try await store.prune(store.retention(sparing: read, at: SystemClock.wall))
+        var retention = StoreRetention()
+        do throws(StoreError) {
+            let read = CourierRecord(try await store.ledger(MessageKeys.courier)).place.position
+            retention = try await store.retention(sparing: read, at: SystemClock.wall)
+        } catch {
+            log.warning("events.not-pruned", ["error": "\(error)"])
+            retention.events = retention.skips
+        }
+        let rows = try await store.prune(retention)
         if rows > 0 { log.info("pruned", ["rows": "\(rows)"]) }
     }
 

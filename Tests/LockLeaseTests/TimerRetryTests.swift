@@ -15,7 +15,9 @@ import Vocabulary
             try await store.post([RunQuota(running: 200, starts: nil).write(for: "default")])
         }
         func oldest() async throws -> String? {
-            try await store.oldestRetriedTimers()[timers.uid]?.id.key.text
+            try await store.oldestRetriedTimers(of: [UID("a"), UID("b"), timers.uid, UID("z")])[
+                timers.uid
+            ]?.id.key.text
         }
         try await timers.set("first")
         try await timers.change(.set(timers.setting(1)), (1...47).map { "k\($0)" })
@@ -34,6 +36,7 @@ import Vocabulary
         // As if a member of 0.3.0 had ended it.
         try await store.post(left.map { .put($0.key, $0.value) })
         #expect(try await oldest() == nil)
+        _ = try await store.pruneTimers { _, _ in nil }
         #expect(try await store.ledger(under: "local/timer-retry/") == [])
     }
 }

@@ -281,10 +281,12 @@ extension AlertMachine {
                 \.subject
             )
         )
-        for (name, failures) in failing where !listed.contains(name) && known[name]?.state != .left
-        {
+        for (name, failures) in failing where known[name]?.isPresent != false {
             var seen: Set<String> = []
-            let reasons = failures.filter { seen.insert($0.check).inserted }.map(\.reason)
+            let reasons = failures.filter {
+                !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.check).inserted
+            }.map(\.reason)
+            guard !reasons.isEmpty else { continue }
             let details = reasons.dropFirst().reduce(reasons[0]) { $0.adding(note: $1) }
             for tenant in tenants {
                 let isFirst = tenant == Tenancy.standard

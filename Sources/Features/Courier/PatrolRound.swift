@@ -48,7 +48,10 @@ struct PatrolRound: Sendable {
     ) async throws -> Sight {
         var sight = Sight()
         for incident in incidents { sight.subjects[incident.id] = try await subject(of: incident) }
-        sight.failedChecks = try await host.store.failedChecks(at: SystemClock.wall)
+        sight.failedChecks = try await host.store.failedChecks(
+            present: Set(host.members.filter(\.isPresent).map(\.name)),
+            at: SystemClock.wall
+        )
         let census = try await host.store.timerCensus()
         let timers = try await TimerTrouble.all(
             in: census,
@@ -80,7 +83,12 @@ struct PatrolRound: Sendable {
             if let record = try await host.replica.record(key) { records.append(record) }
         }
         sight.jobs = try await jobs(records, timers: timers, watching: watched)
-        var finder = ObligationFinder(host, following: obligations, at: SystemClock.wall)
+        var finder = ObligationFinder(
+            host,
+            following: obligations,
+            listed: Set(listed.compactMap(\.topic.job)),
+            at: SystemClock.wall
+        )
         obligations = try await finder.obligations(in: sight)
         sight.obligations = obligations
         guard audit?.goesOn == true else { return sight }
@@ -106,11 +114,12 @@ struct PatrolRound: Sendable {
         return runs
     }
 
-    /// The oldest open runs of each job's timers, the newest first; short ones cost no read.
+    /// The oldest open runs of some jobs' timers, the newest first; short ones cost no read.
     private func longRunningTimers(in census: TimerCensus) async throws(StoreError) -> [RunRecord] {
         let cutoff = census.clock.advanced(by: .zero - CourierMachine.beat)
         var runs: [RunRecord] = []
-        for (uid, job) in census.jobs where job.oldest[.running] ?? .endOfTime <= cutoff {
+        let busy = census.jobs.filter { $1.oldest[.running] ?? .endOfTime <= cutoff }.keys
+        for uid in busy.shuffled().prefix(20) {
             let timers = try await host.store.timers(.page(uid, .running, after: nil, limit: 100))
             runs += timers.reversed().compactMap { timer in timer.run.map(timer.record) }
         }

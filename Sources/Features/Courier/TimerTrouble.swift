@@ -69,14 +69,15 @@ extension TimerTrouble {
         on host: some SendingHost,
         lateness: Duration
     ) async throws -> [ObjectKey: Self] {
-        guard !census.jobs.isEmpty else { return [:] }
+        let jobs = census.jobs.filter { tenant == nil || $1.name?.tenant == tenant }
+        guard !jobs.isEmpty else { return [:] }
         let full = try await host.store.fullTimerQuotas(in: census, of: tenant)
-        let retried = try await host.store.oldestRetriedTimers()
+        let retried = try await host.store.oldestRetriedTimers(of: Array(jobs.keys))
         let cutoff = census.clock.advanced(by: .zero - lateness)
         var troubles: [ObjectKey: Self] = [:]
-        for (uid, timers) in census.jobs {
+        for (uid, timers) in jobs {
             let isBehind = timers.oldest[.waiting] ?? .endOfTime <= cutoff
-            guard let key = timers.name, key.tenant == tenant ?? key.tenant,
+            guard let key = timers.name,
                 isBehind || retried[uid] != nil || full[uid] != nil || timers.counts[.failed] != nil
                     || timers.counts[.expired] != nil,
                 let record = try await host.replica.record(key),

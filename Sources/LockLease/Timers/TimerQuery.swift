@@ -175,6 +175,7 @@ extension LeaseStore {
                 { count += removed }
             }
         }
+        try await pruneTimerRetries()
         return count
     }
 }

@@ -7,9 +7,10 @@ package import Vocabulary
 extension TimerRecord {
     fileprivate static let retryPrefix = "local/timer-retry/"
 
-    /// `nil` unless an attempt has ended without success, and another is waiting or running.
+    /// `nil` unless it is at a further attempt, after a failure or after several give-backs.
     var retryKey: String? {
-        guard let firstTurn, state == .waiting || state == .running, retries + losses + returned > 0
+        guard let firstTurn, state == .waiting || state == .running,
+            retries + losses > 0 || returned > 2
         else { return nil }
         return
             "\(Self.retryPrefix)\(id.job)/\(firstTurn.unixMilliseconds.ledgerKey)/\(id.mark.rawValue)"
@@ -26,31 +27,49 @@ extension StoreModel {
 }
 
 extension LeaseStore {
-    /// Of each job that is retrying timers, the one that was due first.
+    /// Of each of `jobs` that is retrying timers, the one that was due first.
     ///
-    /// - Complexity: Two reads for each such job, and one more.
-    package func oldestRetriedTimers() async throws(StoreError) -> [UID: TimerRecord] {
+    /// - Complexity: Two reads for each such job; jobs without retries are passed over together.
+    package func oldestRetriedTimers(of jobs: [UID]) async throws(StoreError) -> [UID: TimerRecord]
+    {
+        var rest = jobs.map { "\(TimerRecord.retryPrefix)\($0)/" }.sorted()[...]
         var range = LedgerRange(under: TimerRecord.retryPrefix)
         var found: [UID: TimerRecord] = [:]
-        var stale: [LedgerWrite] = []
-        while let entry = try await ledger(in: range, limit: 1).first {
-            let job = UID(
-                String(entry.key.dropFirst(TimerRecord.retryPrefix.count).prefix { $0 != "/" })
-            )
-            let timer = try await timer(
-                TimerID(TimerKey(String(decoding: entry.value, as: UTF8.self)), of: job)
-            )
-            // A member of 0.3.0 leaves the entry behind when it ends a timer.
-            if timer?.retryKey == entry.key {
-                found[job] = timer
-            } else {
-                stale.append(.remove(entry.key))
+        while let prefix = rest.popFirst() {
+            range.after = prefix
+            let entries = try await ledger(in: range, limit: 10)
+            guard let first = entries.first else { break }
+            rest = rest.drop { $0 < first.key && !first.key.hasPrefix($0) }
+            for entry in entries where entry.key.hasPrefix(prefix) {
+                guard let timer = try await timer(indexedBy: entry) else { continue }
+                found[timer.id.job] = timer
+                break
             }
-            let isDone = found[job] != nil || stale.count >= 50
-            range.after =
-                isDone ? LedgerRange(under: "\(TimerRecord.retryPrefix)\(job)/").before : entry.key
         }
-        if !stale.isEmpty { try await post(stale) }
         return found
+    }
+
+    /// Removes the entries that a member of 0.3.0 has left at the head of each job's index.
+    func pruneTimerRetries() async throws(StoreError) {
+        var range = LedgerRange(under: TimerRecord.retryPrefix)
+        while !Task.isCancelled, let entry = try await ledger(in: range, limit: 1).first {
+            if let timer = try await timer(indexedBy: entry) {
+                range.after =
+                    LedgerRange(under: "\(TimerRecord.retryPrefix)\(timer.id.job)/").before
+            } else {
+                try await post([.remove(entry.key)])
+            }
+        }
+    }
+
+    /// `nil` if the entry is out of date.
+    private func timer(indexedBy entry: LedgerEntry) async throws(StoreError) -> TimerRecord? {
+        let job = UID(
+            String(entry.key.dropFirst(TimerRecord.retryPrefix.count).prefix { $0 != "/" })
+        )
+        let found = try await timer(
+            TimerID(TimerKey(String(decoding: entry.value, as: UTF8.self)), of: job)
+        )
+        return found?.retryKey == entry.key ? found : nil
     }
 }

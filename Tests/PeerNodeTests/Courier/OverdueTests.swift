@@ -38,6 +38,13 @@ import Vocabulary
         office.stalled = [office.courier]
         office.pass(seconds: 300)
         #expect(told == [.overdue] && !office.stalled.contains(office.courier))
+        office.sight = { [former = office.sight] now in
+            var sight = former(now)
+            sight.obligations[0].isExcused = true
+            return sight
+        }
+        office.pass(seconds: 30)
+        #expect(told == [.overdue])
         owe { _ in nil }
         office.pass(seconds: 5)
         #expect(told == [.overdue, nil])

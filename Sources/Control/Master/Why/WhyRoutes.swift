@@ -180,7 +180,7 @@ struct WhyRoutes: Sendable {
         let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers
         facts.timerRetry = try await master.ask { store async throws(StoreError) in
-            try await store.oldestRetriedTimers()[record.uid]?.retryReason
+            try await store.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason
         }
         facts.timerWait = isDue ? await sight.wait(ofTimersOf: record.key, at: nil) : nil
     }

@@ -2,6 +2,7 @@
 
 package import LockLease
 package import Vocabulary
+internal import API
 internal import Documents
 
 /// A check that fails for one member.
@@ -16,6 +17,11 @@ package struct FailedCheck: Equatable, Sendable {
         self.member = member
         self.check = check
         self.reason = reason
+    }
+
+    /// Whether it also fails for a problem that the member's gossip flags tell.
+    package var mayBeGossiped: Bool {
+        ![.certificate, .settings, .tzdata, .ports].contains(FindingView.Check(rawValue: check))
     }
 }
 
@@ -37,11 +43,15 @@ extension LeaseStore {
         try await post([items.isEmpty ? .remove(key) : .put(key, JSON.bytes(report))])
     }
 
-    /// What members have reported in the last three minutes; older reports are of members that are gone.
-    package func failedChecks(at now: Instant) async throws(Problem) -> [FailedCheck] {
-        let oldest = now.advanced(by: .seconds(-180)).unixMilliseconds
+    /// What the members that are `present` have reported, and what others have in the last minute.
+    package func failedChecks(
+        present: Set<NodeName>,
+        at now: Instant
+    ) async throws(Problem) -> [FailedCheck] {
+        let oldest = now.advanced(by: .seconds(-60)).unixMilliseconds
         return try await Ledger(self).values(under: LedgerKind.failedChecks.prefix)
-            .filter { $0.value["at"]?.integer ?? 0 > oldest }.flatMap { $0.value.items("items") }
+            .filter { present.contains(NodeName($0.name)) || $0.value["at"]?.integer ?? 0 > oldest }
+            .flatMap { $0.value.items("items") }
             .map { item in
                 let reason = item["reason"].flatMap(Reason.init(decoding:)) ?? .relaying("")
                 return FailedCheck(

@@ -24,6 +24,8 @@ package struct Obligation: Sendable {
     let spec: JobSpec
     /// Why it has not happened, if that is known.
     var cause: Reason?
+    /// Whether it was overdue, and has a permitted wait by now, which is no recovery.
+    var isExcused = false
 
     package init(_ work: Work, of job: ObjectKey, uid: UID, _ spec: JobSpec, cause: Reason? = nil) {
         self.work = work

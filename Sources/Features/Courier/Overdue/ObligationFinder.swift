@@ -18,14 +18,23 @@ struct ObligationFinder {
 
     private let host: any CourierHost
     private let former: Set<Obligation.Work>
+    private let formerJobs: Set<UID>
+    private let listed: Set<ObjectKey>
     private let now: Instant
     private let cutoff: Instant
     private var hindrances: HindranceSight
 
-    /// `former`: What the last patrol has found.
-    init(_ host: any CourierHost, following former: [Obligation], at now: Instant) {
+    /// `former`: What the last patrol has found. `listed`: The jobs that are listed as overdue.
+    init(
+        _ host: any CourierHost,
+        following former: [Obligation],
+        listed: Set<ObjectKey>,
+        at now: Instant
+    ) {
         self.host = host
         self.former = Set(former.map(\.work))
+        formerJobs = Set(former.map(\.uid))
+        self.listed = listed
         self.now = now
         cutoff = now.advanced(by: .zero - host.timings.obligationDelay)
         hindrances = HindranceSight(
@@ -48,11 +57,14 @@ struct ObligationFinder {
         var found: [Obligation] = []
         for start in share(of: due, by: { ($0.name, .start($0.key)) }) {
             guard let job = await hindrances.job(start.name)?.job,
-                !(job.isPaused(at: now) && start.cause.waitsInPause),
-                try await !isHindered(start.name, at: start.key.instant),
-                try await !awaitsTurn(start, of: job)
+                !(job.isPaused(at: now) && start.cause.waitsInPause)
             else { continue }
-            found.append(unstarted(.start(start.key), of: start.name, start.key.job, job.spec))
+            var mayWait = try await isHindered(start.name, at: start.key.instant)
+            if !mayWait { mayWait = try await awaitsTurn(start, of: job) }
+            found += unstarted(
+                Obligation(.start(start.key), of: start.name, uid: start.key.job, job.spec),
+                mayWait: mayWait
+            )
         }
         return found
     }
@@ -65,17 +77,21 @@ struct ObligationFinder {
         }
         var found: [Obligation] = []
         for (job, key) in share(of: due, by: { ($0.job.key, .scheduledTime($0.key)) }) {
-            guard let spec = job.spec, try await !isHindered(job.key, at: key.instant) else {
-                continue
-            }
-            found.append(unstarted(.scheduledTime(key), of: job.key, job.uid, spec))
+            guard let spec = job.spec else { continue }
+            let mayWait = try await isHindered(job.key, at: key.instant)
+            found += unstarted(
+                Obligation(.scheduledTime(key), of: job.key, uid: job.uid, spec),
+                mayWait: mayWait
+            )
         }
         return found
     }
 
     /// Each attempt of such a run is punctual, so that no single start is ever overdue.
     private func ofGiveBacks(_ jobs: [JobSight]) async throws -> [Obligation] {
-        let suspects = jobs.filter { !$0.isPaused && $0.waitingAttempt > Self.giveBackLimit }
+        let suspects = jobs.filter {
+            !$0.isPaused && ($0.waitingAttempt > Self.giveBackLimit || formerJobs.contains($0.uid))
+        }
         guard !suspects.isEmpty else { return [] }
         let recent = try await host.store.recentRuns(
             of: suspects.map(\.uid),
@@ -84,6 +100,8 @@ struct ObligationFinder {
         return suspects.compactMap { job in
             let ended = (recent[job.uid] ?? []).filter { !$0.state.isOpen }
             guard let spec = job.spec, let last = ended.first,
+                last.key.attempt >= Self.giveBackLimit, last.values.pod == nil,
+                last.claimedAt.duration(to: now) < .seconds(30),
                 ended.allSatisfy({ $0.state == .returned })
             else { return nil }
             let key = RunKey(
@@ -149,30 +167,49 @@ struct ObligationFinder {
         }
     }
 
-    /// Whether `start` is one of many that were asked for together, and an earlier one is at work.
+    /// Whether `start` waits for other times or shards of its own job or chain.
     private mutating func awaitsTurn(_ start: Trigger, of job: Job) async throws -> Bool {
-        guard start.cause.waitsItsTurn || start.cause == .catchUp else { return false }
-        guard try await hindrances.isIdle(start.key.job) else { return true }
-        guard case .backfill = start.cause, !job.links.followers.isEmpty else { return false }
-        return try await host.store.steer(.askTurn(start.key.job), posting: []).obstacle != nil
+        let (uid, cause) = (start.key.job, start.cause)
+        let isSharded = job.spec.flow.shards != nil
+        if cause.waitsItsTurn || cause == .catchUp || isSharded, try await !hindrances.isIdle(uid) {
+            return true
+        }
+        guard !cause.isPart else { return false }
+        if cause.waitsItsTurn, !hasFreeSlot(for: job.spec, uid, in: start.name.tenant) {
+            return true
+        }
+        if isSharded, try await host.store.waitingTriggers(of: uid).contains(where: \.cause.isPart)
+        {
+            return true
+        }
+        // The times of a backfill pass through a chain one by one, also if it is not `serial`.
+        guard !job.spec.isFollower, !job.links.followers.isEmpty,
+            cause.waitsItsTurn || cause == .after || start.key.attempt > 1,
+            case .chainBusy(let other)? = try await host.store.steer(.askTurn(uid), posting: [])
+                .obstacle
+        else { return false }
+        return other != start.key.instant
     }
 
-    private func unstarted(
-        _ work: Obligation.Work,
-        of job: ObjectKey,
-        _ uid: UID,
-        _ spec: JobSpec
-    ) -> Obligation {
+    /// `obligation` with its cause; none if it may wait, and is not listed already.
+    private func unstarted(_ obligation: Obligation, mayWait: Bool) -> [Obligation] {
+        guard !mayWait || former.contains(obligation.work) && listed.contains(obligation.job) else {
+            return []
+        }
+        var found = obligation
+        found.isExcused = mayWait
+        if !hasFreeSlot(for: found.spec, found.uid, in: found.job.tenant) {
+            found.cause = Reasons.overdue.slotsBusy()
+        }
+        return [found]
+    }
+
+    private func hasFreeSlot(for spec: JobSpec, _ job: UID, in tenant: String) -> Bool {
         let members = host.members
-        let able = Set(Placement(of: uid, spec, tenant: job.tenant, among: members).able)
-        let hasRoom = members.contains { able.contains($0.name) && $0.load.running < $0.load.slots }
-        return Obligation(
-            work,
-            of: job,
-            uid: uid,
-            spec,
-            cause: hasRoom ? nil : Reasons.overdue.slotsBusy()
-        )
+        let able = Set(Placement(of: job, spec, tenant: tenant, among: members).able)
+        return members.contains {
+            able.contains($0.name) && ($0.load.running < $0.load.slots || $0.load.slots == 0)
+        }
     }
 
     /// Of each tenant, those that were found before, and others by chance so that all get their turn.

@@ -27,7 +27,11 @@ struct OverdueWatch {
         let step = min(max(.zero, (lastPatrol ?? now).duration(to: now)), Self.longestStep)
         lastPatrol = now
         watchedFor += step
-        ages = Dictionary(obligations.map { ($0.work, ages[$0.work].map { $0 + step } ?? .zero) }) {
+        ages = Dictionary(
+            obligations.filter { !$0.isExcused }.map {
+                ($0.work, ages[$0.work].map { $0 + step } ?? .zero)
+            }
+        ) {
             $1
         }
         let overdue = obligations.filter {
@@ -46,7 +50,10 @@ struct OverdueWatch {
             alerts.raise(incident, saying: first.reason, causes: [first.reason.code], at: now)
         }
         // A new courier cannot tell yet whether what its predecessor has listed is still overdue.
-        let listed = Set((watchedFor < patience * 2 ? obligations : overdue).map(\.job))
+        let listed = Set(
+            (watchedFor < patience * 2 ? obligations : overdue + obligations.filter(\.isExcused))
+                .map(\.job)
+        )
         for topic in alerts.open.keys
         where topic.kind == .overdue && topic.job.map(listed.contains) != true {
             if alerts[topic]?.isPaused == true {

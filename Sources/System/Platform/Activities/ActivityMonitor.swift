@@ -49,15 +49,16 @@ package final class ActivityMonitor: Sendable {
         while await Task.pause(for: pause) {
             let start = SystemClock.monotonic
             let ticket = begin(.loop(name), isSlow: isSlow)
+            defer {
+                if isSlow, interval >= .seconds(60) {
+                    pause = max(pause, start.duration(to: SystemClock.monotonic) * 20)
+                }
+            }
             do {
                 try await InjectedFault.check(name)
                 try await pass()
                 end(ticket)
-                let isPaced = isSlow && interval >= .seconds(60)
-                pause = max(
-                    interval,
-                    isPaced ? start.duration(to: SystemClock.monotonic) * 20 : .zero
-                )
+                pause = interval
             } catch {
                 end(ticket, error: "\(error)")
                 pause = min(interval, Self.retryInterval)
