@@ -95,6 +95,7 @@ package struct Node: Sendable {
             { await ServiceManager.report { await parts.statusLine() } },
             { await parts.keepStanding() },
             { await parts.doctor.keepChecking { await parts.findings() } },
+            { await parts.operations.saveRefusals(under: parts.monitor) },
             { await parts.pruneLogs() },
             { await parts.pruneStore() },
             { await parts.copier?.run() },

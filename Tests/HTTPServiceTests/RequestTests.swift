@@ -3,6 +3,7 @@ import HTTPService
 import Synchronization
 import TestSupport
 import Testing
+import Vocabulary
 
 @Suite(.tags(.integration)) struct `A request` {
     let client = HTTPClient()

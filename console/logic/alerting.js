@@ -13,6 +13,8 @@ const kindTexts = () => ({
   lost: t`a run is lost`,
   'not-started': t`a job does not start`,
   overdue: t`work is overdue`,
+  refused: t`a webhook or ping is refused`,
+  'declaration-refused': t`a declaration of jobs is refused`,
   late: t`a start is late`,
   'too-long': t`a run takes too long`,
   'no-node': t`no node may run a job`,

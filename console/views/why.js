@@ -99,6 +99,7 @@ const topicText = topic =>
     chain: t`chain`,
     pool: t`pool`,
     quota: t`quota`,
+    refused: t`refused`,
     timers: t`timers`,
     place: t`place`,
     next: t`next`,

@@ -150,6 +150,7 @@ package struct Master: Sendable {
                     await DoctorRoutes(master: parts).findingsOfOthers()
                 }
             }
+            group.addTask { await parts.operations.saveRefusals(under: parts.monitor) }
             group.addTask { await pruneLedger() }
             group.addTask { await parts.compat.watchPings(under: parts.monitor) }
             group.addTask { await enforceDrainDeadlines() }
@@ -189,6 +190,7 @@ package struct Master: Sendable {
                     )
                 },
                 { try await parts.operations.tenancy.finishRemovals() },
+                { try await parts.operations.pruneRefusals() },
             ]
             try await steps.attemptEach { try await $0() }
         }

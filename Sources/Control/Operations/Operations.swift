@@ -21,6 +21,7 @@ package struct Operations: Sendable {
     let tailer: StoreTailer
     let fleet: any Fleet
     let timerDesk: TimerDesk
+    let refusals = RefusalTally()
 
     /// - Parameters:
     ///   - store: Where changes become law.

@@ -71,6 +71,8 @@ package struct WhyFacts: Sendable {
     package var rival: RunRecord?
     /// The oldest of its timers that is at a further attempt, and how the last one has ended.
     package var timerRetry: Reason?
+    /// What was refused to its webhook, its pings or its app.
+    package var refusals: [Reason] = []
     package var cursor: Instant?
     /// How many records of later runs there are, where nothing is known of this instant.
     package var newerRuns: Int?

@@ -30,6 +30,7 @@ package struct WhyReport: Equatable, Sendable {
         }
         decide(facts)
         if let timers = facts.timers { tell(of: timers, facts) }
+        for refusal in facts.refusals { say(.refused, refusal) }
         for reason in facts.step?.reasons(under: facts.job.spec.flow) ?? [] { say(.chain, reason) }
         if verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool { say(.pool, pool) }
         for quota in facts.quotas where verdict != .ran { say(.quota, quota) }

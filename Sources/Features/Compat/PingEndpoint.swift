@@ -35,7 +35,12 @@ struct PingEndpoint: Endpoint {
         let (job, caller, isNew) =
             try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call))
         let body = String(decoding: call.request.body.prefix(PingState.textBytes), as: UTF8.self)
-        try await member.operations.ping(job, signal, id: digits, body: body, as: caller)
+        do {
+            try await member.operations.ping(job, signal, id: digits, body: body, as: caller)
+        } catch {
+            member.operations.note(error, from: .ping, for: job.key.name, in: job.key.tenant)
+            throw error
+        }
         var response = HTTPResponse.text(isNew ? "Created" : "OK", status: isNew ? 201 : 200)
         response.headers.append(("Ping-Body-Limit", "\(PingState.textBytes)"))
         response.headers += Self.headers

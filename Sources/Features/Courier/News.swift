@@ -92,6 +92,7 @@ package struct Sight: Sendable {
     /// Whether all jobs have had their turn with these.
     package var isRoundOver = true
     package var obligations: [Obligation] = []
+    package var refusals: [(requests: RefusedRequests, job: JobSpec?)] = []
     package var failedChecks: [FailedCheck] = []
     /// By the ids of incidents.
     package var subjects: [String: Subject] = [:]

@@ -52,6 +52,7 @@ struct Patrol {
         alerts.saw(sight.failedChecks, of: members, for: tenants.sorted(), at: now)
         for failure in sight.failures { alerts.ended(failure) }
         for (id, subject) in sight.subjects { alerts.saw(subject, of: id, at: now) }
+        alerts.saw(sight.refusals, at: now)
         for (run, job) in sight.runs { alerts.saw(open: run, of: job, at: now) }
         let tags = Set(members.filter(\.isPresent).flatMap(\.tags.keys))
         for job in sight.jobs { take(job, tags: tags, into: &alerts, at: now) }
@@ -298,6 +299,29 @@ extension AlertMachine {
                 )
             }
         }
+    }
+
+    /// Takes in all refusals that are listed; nothing says that what was refused has been made up for.
+    fileprivate mutating func saw(
+        _ refusals: [(requests: RefusedRequests, job: JobSpec?)],
+        at now: Instant
+    ) {
+        var over = Set(open.keys.filter { $0.kind == .refused || $0.kind == .declarationRefused })
+        for (refused, job) in refusals {
+            let topic = Incident.Topic(
+                refused.job == nil ? .declarationRefused : .refused,
+                refused.subject,
+                in: refused.tenant
+            )
+            over.remove(topic)
+            raise(
+                Incident(topic, since: now, reason: "", job: job),
+                saying: refused.summary,
+                causes: [refused.reason.code],
+                at: now
+            )
+        }
+        for topic in over { close(topic, as: .ended, at: now) }
     }
 
     /// Takes in how the subject of the incident `id` stands.

@@ -52,6 +52,7 @@ struct PatrolRound: Sendable {
             present: Set(host.members.filter(\.isPresent).map(\.name)),
             at: SystemClock.wall
         )
+        sight.refusals = try await refusals()
         let census = try await host.store.timerCensus()
         let timers = try await TimerTrouble.all(
             in: census,
@@ -124,6 +125,21 @@ struct PatrolRound: Sendable {
             runs += timers.reversed().compactMap { timer in timer.run.map(timer.record) }
         }
         return runs
+    }
+
+    /// Without those of jobs that were deleted since.
+    private func refusals() async throws -> [(requests: RefusedRequests, job: JobSpec?)] {
+        var found: [(requests: RefusedRequests, job: JobSpec?)] = []
+        for refused in try await host.operations.listedRefusals() {
+            guard let key = refused.job else {
+                found.append((refused, nil))
+                continue
+            }
+            guard let record = try await host.replica.record(key), record.createdAt <= refused.at
+            else { continue }
+            found.append((refused, JobDocument.salvage(record.body)?.job.spec))
+        }
+        return found
     }
 
     /// A page that is short is not the last; only an empty one is.

@@ -2,6 +2,7 @@
 
 internal import CMicroHTTPD
 internal import Glibc
+internal import Vocabulary
 
 /// One connection, valid until the daemon reports the request as completed.
 // Guarded by the phase of the exchange or feed that holds it, under that one's lock.

@@ -18,7 +18,7 @@ from troubles import ANY_EXIT, PATIENCE_SECONDS, first_tenant
 from watched import Document, Tenant
 
 CLAIM = "claim(_:id:items:)"
-LOOPS = ["windows", "drains", "pings", "prune", "log-retention", "store-health", "time-zones", "self-check"]
+LOOPS = ["windows", "drains", "pings", "prune", "log-retention", "store-health", "time-zones", "self-check", "refusals"]
 # The others run only with --full.
 USUAL = {(CLAIM, "hang"), ("drains", "fail")}
 

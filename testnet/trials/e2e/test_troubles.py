@@ -184,6 +184,13 @@ def ping_missing(tenant: Tenant) -> Row:
     return row("a ping stays out, and somebody starts its job by hand", tenant, "failed", "nas")
 
 
+def declaration_refused(tenant: Tenant) -> Row:
+    cluster, items = tenant.cluster, [{"name": "billing/bill", "spec": {"shell": "true"}}]
+    answer = cluster.session.post(f"{cluster.url_of('n1')}/v1/apply", params={"from": "billing", "tenant": tenant.name}, json={"items": items})
+    assert not answer.ok
+    return row("an app declares what it may not", tenant, "declaration-refused", "billing")
+
+
 def timer_retried(tenant: Tenant) -> Row:
     tenant.add(remind={"shell": "exit 3", "timers": {}, "retries": {"limit": 20, "backoff": "3m"}})
     tenant.rota("timer", "set", "remind", "k", "--in", "1s")
@@ -224,7 +231,7 @@ def two_troubles(tenant: Tenant) -> Row:
 
 
 CASES = [
-    timer_retried, timer_hangs, catch_up_stuck,
+    declaration_refused, timer_retried, timer_hangs, catch_up_stuck,
     no_workers, start_without_worker, fails, times_out, part_fails, bad_count("count_is_fraction", "echo ::set count=3.0"),
     bad_count("count_is_huge", "echo ::set count=20000"), bad_count("count_is_missing", "true"), full_pool, start_without_node,
     due_without_node, follower_without_node, always_replaced, held_up, before_never_ran, before_never_ends, cut_by_pause, approval_waits,
@@ -330,6 +337,25 @@ def test_node_with_a_broken_host_rule() -> None:
         assert "a check fails" in other.rota("status") and "no-such-user" not in other.rota("status")
         rule.write_text("")
         eventually(lambda: "all is well" in tenant.rota("status"))
+
+
+def test_refused_webhook() -> None:
+    with first_tenant(Cluster()) as tenant:
+        tenant.apply("secret", "key", value="the right secret")
+        tenant.add(deploy={"shell": "true", "hook": {"verify": "token", "secret": "key", "only": {"/ref": "the main"}}})
+
+        def deliver(member: str, secret: str, body: str) -> int:
+            url = f"{tenant.cluster.url_of(member)}/hooks/default/deploy"
+            return requests.post(url, data=body, headers={"Authorization": f"Bearer {secret}"}).status_code
+
+        assert deliver("n1", "the right secret", "payload=%7B%22ref%22%3A%22the+main%22%7D") == 202
+        assert [deliver(member, "a guess", "{}") for member in ["m1", "n1"] * 2] == [401] * 4
+        eventually(lambda: "could not be verified (4)" in tenant.rota("why", "deploy"))
+        assert deliver("n1", "the right secret", "no JSON") == 415
+        hold(row("a genuine delivery is refused", tenant, "refused", "deploy"))
+        tenant.rota("incident", "ack", "deploy")
+        eventually(lambda: "all is well" in tenant.rota("status"))
+        assert "could not be verified (4)" in tenant.rota("why", "deploy")
 
 
 def test_silent_runner() -> None:

@@ -2,6 +2,7 @@
 
 internal import API
 internal import HTTPService
+internal import Vocabulary
 package import LogSink
 
 /// A search in a log.

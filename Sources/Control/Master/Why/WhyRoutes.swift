@@ -81,6 +81,8 @@ struct WhyRoutes: Sendable {
         }
         try await addFlow(of: record, to: &facts)
         try await addQuotas(call, to: &facts)
+        facts.refusals = try await master.operations.refusals(of: record, app: job.spec.task.app)
+            .map(\.summary)
         if job.spec.timers != nil, request.query.at == nil {
             try await addTimers(of: record, to: &facts)
         }

@@ -25,7 +25,31 @@ extension Operations {
         try caller.demandWork(of: app)
         if caller.role != .worker { try caller.demand(.editJob) }
         // Code has a worker's rights, whatever token it has been given.
-        let caller = caller.asWorker(of: app)
+        let worker = caller.asWorker(of: app)
+        do throws(Problem) {
+            return try await apply(
+                items,
+                of: app,
+                build: build,
+                greatestLiving: greatestLiving,
+                as: worker
+            )
+        } catch {
+            // The worker repeats what has failed for want of the store, or has lost a race.
+            if error.kind.status < 500, error != .overtaken {
+                note(error, from: .declaration, for: app, in: caller.tenant)
+            }
+            throw error
+        }
+    }
+
+    private func apply(
+        _ items: [Value],
+        of app: String,
+        build: Int,
+        greatestLiving: Int,
+        as caller: Caller
+    ) async throws(Problem) -> DeclarationView {
         let specs = try await specs(of: items, app, as: caller)
         let key = Self.codeKey(of: app, in: caller.tenant)
         // Beside it, since it changes every minute, and nodes of release 0.2.0 would drop it.

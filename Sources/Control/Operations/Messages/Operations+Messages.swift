@@ -137,16 +137,19 @@ extension Operations {
         try caller.demand(.silenceIncidents)
         try await tenancy.demandTenant(of: caller)
         guard
-            try await (seen + messages.incidents(in: caller.tenant)).contains(where: { $0.id == id }
-            )
+            let topic = try await (seen + messages.incidents(in: caller.tenant)).first(where: {
+                $0.id == id
+            })?.topic
         else {
             throw Refusals.messages.noOpenIncident(id.cut(to: 40).plain)
         }
+        // Refused deliveries only wait for somebody to have seen them.
+        let key = RefusedRequests.Source.webhook.key(of: topic.subject, in: topic.tenant)
         return try await addSilence(
             Silence(incident: id),
             time,
             reason,
-            audit("incident.ack", id, by: caller),
+            audit("incident.ack", id, by: caller) + (topic.kind == .refused ? [.remove(key)] : []),
             caller
         )
     }

@@ -18,6 +18,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case timerRetry = "local/timer-retry/"
     case backfill = "local/backfill/"
     case backfilled = "backfilled/"
+    case refusedRequests = "local/refused/"
+    case unverifiedRequests = "local/unverified/"
     case window = "window/"
     case ping = "ping/"
     case pingUUID = "ping-uuid/"
@@ -103,7 +105,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .totals: .dayAndTenant
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolTimers: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
-            .quotaReceipt, .backfill, .backfilled, .window, .savedGroup:
+            .quotaReceipt, .backfill, .backfilled, .window, .savedGroup, .refusedRequests,
+            .unverifiedRequests:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
             .laterQuotas, .postedMessages, .runningTimers:

@@ -79,7 +79,7 @@ package struct HookDelivery: Sendable {
             Array(hook.only.keys) + hook.parameters.values + [hook.keyPart].compactMap(\.self)
         var document = Value.null
         if parts.contains(where: { $0.path != nil }) {
-            guard let parsed = JSON.skim(body) else {
+            guard let parsed = JSON.skim(json) else {
                 throw Refusals.timers.hookBodyNotJSON()
             }
             document = parsed
@@ -108,6 +108,17 @@ package struct HookDelivery: Sendable {
         return TimerChange(.set(setting), try key(at: hook.keyPart, document))
     }
 
+    /// GitHub can also send its document as the only field of a form.
+    private var json: [UInt8] {
+        let field = "payload=".utf8
+        guard body.starts(with: field) else { return body }
+        let text = String(decoding: body.dropFirst(field.count), as: UTF8.self).replacing(
+            "+",
+            with: " "
+        )
+        return Array(PercentCoding.decode(text).utf8)
+    }
+
     private func key(at part: HookPart?, _ document: Value) throws(Problem) -> TimerKey {
         guard let part else { return TimerKey(Hashing.sha256(body).hexadecimal) }
         guard let name = text(of: part, document), !name.isEmpty else {
@@ -121,7 +132,7 @@ package struct HookDelivery: Sendable {
         guard let value = self.value(at: path, in: document), value != .null else { return nil }
         if let text = value.string { return text }
         // Skimming has made texts of the numbers within it.
-        let exact = (try? JSON.parse(body)).flatMap { self.value(at: path, in: $0) }
+        let exact = (try? JSON.parse(json)).flatMap { self.value(at: path, in: $0) }
         return String(decoding: JSON.bytes(exact ?? value), as: UTF8.self)
     }
 

@@ -13,9 +13,11 @@ extension Operations {
         _ delivery: HookDelivery,
         to job: ObjectKey
     ) async throws(Problem) -> TimerAnswer? {
+        var source: RefusedRequests.Source?
         do throws(Problem) {
-            return try await changeTimers(of: job) { spec async throws(Problem) in
+            let answer = try await changeTimers(of: job) { spec async throws(Problem) in
                 guard let hook = spec.hook else { throw Refusals.timers.noSuchHook() }
+                source = .unverifiedWebhook
                 var opener = SecretOpener(editor.replica, vault: fleet.vault)
                 guard
                     let secret = try await opener.open([hook.secret], of: job.tenant).values[
@@ -23,10 +25,21 @@ extension Operations {
                     ]
                 else { throw Refusals.timers.hookSecretMissing() }
                 try delivery.verify(by: hook, secret: secret, at: clock.now)
+                source = .webhook
                 return try delivery.change(by: hook, of: spec).map { [$0] } ?? []
             }.first
-        } catch  where [.notFound, .conflict].contains(error.kind) {
-            throw Refusals.timers.noSuchHook()
+            if answer?.result == .overQuota {
+                note(
+                    Refusals.timers.tooManyTimers(job.tenant),
+                    from: .webhook,
+                    for: job.name,
+                    in: job.tenant
+                )
+            }
+            return answer
+        } catch {
+            if let source { note(error, from: source, for: job.name, in: job.tenant) }
+            throw [.notFound, .conflict].contains(error.kind) ? Refusals.timers.noSuchHook() : error
         }
     }
 }

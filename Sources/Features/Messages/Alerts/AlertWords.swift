@@ -45,6 +45,7 @@ package struct AlertWords {
         case .lost: say("LOST", "丢失")
         case .timers: say("TIMERS", "定时器异常")
         case .overdue: say("OVERDUE", "逾期")
+        case .refused, .declarationRefused: say("REFUSED", "被拒绝")
         case .late: say("LATE", "延迟")
         case .notStarted: say("NOT STARTED", "未启动")
         case .tooLong: say("TOO LONG", "运行过久")

@@ -14,7 +14,10 @@ extension Incident {
         case late
         /// Timers of a job have failed, or are late.
         case timers
+        /// Webhook deliveries or pings with valid credentials were refused.
+        case refused
         case noWorker = "no-worker"
+        case declarationRefused = "declaration-refused"
         case nodeDown = "node-down"
         case runnerSilent = "runner-silent"
         case sessionLost = "session-lost"
@@ -49,9 +52,9 @@ extension Incident.Kind {
     package var subject: Subject {
         switch self {
         case .unreadable, .noNode, .failed, .lost, .approval, .notStarted, .tooLong, .late, .timers,
-            .overdue, .succeeded, .killed:
+            .overdue, .refused, .succeeded, .killed:
             .job
-        case .noWorker: .app
+        case .noWorker, .declarationRefused: .app
         case .channelTrouble: .channel
         case .nodeDown, .runnerSilent, .sessionLost, .clockOff, .listDiverged, .diskFull, .endsLate,
             .checkFailed, .memberTrouble:
@@ -68,13 +71,19 @@ extension Incident.Kind {
 
     /// The kind by which a policy that does not name this one still asks for it.
     var impliedBy: Self? {
-        [.timers: .failed, .overdue: .notStarted, .checkFailed: .nodeDown][self]
+        [
+            .timers: .failed, .refused: .failed, .declarationRefused: .noWorker,
+            .overdue: .notStarted, .checkFailed: .nodeDown,
+        ][self]
     }
 
     /// Only a master sees some of the others. The rest are implied, which covers policies of 0.3.0.
     private var isTold: Bool {
-        ![.overdue, .checkFailed, .memberTrouble, .courierTrouble, .valueMissing, .restore]
-            .contains(self)
+        ![
+            .overdue, .refused, .declarationRefused, .checkFailed, .memberTrouble, .courierTrouble,
+            .valueMissing, .restore,
+        ]
+        .contains(self)
     }
 
     /// Whether no work is lost yet.

@@ -6,7 +6,7 @@ extension Reasons {
     package static let overdue = OverdueReasons()
 }
 
-/// Work that is past its time, with the cause where that is known.
+/// Work that is past its time or was refused, with the cause where that is known.
 package final class OverdueReasons: Catalogue {
     package let start = Sentence<Instant, Reason?, String>(
         "overdue-start",
@@ -49,5 +49,24 @@ package final class OverdueReasons: Catalogue {
         timers have been due since {since}, but the app no longer declares their job; declare it \
         again, or cancel them
         """
+    )
+    package let deliveriesRefused = Sentence<Int, Instant, Reason, String>(
+        "deliveries-refused",
+        """
+        webhook deliveries with a valid signature were refused ({count}), the last at {at}: {why} \
+        Have them sent again, and then clear this with rota incident ack {job}
+        """
+    )
+    package let deliveriesUnverified = Sentence<Int, Instant, Reason>(
+        "deliveries-unverified",
+        "webhook deliveries could not be verified ({count}), the last at {at}: {why}"
+    )
+    package let pingsRefused = Sentence<Int, Instant, Reason>(
+        "pings-refused",
+        "pings were refused ({count}), the last at {at}: {why}"
+    )
+    package let declarationsRefused = Sentence<String, Int, Instant, Reason>(
+        "declarations-refused",
+        "declarations of the app {app} were refused ({count}), the last at {at}: {why}"
     )
 }

@@ -73,10 +73,10 @@ package struct AttentionView: Payload {
                 case .failed, .lost, .succeeded, .killed: .failing
                 case .noNode: .homeless
                 case .unreadable: .unreadable
-                case .notStarted, .late, .tooLong, .overdue: .waiting
+                case .notStarted, .late, .tooLong, .overdue, .refused: .waiting
                 case .approval: .approval
                 case .timers: .timers
-                case .noWorker: .worker
+                case .noWorker, .declarationRefused: .worker
                 case .nodeDown, .runnerSilent, .sessionLost, .clockOff, .listDiverged, .diskFull,
                     .endsLate, .checkFailed,
                     .memberTrouble:

@@ -10,7 +10,7 @@ extension VerdictView {
         package enum Topic: String, Worded {
             case due, era, calendar, paused, attempt, ran, approval, turn, skipped, missed
             case notRun = "not-run"
-            case deleted, pending, pruned, waiting, chain, pool, quota, timers, place, next
+            case deleted, pending, pruned, waiting, chain, pool, quota, refused, timers, place, next
             /// It goes on with the line before it.
             case more
         }
