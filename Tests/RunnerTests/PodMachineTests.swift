@@ -117,6 +117,17 @@ private func recorded(_ name: String) throws -> [Value] {
         #expect(run.ending == .overdue(.code(137), .seconds(1)))
     }
 
+    @Test func `is deleted if a kill may not change its deadline`() throws {
+        let running = try #require(try recorded("killed").last { PodState($0).deadline == nil })
+        var run = Transcript()
+        run.machine.isKilled = true
+        for _ in 1...4 {
+            run.hear(.done(running))
+            run.hear(.refused("exceeded quota"))
+        }
+        #expect(run.calls.last == .delete(uid: PodState(running).uid))
+    }
+
     @Test func `is never created again once it has been there`() {
         var run = Transcript()
         for answer in [PodAnswer.unanswered("cut"), .exists, .unanswered("cut"), .missing] {

@@ -46,6 +46,7 @@ struct PodMachine: Sendable {
     private var vainWait: String?
     private var isFollowed = false
     private var isGraceSent = false
+    private var failedExpiries = 0
     private var seenAt: MonotonicInstant
     /// Since when the change that it needs has failed, although it may still be read.
     private var refusedSince: MonotonicInstant?
@@ -69,7 +70,8 @@ struct PodMachine: Sendable {
         }
         if grace != nil, !isGraceSent { return .delete(uid: pod.uid, grace: grace) }
         if pod.isDeleted { return .read }
-        guard pod.hasStarted else { return .delete(uid: pod.uid) }
+        // A quota or a policy may forbid the change of its deadline, but not its deletion.
+        guard pod.hasStarted, failedExpiries < 3 else { return .delete(uid: pod.uid) }
         return pod.deadline == .seconds(1) ? .read : .expire(uid: pod.uid)
     }
 
@@ -89,6 +91,7 @@ struct PodMachine: Sendable {
         case (_, .missing): return say("") + [.end(.vanished)]
         case (_, .exists): return [.pause(.seconds(1))]
         case (_, .refused(let why)), (_, .unanswered(let why)):
+            if case .expire = asked { failedExpiries += 1 }
             if case .openGate = asked, answer == .unanswered(why) { mayStart = true }
             if !mayStart, isKilled || isOverdue(at: now) { return say("") + [.end(unstarted(why))] }
             if asked != .read, asked != .create { refusedSince = refusedSince ?? now }
