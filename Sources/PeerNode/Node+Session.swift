@@ -48,7 +48,7 @@ extension NodeParts {
         while !Task.isCancelled {
             if let identity = try? await store.identify() { return note.session(at: identity.id) }
             // Another session would end the runs of the former one.
-            try? await Task.sleep(for: settings.session.reopenInterval)
+            await Task.pause(for: settings.session.reopenInterval)
         }
         return nil
     }

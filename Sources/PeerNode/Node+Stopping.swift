@@ -47,7 +47,7 @@ extension NodeParts {
     private func wait(atMost limit: Duration, until isDone: () async -> Bool) async {
         let deadline = SystemClock.monotonic.advanced(by: limit)
         while await !isDone(), SystemClock.monotonic < deadline {
-            try? await Task.sleep(for: .milliseconds(20))
+            await Task.pause(for: .milliseconds(20))
         }
     }
 }

@@ -56,7 +56,7 @@ package enum MemberProgram: String, CaseIterable, Sendable {
             say("\(program): \(error)")
             // Five quick ends within ten seconds, and systemd starts a unit no more: a disk or a
             // network that is a little late would keep this host out for good.
-            if ServiceManager.hasStartedUs { try? await Task.sleep(for: .seconds(3)) }
+            if ServiceManager.hasStartedUs { await Task.pause(for: .seconds(3)) }
             return 1
         }
     }

@@ -94,7 +94,7 @@ package actor StoreTailer {
         while true {
             let report = await pull()
             guard report == .replicaFailed(.installing), SystemClock.monotonic < deadline,
-                (try? await Task.sleep(for: .milliseconds(100))) != nil
+                await Task.pause(for: .milliseconds(100))
             else { return report }
         }
     }

@@ -84,7 +84,7 @@ package actor UpcomingJobs {
             Task {
                 // Between two slices other askers have their turn.
                 while await !advance(at: now, for: .milliseconds(200)), cursor != nil {
-                    try? await Task.sleep(for: .milliseconds(10))
+                    await Task.pause(for: .milliseconds(10))
                 }
                 isCompleting = false
             }
@@ -108,7 +108,7 @@ package actor UpcomingJobs {
         until deadline: MonotonicInstant
     ) async -> Bool {
         while isReading, SystemClock.monotonic < deadline {
-            try? await Task.sleep(for: .milliseconds(5))
+            await Task.pause(for: .milliseconds(5))
         }
         guard !isReading else { return false }
         isReading = true

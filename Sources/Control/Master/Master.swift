@@ -227,7 +227,7 @@ package struct Master: Sendable {
                     _ = await parts.tailer.catchUp()
                 }
             } catch {
-                try? await Task.sleep(for: Self.patience)
+                await Task.pause(for: Self.patience)
             }
         }
     }

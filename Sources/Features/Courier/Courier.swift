@@ -88,7 +88,7 @@ package struct Courier: Sendable {
     ) -> Task<Void, Never> {
         Task {
             let rest = max(.zero, SystemClock.monotonic.duration(to: due))
-            guard (try? await Task.sleep(for: rest)) != nil else { return }
+            guard await Task.pause(for: rest) else { return }
             bell.queue.yield(.woke(host.members, withRules ? try? await rules.current() : nil))
         }
     }

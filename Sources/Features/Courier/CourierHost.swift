@@ -73,7 +73,7 @@ extension SendingHost {
                 answer.yield(await output(of: run, limit: 1_500))
             },
             Task {
-                try? await Task.sleep(for: Outbox.deliveryTerm / 3)
+                await Task.pause(for: Outbox.deliveryTerm / 3)
                 answer.finish()
             },
         ]

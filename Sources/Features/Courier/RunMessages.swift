@@ -56,7 +56,7 @@ package struct RunMessages: Sendable {
                 return (false, "nothing was sent: " + flaw.detail)
             } catch let problem as Problem where problem.kind == .quota {
                 return (false, "nothing was sent: " + problem.detail)
-            } catch { try? await Task.sleep(for: .seconds(1)) }
+            } catch { await Task.pause(for: .seconds(1)) }
         }
         await Task { [ids] in try? await log.withdraw(ids, of: job.tenant) }.value
         await host.wakeCourier()
@@ -97,7 +97,7 @@ package struct RunMessages: Sendable {
                 return
             } catch let problem as Problem where problem.kind == .quota {
                 return host.log.error("message.not-sent", ["run": id.text, "why": problem.detail])
-            } catch { try? await Task.sleep(for: .seconds(5)) }
+            } catch { await Task.pause(for: .seconds(5)) }
         }
     }
 

@@ -109,7 +109,7 @@ final class LogCopier: Sendable {
         await resume()
         for await _ in bell {
             repeat {
-                guard (try? await Task.sleep(for: Self.interval)) != nil else { return }
+                guard await Task.pause(for: Self.interval) else { return }
                 if let neighbour = neighbour() { await turn(to: neighbour) }
             } while list.withLock({ $0.staysAwake() })
         }
@@ -121,7 +121,7 @@ final class LogCopier: Sendable {
     func finish(within limit: Duration) async {
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await self.takeLastTurns() }
-            group.addTask { try? await Task.sleep(for: limit) }
+            group.addTask { await Task.pause(for: limit) }
             await group.next()
             group.cancelAll()
         }
@@ -141,7 +141,7 @@ final class LogCopier: Sendable {
         while !Task.isCancelled, let neighbour = neighbour() {
             await turn(to: neighbour)
             if await countUncopied() == 0 { return }
-            try? await Task.sleep(for: .milliseconds(200))
+            await Task.pause(for: .milliseconds(200))
         }
     }
 

@@ -139,7 +139,7 @@ package actor Completions {
                 failures += 1
                 // After an outage, ends must come before claims: see `OutageRecovery`.
                 let longest = error.isCausedByContent ? 5_000 : 500
-                try? await Task.sleep(for: .milliseconds(min(longest, 50 << min(failures, 7))))
+                await Task.pause(for: .milliseconds(min(longest, 50 << min(failures, 7))))
                 if Task.isCancelled { return }
                 continue
             }

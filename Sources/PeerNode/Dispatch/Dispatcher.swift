@@ -208,7 +208,7 @@ package actor Dispatcher: ListHolder {
         let deadline = SystemClock.monotonic.advanced(by: limit)
         while !underWay.isDisjoint(with: machine.sent) {
             guard SystemClock.monotonic < deadline, !Task.isCancelled else { return nil }
-            try? await Task.sleep(for: .milliseconds(20))
+            await Task.pause(for: .milliseconds(20))
         }
         return open.filter { !machine.isOpen($0.id) }
     }

@@ -66,7 +66,7 @@ package struct ListFollower: Sendable {
                 }
             } catch {
                 log.warning("list.unreadable", ["error": "\(error)"])
-                try? await Task.sleep(for: .seconds(1))
+                await Task.pause(for: .seconds(1))
             }
         }
     }

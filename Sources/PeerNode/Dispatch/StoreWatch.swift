@@ -85,7 +85,7 @@ package struct StoreWatch: Sendable {
                 last = pulse
             } catch {
                 log.debug("store.pulse-failed", ["error": "\(error)"])
-                try? await Task.sleep(for: Self.interval)
+                await Task.pause(for: Self.interval)
             }
         }
     }

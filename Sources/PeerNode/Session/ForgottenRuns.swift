@@ -30,7 +30,7 @@ struct ForgottenRuns: Sendable {
     func close(of session: SessionID) async {
         var reported: Set<RunID> = []
         for pause in pauses {
-            try? await Task.sleep(for: pause)
+            await Task.pause(for: pause)
             while true {
                 let living = await current()
                 guard !Task.isCancelled, living == nil || living == session else { return }
@@ -44,7 +44,7 @@ struct ForgottenRuns: Sendable {
                     }
                     break
                 }
-                try? await Task.sleep(for: interval)
+                await Task.pause(for: interval)
             }
         }
     }
@@ -54,7 +54,7 @@ struct ForgottenRuns: Sendable {
     func watch(every interval: Duration) async {
         var suspects: Set<RunID> = []
         while !Task.isCancelled {
-            try? await Task.sleep(for: interval)
+            await Task.pause(for: interval)
             guard let session = await current(), let found = await look(for: session) else {
                 continue
             }

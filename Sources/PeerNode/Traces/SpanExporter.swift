@@ -69,7 +69,7 @@ final class SpanExporter: Sendable {
         await errand.run { [self] in
             // What ends at about the same time goes in one request.
             var pause = Duration.milliseconds(200)
-            while (try? await Task.sleep(for: pause)) != nil, await !flush() {
+            while await Task.pause(for: pause), await !flush() {
                 pause = min(pause * 2, .seconds(10))
             }
         }
@@ -78,7 +78,7 @@ final class SpanExporter: Sendable {
     /// Gives what waits a second to leave, unless the collector is known to be away.
     func waitForLast() async {
         for _ in 0..<50 where counts.waiting > 0 && trouble == nil {
-            try? await Task.sleep(for: .milliseconds(20))
+            await Task.pause(for: .milliseconds(20))
         }
     }
 

@@ -27,7 +27,7 @@ package enum ServiceManager {
         let pause = min(.seconds(5), max(.milliseconds(10), Duration.microseconds(watchdog / 3)))
         while !Task.isCancelled {
             notify("WATCHDOG=1\nSTATUS=\(await status())")
-            try? await Task.sleep(for: pause)
+            await Task.pause(for: pause)
         }
     }
 

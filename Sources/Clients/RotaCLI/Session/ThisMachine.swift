@@ -100,7 +100,7 @@ private struct MachineClock: CommandClock {
     var monotonic: MonotonicInstant { SystemClock.monotonic }
 
     func wait(_ duration: Duration) async {
-        try? await Task.sleep(for: duration)
+        await Task.pause(for: duration)
     }
 
     func uniqueKey() -> String {

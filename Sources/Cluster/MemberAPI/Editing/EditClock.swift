@@ -40,7 +40,7 @@ package struct EditClock: EditTime {
     package func moment() async -> Instant {
         let deadline = openedAt.advanced(by: Self.patience)
         while others().contains(nil), SystemClock.monotonic < deadline {
-            try? await Task.sleep(for: .milliseconds(20))
+            await Task.pause(for: .milliseconds(20))
         }
         return now
     }

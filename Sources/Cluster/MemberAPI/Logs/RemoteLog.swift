@@ -145,7 +145,7 @@ struct RemoteLog: LogReader {
         let status = try? await ask(run, query, .seconds(30)).status
         // Nobody is to ask in a tight loop: the node is away, or the run has printed nothing yet.
         if status != 200 {
-            try? await Task.sleep(for: .milliseconds(status == 404 ? 50 : 500))
+            await Task.pause(for: .milliseconds(status == 404 ? 50 : 500))
         }
     }
 

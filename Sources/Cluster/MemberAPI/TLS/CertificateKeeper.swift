@@ -96,7 +96,7 @@ package final class CertificateKeeper: CertificateSource {
                 }
             }
             if let life = certificate?.life, life > .zero { pause = min(pause, life / 12) }
-            try? await Task.sleep(for: pause)
+            await Task.pause(for: pause)
         }
     }
 

@@ -104,7 +104,7 @@ struct IdempotencyKeys {
         return try await Ledger.retrying { () async throws(Problem) in
             var seen = try await ledger.values(keys)
             while seen.values.contains(where: isUnderWay), SystemClock.monotonic < deadline {
-                guard (try? await Task.sleep(for: .milliseconds(100))) != nil else {
+                guard await Task.pause(for: .milliseconds(100)) else {
                     throw Problem(StoreError.unavailable("the request was cancelled"))
                 }
                 seen = try await ledger.values(keys)

@@ -84,7 +84,7 @@ final class NodeWatch: Sendable {
                         )
                     }
                 }
-            } while (try? await Task.sleep(for: CourierMachine.beat)) != nil
+            } while await Task.pause(for: CourierMachine.beat)
         }
     }
 

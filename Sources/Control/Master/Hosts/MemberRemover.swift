@@ -161,7 +161,7 @@ struct MemberRemover: Sendable {
     }
 
     private func pause(_ time: Duration) async throws(Problem) {
-        guard (try? await Task.sleep(for: time)) != nil else {
+        guard await Task.pause(for: time) else {
             throw Refusals.hosts.removalCutShort(name)
         }
     }

@@ -76,7 +76,7 @@ extension MasterParts {
         let deadline = SystemClock.monotonic.advanced(by: wait)
         var pause = Duration.milliseconds(10)
         while start.run == nil, SystemClock.monotonic < deadline,
-            (try? await Task.sleep(for: pause)) != nil
+            await Task.pause(for: pause)
         {
             // The start is made, whatever becomes of this question.
             start.run = try? await runs(filter).last { $0.key.attempt >= trigger.key.attempt }?.id

@@ -45,7 +45,7 @@ extension EtcdLeaseStore {
         let began = SystemClock.monotonic
         if await !gateway.watch(keys.meta, after: revision, within: limit) {
             let left = limit - began.duration(to: SystemClock.monotonic)
-            if left > .zero { try? await Task.sleep(for: min(left, Self.pollInterval)) }
+            if left > .zero { await Task.pause(for: min(left, Self.pollInterval)) }
         }
         return try await readPulse().pulse
     }

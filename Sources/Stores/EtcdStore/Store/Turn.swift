@@ -107,7 +107,7 @@ extension EtcdLeaseStore {
                 first.map { $0.since.duration(to: now) > settings.reservationPatience } == true
             steps = isDead ? [.delete(next.key)] : []
             // The further back, the less often: all who wait ask the same etcd.
-            try? await Task.sleep(for: .milliseconds(min(500, 2 + 10 * (ahead.count - 1))))
+            await Task.pause(for: .milliseconds(min(500, 2 + 10 * (ahead.count - 1))))
         }
     }
 

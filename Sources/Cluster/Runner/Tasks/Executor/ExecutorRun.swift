@@ -76,7 +76,7 @@ final class ExecutorRun: ProcesslessTask {
         }
         var watch = ExecutorWatch(startedAt: SystemClock.monotonic)
         while !watch.givesUp(at: SystemClock.monotonic) || state.withLock(\.outcome) != nil {
-            let pause = Task<Void, Never> { try? await Task.sleep(for: .seconds(1)) }
+            let pause = Task<Void, Never> { await Task.pause(for: .seconds(1)) }
             let known = state.withLock {
                 $0.pause = pause
                 return $0

@@ -55,7 +55,7 @@ extension Sender {
                     if attempt == nil || attempts.count == urls.count { group.cancelAll() }
                     guard attempt?.outcome == .sent else { continue }
                     _ = group.addTaskUnlessCancelled {
-                        try? await Task.sleep(for: Self.replicaGrace)
+                        await Task.pause(for: Self.replicaGrace)
                         return nil
                     }
                 }

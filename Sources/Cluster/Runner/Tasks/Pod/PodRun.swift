@@ -102,7 +102,7 @@ final class PodRun: ProcesslessTask {
     }
 
     private func pause(_ length: Duration) async {
-        let pause = Task<Void, Never> { try? await Task.sleep(for: length) }
+        let pause = Task<Void, Never> { await Task.pause(for: length) }
         state.withLock { $0.pause = pause }
         await wait(for: pause)
     }
@@ -133,7 +133,7 @@ final class PodRun: ProcesslessTask {
                 note("its log cannot be read now, and lines may be lost: \(failure)")
             }
             state.withLock { $0.pause?.cancel() }
-            try? await Task.sleep(for: .milliseconds(failure == nil ? 250 : 500))
+            await Task.pause(for: .milliseconds(failure == nil ? 250 : 500))
         }
     }
 

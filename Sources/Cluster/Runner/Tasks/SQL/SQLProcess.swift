@@ -33,7 +33,7 @@ package enum SQLProcess {
             return 1
         }
         for await _ in stopping.requests { break }
-        repeat { watch.cancel() } while (try? await Task.sleep(for: cancelInterval)) != nil
+        repeat { watch.cancel() } while await Task.pause(for: cancelInterval)
         return 1
     }
 
