@@ -123,8 +123,8 @@ export default {
     '要通知的事件类型。包含 succeeded 时，每次运行结束都会通知。',
   "The language of Rota's own words, and of templates.": 'Rota 内置文案和模板使用的语言。',
   'The least number.': '允许的最小值。',
-  'The longest delay of its instants. Each job gets its own, which never changes.':
-    '计划时间的最大延迟。每个任务有各自固定不变的延迟。',
+  'The longest delay of its instants. Each job gets its own fixed delay.':
+    '计划时间的最长延迟。每个任务都有自己固定的延迟。',
   'The longest delay. If not given, it is at least backoff.': '最长的重试间隔。不填时不小于 backoff。',
   'The memory of the whole run; without cgroups, of each process.': '整次运行的内存上限；没有 cgroups 时按每个进程计。',
   'The name of the file that the rows of sql are attached as: .xlsx or .csv.':

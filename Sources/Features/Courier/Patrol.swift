@@ -260,7 +260,8 @@ extension AlertMachine {
         }
     }
 
-    /// Takes in all checks that fail; only the first tenant gets the details, which are the cluster's.
+    /// Takes in all checks that fail; only the first tenant gets the details, which are the
+    /// cluster's.
     fileprivate mutating func saw(
         _ checks: [FailedCheck],
         of members: [Member],
@@ -301,7 +302,8 @@ extension AlertMachine {
         }
     }
 
-    /// Takes in all refusals that are listed; nothing says that what was refused has been made up for.
+    /// Takes in all refusals that are listed; nothing says that what was refused has been made up
+    /// for.
     fileprivate mutating func saw(
         _ refusals: [(requests: RefusedRequests, job: JobSpec?)],
         at now: Instant

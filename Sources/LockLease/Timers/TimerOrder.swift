@@ -110,7 +110,7 @@ package struct TimerSetting: Equatable, Sendable {
     package var data = TimerData()
     /// Whether it takes the place of one with the same key.
     package var replaces = false
-    /// The job's `timers.keep`. An expired timer is not pruned, but its key is free after that long.
+    /// The job's `timers.keep`, after which the key of an expired timer is free again.
     package var keep: Duration?
     /// The same for a repetition of the request, and otherwise not.
     package var stamp: UInt64

@@ -1,6 +1,7 @@
 // An index of the timers that are at a further attempt, by when they were first due.
 //
-// It is in the ledger, since members of 0.3.0 could not write to a table of timers with one more column.
+// It is in the ledger, since members of 0.3.0 could not write to a table of timers with one more
+// column.
 
 package import Vocabulary
 
@@ -12,8 +13,8 @@ extension TimerRecord {
         guard let firstTurn, state == .waiting || state == .running,
             retries + losses > 0 || returned > 2
         else { return nil }
-        return
-            "\(Self.retryPrefix)\(id.job)/\(firstTurn.unixMilliseconds.ledgerKey)/\(id.mark.rawValue)"
+        let time = firstTurn.unixMilliseconds.ledgerKey
+        return "\(Self.retryPrefix)\(id.job)/\(time)/\(id.mark.rawValue)"
     }
 }
 

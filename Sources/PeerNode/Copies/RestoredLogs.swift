@@ -52,7 +52,8 @@ struct RestoredLogs: Sendable {
         return sink
     }
 
-    /// Removes old logs: after the default `keep.age`, or after their jobs' `ages` if those are longer.
+    /// Removes old logs: after the default `keep.age`, or after their jobs' `ages` if those are
+    /// longer.
     func prune(
         at now: Instant,
         ages: @Sendable ([UID]) async throws -> [UID: Duration]

@@ -82,7 +82,7 @@ struct SuccessorForecast: Sendable {
     private var waiting: [UID: Int]?
     /// Starts that were the only one of their job, and may be running here by now.
     private var due: Set<RunKey> = []
-    /// First jobs of chains that have just started. Their survey needs no read of the store.
+    /// First jobs of chains that have just started, whose survey needs no read of the store.
     private var unsurveyed: Set<UID> = []
 
     /// Follows a run that is about to start, and answers when its successor could begin.

@@ -27,7 +27,7 @@ extension PostgresLeaseStore {
                 since.duration(to: SystemClock.monotonic) >= settings.callLimit * 2
             else { return [] }
             throw .unavailable(
-                "the feed of events waits for the open transaction of server process \(writer.process)"
+                "events wait for the open transaction of server process \(writer.process)"
             )
         }
         guard end.epoch == position.epoch else { return nil }
@@ -56,8 +56,8 @@ extension PostgresLeaseStore {
     /// The highest number below which no transaction can add an event any more.
     ///
     /// Numbers are taken before their transactions commit, and not in the same order. A transaction
-    /// that has taken one holds a lock on the table until it ends. So only those are waited for, and
-    /// no other transaction on the server. `nil`: one of them is still open.
+    /// that has taken one holds a lock on the table until it ends. So only those are waited for,
+    /// and no other transaction on the server. `nil`: one of them is still open.
     private func settledEvents() async throws(StoreError) -> EventPosition? {
         let newest = try position(
             of: "SELECT epoch, (SELECT last_value FROM event_number) FROM meta"

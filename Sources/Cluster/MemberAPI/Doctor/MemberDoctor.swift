@@ -62,7 +62,8 @@ package struct MemberDoctor: Sendable {
             }
             guard hasReport || !failures.isEmpty else { return }
             hasReport = true
-            // If this throws, the round does not count: an outage of the store is reported by itself.
+            // If this throws, the round does not count: an outage of the store is reported by
+            // itself.
             try await store.report(lasting, by: settings.name, at: SystemClock.wall)
             hasReport = !lasting.isEmpty
             suspects = failures

@@ -21,7 +21,8 @@ internal import Vocabulary
 /// - SeeAlso: draft-ietf-httpapi-idempotency-key-header-07, 2.7.
 struct IdempotencyKeys {
     private static let periodSeconds: Int64 = 900
-    /// A repetition waits this long for the first answer, and then assumes that its master has died.
+    /// A repetition waits this long for the first answer, and then assumes that its master has
+    /// died.
     private static let longestWait = Duration.seconds(10)
 
     let master: MasterParts

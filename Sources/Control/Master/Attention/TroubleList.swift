@@ -105,7 +105,8 @@ struct TroubleList {
         }
     }
 
-    /// What only the courier knows of members: failed checks, and deaths that gossip here has forgotten.
+    /// What only the courier knows of members: failed checks, and deaths that gossip here has
+    /// forgotten.
     private static func storedMemberTroubles(
         among stored: [Incident],
         besides seen: [Entry],

@@ -34,7 +34,8 @@ extension Operations {
         }
     }
 
-    /// The windows whose catch-up waits neither for a pause nor for its turn, with a job that is behind.
+    /// The windows whose catch-up waits neither for a pause nor for its turn, with a job that is
+    /// behind.
     package func stuckCatchUps() async throws(Problem) -> [(
         window: String, job: ObjectKey, obstacle: Reason
     )] {

@@ -70,7 +70,8 @@ package struct Obligation: Sendable {
         }
     }
 
-    /// A wait that counts from when it is first seen, since the store does not say when a session ended.
+    /// A wait that counts from when it is first seen, since the store does not say when a session
+    /// ended.
     var allowance: Duration { if case .takeover = work { spec.flow.outageGrace } else { .zero } }
 
     var reason: Reason {

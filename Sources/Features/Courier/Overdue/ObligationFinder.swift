@@ -24,7 +24,9 @@ struct ObligationFinder {
     private let cutoff: Instant
     private var hindrances: HindranceSight
 
-    /// `former`: What the last patrol has found. `listed`: The jobs that are listed as overdue.
+    /// `former`: What the last patrol has found.
+    ///
+    /// `listed`: The jobs that are listed as overdue.
     init(
         _ host: any CourierHost,
         following former: [Obligation],
@@ -153,7 +155,8 @@ struct ObligationFinder {
         return found
     }
 
-    /// Whether a limit that somebody has set holds the job back, or a lack that has its own incident.
+    /// Whether a limit that somebody has set holds the job back, or a lack that has its own
+    /// incident.
     private mutating func isHindered(_ job: ObjectKey, at instant: Instant) async throws -> Bool {
         switch try await hindrances.hindrance(of: job) {
         case nil: false
@@ -212,7 +215,8 @@ struct ObligationFinder {
         }
     }
 
-    /// Of each tenant, those that were found before, and others by chance so that all get their turn.
+    /// Of each tenant, those that were found before, and others by chance so that all get their
+    /// turn.
     private func share<Item>(
         of items: [Item],
         by identity: (Item) -> (job: ObjectKey, work: Obligation.Work)

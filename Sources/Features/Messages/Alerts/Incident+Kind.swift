@@ -77,7 +77,7 @@ extension Incident.Kind {
         ][self]
     }
 
-    /// Only a master sees some of the others. The rest are implied, which covers policies of 0.3.0.
+    /// Whether a policy may name it; the others are implied, or only a master sees them.
     private var isTold: Bool {
         ![
             .overdue, .refused, .declarationRefused, .checkFailed, .memberTrouble, .courierTrouble,

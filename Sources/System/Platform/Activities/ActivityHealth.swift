@@ -37,10 +37,12 @@ package struct ActivityHealth: Sendable {
     private var running: [Int: (activity: Activity, deadline: MonotonicInstant)] = [:]
     private var tickets = 0
 
-    /// `patience`: How long an activity may fail. It may take twice as long to finish.
+    /// `patience`: How long an activity may fail; it may take twice as long to finish.
     package init(patience: Duration) { self.patience = patience }
 
-    /// Returns the ticket for its end. `isSlow`: Its work grows with the data, so it gets 30 times as long.
+    /// Returns the ticket for its end.
+    ///
+    /// `isSlow`: Its work grows with the data, so it gets 30 times as long.
     package mutating func begin(_ activity: Activity, isSlow: Bool, at now: MonotonicInstant) -> Int
     {
         tickets += 1

@@ -33,7 +33,8 @@ package final class ActivityMonitor: Sendable {
         health.withLock { $0.end(ticket, error: error, at: SystemClock.monotonic) }
     }
 
-    /// Calls `pass` after each `interval` until the task is cancelled; its errors are logged and counted.
+    /// Calls `pass` after each `interval` until the task is cancelled; its errors are logged and
+    /// counted.
     ///
     /// `isSlow`: Its work grows with the data. If it runs once a minute or less, it gets a
     /// twentieth of the time at most.
@@ -79,7 +80,8 @@ extension Task<Never, Never> {
 }
 
 extension Sequence {
-    /// Calls `body` for every element, even after it has failed for one; then throws the first error.
+    /// Calls `body` for every element, even after it has failed for one; then throws the first
+    /// error.
     package func attemptEach<Failure>(
         _ body: (Element) async throws(Failure) -> Void
     ) async throws(Failure) {
