@@ -63,7 +63,11 @@ private struct Furnisher {
             _ = try await run("pooled")
             try await shop.store.addUpRuns()
         case .workerCode: try await declareJob()
-        case .window: try await post(kind.key("\(tenant) 0123"), "{}")
+        case .timerRetry:
+            let job = try await operations.editor.job("plain", tenant: tenant).record
+            try await post(kind.key("\(job.uid)/1/1"), "1")
+        case .window, .refusedRequests, .unverifiedRequests:
+            try await post(kind.key("\(tenant) 0123"), "{}")
         // The same backfill writes both.
         case .backfilled: break
         case .backfill:
@@ -88,7 +92,7 @@ private struct Furnisher {
             break
         case .sizeProbe, .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit,
             .auditCounter,
-            .totalsMark, .courier, .request, .expiry, .userTurn, .acceptance:
+            .totalsMark, .courier, .request, .expiry, .userTurn, .acceptance, .failedChecks:
             #expect(kind.owner == .cluster)
         }
     }

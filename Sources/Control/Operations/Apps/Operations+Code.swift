@@ -35,10 +35,7 @@ extension Operations {
                 as: worker
             )
         } catch {
-            // The worker repeats what has failed for want of the store, or has lost a race.
-            if error.kind.status < 500, error != .overtaken {
-                note(error, from: .declaration, for: app, in: caller.tenant)
-            }
+            note(error, from: .declaration, for: app, in: caller.tenant)
             throw error
         }
     }
@@ -81,6 +78,7 @@ extension Operations {
             let writes =
                 LedgerWrite.replace(key, former, by: next)
                 + LedgerWrite.replace(setsKey, found[setsKey], by: sets.value)
+                + [.remove(RefusedRequests.Source.declaration.key(of: app, in: caller.tenant))]
             if !plan.edits.isEmpty {
                 do throws(Problem) {
                     _ = try await editor.change(plan.edits, as: caller, .once, posting: writes)

@@ -143,13 +143,11 @@ extension Operations {
         else {
             throw Refusals.messages.noOpenIncident(id.cut(to: 40).plain)
         }
-        // Refused deliveries only wait for somebody to have seen them.
-        let key = RefusedRequests.Source.webhook.key(of: topic.subject, in: topic.tenant)
         return try await addSilence(
             Silence(incident: id),
             time,
             reason,
-            audit("incident.ack", id, by: caller) + (topic.kind == .refused ? [.remove(key)] : []),
+            audit("incident.ack", id, by: caller) + topic.refusalRemovals,
             caller
         )
     }

@@ -2,8 +2,10 @@
 
 package import Platform
 package import Vocabulary
+internal import API
 internal import JobList
 internal import LockLease
+internal import Manifests
 internal import Messages
 
 extension Operations {
@@ -14,12 +16,22 @@ extension Operations {
         for subject: String,
         in tenant: String
     ) {
+        // A worker repeats what the store has failed, and a missed ping is reported by its job.
+        let isPassing = problem.kind.status >= 500 || problem == .overtaken
+        if isPassing, source == .ping || source == .declaration { return }
+        // What a webhook's sender has written is not for every reader and channel.
+        let reason = problem.faults.first.map {
+            Reasons.overdue.valueRefused(
+                $0.pointer.cut(to: 100),
+                source == .webhook ? nil : $0.reason
+            )
+        }
         refusals.add(
             RefusedRequests(
                 source,
                 for: subject,
                 in: tenant,
-                problem.reason.cut(to: 400),
+                (reason ?? problem.reason).cut(to: 400),
                 at: clock.now
             )
         )
@@ -66,7 +78,7 @@ extension Operations {
 
     /// Those that belong in the list of problems.
     package func listedRefusals() async throws(Problem) -> [RefusedRequests] {
-        try await refusals(of: .refusedRequests).filter { $0.isListed(at: clock.now) }
+        try await refusals(of: .refusedRequests)
     }
 
     /// Those of `job` and of its `app`, since the job was made.
@@ -85,16 +97,15 @@ extension Operations {
         }
     }
 
-    /// Forgets those that are a week old, unless they still wait for a person.
+    /// Forgets those of deleted jobs, and after a week those of apps and those without credentials.
     package func pruneRefusals() async throws {
-        let all = try await refusals(of: .refusedRequests) + refusals(of: .unverifiedRequests)
-        for refused in all where refused.at.duration(to: clock.now) > .seconds(7 * 86_400) {
-            if refused.isListed(at: clock.now), let job = refused.job,
-                try await editor.current(job) != nil
-            {
-                continue
+        for refused in try await refusals(of: .refusedRequests) + refusals(of: .unverifiedRequests)
+        {
+            var isKept = refused.at.duration(to: clock.now) < .seconds(7 * 86_400)
+            if let job = refused.job, isKept || refused.source != .unverifiedWebhook {
+                isKept = try await editor.current(job)?.createdAt ?? .endOfTime <= refused.at
             }
-            try await store.post([.remove(refused.key)])
+            if !isKept { try await store.post([.remove(refused.key)]) }
         }
     }
 
@@ -109,8 +120,18 @@ extension RefusedRequests {
         switch source {
         case .webhook: Reasons.overdue.deliveriesRefused(count, at, reason, subject)
         case .unverifiedWebhook: Reasons.overdue.deliveriesUnverified(count, at, reason)
-        case .ping: Reasons.overdue.pingsRefused(count, at, reason)
+        case .ping: Reasons.overdue.pingsRefused(count, at, reason, subject)
         case .declaration: Reasons.overdue.declarationsRefused(subject, count, at, reason)
         }
+    }
+}
+
+extension Incident.Topic {
+    /// What its acknowledgement removes: refusals only wait for somebody to have seen them.
+    var refusalRemovals: [LedgerWrite] {
+        let sources: [Incident.Kind: [RefusedRequests.Source]] = [
+            .refused: [.webhook, .ping], .declarationRefused: [.declaration],
+        ]
+        return (sources[kind] ?? []).map { .remove($0.key(of: subject, in: tenant)) }
     }
 }

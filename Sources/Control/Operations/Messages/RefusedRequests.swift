@@ -4,18 +4,16 @@ package import Vocabulary
 internal import Synchronization
 
 /// How often the requests for one job or app were refused, and why the newest was.
+///
+/// The sender may never try again, so they are listed until somebody acknowledges them.
 package struct RefusedRequests: Equatable, Sendable {
     package enum Source: String, CaseIterable, Sendable {
-        /// Its sender may never try again, so it is listed until somebody acknowledges it.
         case webhook
         /// Anybody can send one, so it is only counted.
         case unverifiedWebhook = "unverified-webhook"
         case ping
         case declaration
     }
-
-    /// Pings and declarations are sent again, and so are listed only while they keep being refused.
-    private static let repetition = Duration.seconds(180)
 
     package let source: Source
     package let tenant: String
@@ -60,14 +58,6 @@ package struct RefusedRequests: Equatable, Sendable {
     /// `nil` for a declaration.
     package var job: ObjectKey? {
         source == .declaration ? nil : ObjectKey(tenant: tenant, kind: .job, name: subject)
-    }
-
-    package func isListed(at now: Instant) -> Bool {
-        switch source {
-        case .webhook: true
-        case .unverifiedWebhook: false
-        case .ping, .declaration: at.duration(to: now) < Self.repetition
-        }
     }
 
     func adding(_ other: Self?) -> Self {

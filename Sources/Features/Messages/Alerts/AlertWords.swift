@@ -175,6 +175,10 @@ package struct AlertWords {
             case .recovered where remaining != nil:
                 say("That is over after \(lasted).", "历时 \(lasted)。")
             case .recovered: say("It has recovered after \(lasted).", "历时 \(lasted)。")
+            case .ended where [.refused, .declarationRefused].contains(topic.kind):
+                say("It was acknowledged, or replaced by a later request.", "已被确认，或已被之后的请求取代。")
+            case .ended where topic.kind == .checkFailed:
+                say("The member can no longer be checked.", "已无法再检查该成员。")
             case .ended:
                 incident[.end].map { say("The run has ended as \($0).", "运行已结束：\($0)。") }
                     ?? say("Nothing waits to start any more.", "已没有等待启动的运行。")

@@ -61,12 +61,19 @@ package final class OverdueReasons: Catalogue {
         "deliveries-unverified",
         "webhook deliveries could not be verified ({count}), the last at {at}: {why}"
     )
-    package let pingsRefused = Sentence<Int, Instant, Reason>(
+    package let pingsRefused = Sentence<Int, Instant, Reason, String>(
         "pings-refused",
-        "pings were refused ({count}), the last at {at}: {why}"
+        "pings were refused ({count}), the last at {at}: {why} Clear this: rota incident ack {job}"
     )
     package let declarationsRefused = Sentence<String, Int, Instant, Reason>(
         "declarations-refused",
-        "declarations of the app {app} were refused ({count}), the last at {at}: {why}"
+        """
+        declarations of the app {app} were refused ({count}), the last at {at}: {why} Deploy a \
+        corrected one, or clear this with rota incident ack {app}
+        """
+    )
+    package let valueRefused = Sentence<String, Reason?>(
+        "value-refused",
+        "The value of {field} is not accepted[[ ({why})]]."
     )
 }

@@ -5,7 +5,7 @@ internal import Vocabulary
 
 /// Runs background loops, and keeps track of how they and the calls to the store fare.
 package final class ActivityMonitor: Sendable {
-    /// A loop that has failed is tried again after this long at most.
+    /// A loop that has failed quickly is tried again after this long at most.
     private static let retryInterval = Duration.seconds(10)
     /// A loop that keeps failing is logged this often.
     private static let logInterval = Duration.seconds(60)
@@ -50,19 +50,18 @@ package final class ActivityMonitor: Sendable {
         while await Task.pause(for: pause) {
             let start = SystemClock.monotonic
             let ticket = begin(.loop(name), isSlow: isSlow)
-            defer {
-                if isSlow, interval >= .seconds(60) {
-                    pause = max(pause, start.duration(to: SystemClock.monotonic) * 20)
-                }
+            func rest() -> Duration {
+                isSlow && interval >= .seconds(60)
+                    ? start.duration(to: SystemClock.monotonic) * 20 : .zero
             }
             do {
                 try await InjectedFault.check(name)
                 try await pass()
                 end(ticket)
-                pause = interval
+                pause = max(interval, rest())
             } catch {
                 end(ticket, error: "\(error)")
-                pause = min(interval, Self.retryInterval)
+                pause = min(interval, max(Self.retryInterval, rest()))
                 guard start >= nextLog, !Task.isCancelled else { continue }
                 nextLog = start.advanced(by: Self.logInterval)
                 log.warning("\(name).failed", ["error": "\(error)"])

@@ -70,9 +70,10 @@ struct PodMachine: Sendable {
         }
         if grace != nil, !isGraceSent { return .delete(uid: pod.uid, grace: grace) }
         if pod.isDeleted { return .read }
+        guard pod.hasStarted else { return .delete(uid: pod.uid) }
+        guard pod.deadline != .seconds(1) else { return .read }
         // A quota or a policy may forbid the change of its deadline, but not its deletion.
-        guard pod.hasStarted, failedExpiries < 3 else { return .delete(uid: pod.uid) }
-        return pod.deadline == .seconds(1) ? .read : .expire(uid: pod.uid)
+        return failedExpiries < 3 ? .expire(uid: pod.uid) : .delete(uid: pod.uid)
     }
 
     /// Takes in the answer to `asked`.
