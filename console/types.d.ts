@@ -117,7 +117,7 @@ declare namespace API {
     /** The id of its incident. */
     incident?: string;
     /** The kinds of all its incidents, that one's first. */
-    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'no-worker' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore'>;
+    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore'>;
     /** Who has taken it on, or has asked for quiet. */
     silence?: Silence;
     /** Whether it comes and goes. */
@@ -589,7 +589,7 @@ declare namespace API {
     /** Where; empty for the cluster as a whole. */
     member: string;
     /** What was checked. */
-    check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier' | 'traces';
+    check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier' | 'traces' | 'background';
     /** With `WARN` jobs run, but somebody should look. */
     status: 'OK' | 'WARN' | 'FAIL';
     /** What was found. */
@@ -687,7 +687,7 @@ declare namespace API {
     /** Whose it is. */
     tenant: string;
     /** What is wrong. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'no-worker' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
     /** The job, app, channel or member. */
     subject: string;
     /** When it began. */
@@ -1194,7 +1194,7 @@ declare namespace API {
     /** Its id. */
     incident: string;
     /** What is wrong. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'no-worker' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'overdue' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'refused' | 'no-worker' | 'declaration-refused' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'check-failed' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
     /** The job or member. */
     subject: string;
     /** Whether it tells of the end. */
@@ -2205,7 +2205,7 @@ declare namespace API {
   }
   interface VerdictLine {
     /** What it is about; `more` goes on with the line before. */
-    topic: 'due' | 'era' | 'calendar' | 'paused' | 'attempt' | 'ran' | 'approval' | 'turn' | 'skipped' | 'missed' | 'not-run' | 'deleted' | 'pending' | 'pruned' | 'waiting' | 'chain' | 'pool' | 'quota' | 'timers' | 'place' | 'next' | 'more';
+    topic: 'due' | 'era' | 'calendar' | 'paused' | 'attempt' | 'ran' | 'approval' | 'turn' | 'skipped' | 'missed' | 'not-run' | 'deleted' | 'pending' | 'pruned' | 'waiting' | 'chain' | 'pool' | 'quota' | 'refused' | 'timers' | 'place' | 'next' | 'more';
     /** What it says. */
     reason: Reason;
   }

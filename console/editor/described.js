@@ -191,7 +191,7 @@ export default {
   'parameters.*.min': { form: "number", example: 1, help: "The least number." },
   'parameters.*.max': { form: "number", example: 31, help: "The greatest number." },
   'timers': { form: "group", example: {"keep":"1d"}, help: "Lets callers set timers, each of which starts the task once at its own time." },
-  'timers.keep': { form: "text", standard: "1d", help: "How long a timer is kept once it is done, cancelled or expired. So long its key starts nothing more." },
+  'timers.keep': { form: "text", standard: "1d", help: "How long a timer's key starts nothing more once it is done, cancelled or expired." },
   'timers.deadline': { form: "text", example: "1h", help: "A timer that has not started so long after its time expires. Without it, none does." },
   'hook': { form: "group", example: {"secret":"github-hook","verify":"github"}, help: "Lets signed requests to `/hooks/TENANT/JOB` start the task, as timers that are due at once." },
   'hook.verify': { form: "text", words: ["github","stripe","standard","token"], isChoice: true, example: "github", help: "How a request proves who has sent it." },

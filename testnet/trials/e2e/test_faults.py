@@ -83,7 +83,7 @@ class Judge:
             "timed": ("PUT", "jobs/timed/timers/k", {"in": "1s"}),
             "backfilled": ("POST", "jobs/backfilled:backfill", {"from": in_seconds(-366 * 86_400), "to": in_seconds(0)}),
             "killed": ("POST", f"runs/{self.run_to_kill}:kill", {}),
-            "drained": ("POST", "nodes/n2:drain", {"deadline": in_seconds(10)}),
+            "drained": ("POST", "nodes/n2:drain", {"deadline": "10s"}),
         }
         with ThreadPoolExecutor(len(orders)) as pool:
             accepted = list(pool.map(lambda order: self.is_accepted(*order), orders.values()))

@@ -207,7 +207,7 @@ def timer_hangs(tenant: Tenant) -> Row:
 
 def catch_up_stuck(tenant: Tenant) -> Row:
     tenant.add(fetch={"shell": "true", "schedule": "@every 4s"}, convert={"shell": "true", "after": "fetch"})
-    tenant.rota("window", "add", "convert", "--for", "20s", "--catch-up", "--yes")
+    tenant.rota("window", "add", "convert", "--for", "20s", "--catch-up")
     tenant.rota("job", "set", "fetch", "serial=true")
     return row("a window cannot catch up", tenant, "overdue", "convert")
 
