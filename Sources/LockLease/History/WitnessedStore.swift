@@ -53,6 +53,17 @@ package struct WitnessedStore: LeaseStore {
         isSlow: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
+        do throws(StoreError) { return try await monitoring(name, isSlow: isSlow, call) } catch {
+            if error.isOfReach { witness.doubt() }
+            throw error
+        }
+    }
+
+    private func monitoring<Answer>(
+        _ name: String = #function,
+        isSlow: Bool = false,
+        _ call: (any LeaseStore) async throws(StoreError) -> Answer
+    ) async throws(StoreError) -> Answer {
         let ticket = monitor?.begin(.storeCall(name), isSlow: isSlow) ?? 0
         do throws(StoreError) {
             if InjectedFault.isEnabled {
@@ -63,7 +74,6 @@ package struct WitnessedStore: LeaseStore {
             return answer
         } catch {
             monitor?.end(ticket, error: error.isFault ? "\(error)" : nil)
-            if error.isOfReach { witness.doubt() }
             throw error
         }
     }
@@ -262,7 +272,9 @@ extension WitnessedStore {
         try witness.check()
         let view = witness.view
         do throws(StoreError) {
-            let outcomes = try await store.claim(session, id: id, items: items)
+            let outcomes = try await monitoring { store async throws(StoreError) in
+                try await store.claim(session, id: id, items: items)
+            }
             if outcomes.contains(where: \.isWon) { witness.wrote(id, since: view) }
             return outcomes
         } catch {

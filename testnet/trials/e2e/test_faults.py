@@ -3,6 +3,7 @@
 The judge knows only what it has ordered, and which files the tasks have written.
 """
 
+import json
 import re
 import time
 from collections.abc import Callable
@@ -19,6 +20,8 @@ from watched import Document, Tenant
 
 CLAIM = "claim(_:id:items:)"
 LOOPS = ["windows", "drains", "pings", "prune", "log-retention", "store-health", "time-zones", "self-check", "refusals"]
+# A drain's deadline leaves this incident even when all works, so it does not count as a report.
+EXPECTED = ("lost", "drained")
 # The others run only with --full.
 USUAL = {(CLAIM, "hang"), ("drains", "fail")}
 
@@ -102,8 +105,12 @@ class Judge:
     def undone(self) -> list[str]:
         return [name for name in self.owed if not (self.folder / name).exists()]
 
+    def alerts(self) -> list[tuple[str, str]]:
+        return [alert for alert in self.tenant.told() if alert != EXPECTED]
+
     def is_called_well(self) -> bool:
-        return "all is well" in self.tenant.rota("status", codes=tuple(ANY_EXIT))
+        status = json.loads(self.tenant.rota("status", "--json", codes=tuple(ANY_EXIT)) or "{}")
+        return "attention" in status and all((*item["troubles"], item["job"]) == EXPECTED for item in status["attention"])
 
 
 def patiently(condition: Callable[[], object], describe: Callable[[], object]) -> None:
@@ -119,12 +126,15 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path) -> No
         judge = Judge(tenant, faults)
         (faults / f"{activity}.{fault}").touch()
         judge.order()
-        patiently(lambda: not judge.undone() or tenant.told() and not judge.is_called_well(), judge.undone)
-        print(f"{activity} {fault}: {len(judge.owed)} owed, undone {judge.undone()}, alerts {tenant.told()}")
+        patiently(
+            lambda: not judge.undone() or judge.alerts() and not judge.is_called_well(),
+            lambda: f"undone {judge.undone()}, alerts {judge.alerts()}, called well: {judge.is_called_well()}",
+        )
+        print(f"{activity} {fault}: {len(judge.owed)} owed, undone {judge.undone()}, alerts {judge.alerts()}")
         if activity == CLAIM:
             patiently(lambda: {("overdue", "first"), ("overdue", "scheduled")} <= set(tenant.told()), tenant.told)
         (faults / f"{activity}.{fault}").unlink()
-        patiently(lambda: not judge.undone() and judge.is_called_well(), lambda: (judge.undone(), tenant.rota("status")))
+        patiently(lambda: not judge.undone() and judge.is_called_well(), lambda: f"{judge.undone()} {tenant.rota('status')}")
 
 
 def test_waiting_that_was_asked_for_is_no_problem(faults: Path) -> None:
