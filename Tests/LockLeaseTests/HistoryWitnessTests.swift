@@ -71,6 +71,21 @@ import Vocabulary
         #expect(try await store.object(job.key) == job)
     }
 
+    @Test func `is not suspected because a claim that was answered is sent again`() async throws {
+        let job = try await put("job", id: "1")
+        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        clock.advance(by: .seconds(60))
+        _ = try await store.renew(session)
+        for _ in 1...3 {
+            _ = try await store.claim(
+                session,
+                id: RequestID("2"),
+                items: [claim(job, session, at: 60)]
+            )
+        }
+        #expect(await refusal { try await store.renew(session) } == nil)
+    }
+
     @Test func `is noticed though nothing but its very last claim was forgotten`() async throws {
         let job = try await put("job", id: "1")
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))

@@ -23,11 +23,17 @@ package final class HistoryWitness: Sendable {
         var refusal: StoreError?
         /// Whether somebody must look at the store before it is used.
         var isInDoubt = true
-        /// Requests whose answer was lost: whether they were counted is not known.
-        var unknown: Set<RequestID> = []
-    }
+        /// The latest requests that the store has counted or may have, and those before them.
+        private var sent: (newer: Set<RequestID>, older: Set<RequestID>) = ([], [])
 
-    private static let unknownLimit = 10_000
+        init(seen: HistoryMark?) { self.seen = seen }
+
+        /// Returns whether this is the first sending of `request`.
+        mutating func remember(_ request: RequestID) -> Bool {
+            if sent.newer.count >= 5_000 { sent = ([], sent.newer) }
+            return sent.newer.insert(request).inserted && !sent.older.contains(request)
+        }
+    }
 
     private let path: String?
     private let state: Mutex<State>
@@ -57,9 +63,7 @@ package final class HistoryWitness: Sendable {
     package func doubt(_ request: RequestID? = nil) {
         state.withLock { state in
             state.isInDoubt = true
-            guard let request else { return }
-            if state.unknown.count >= Self.unknownLimit { state.unknown = [] }
-            state.unknown.insert(request)
+            if let request { _ = state.remember(request) }
         }
     }
 
@@ -84,7 +88,7 @@ package final class HistoryWitness: Sendable {
     /// in what that saw, and one that was sent twice was counted once; neither is counted here.
     package func wrote(_ request: RequestID, since view: View) {
         state.withLock { state in
-            guard state.unknown.remove(request) == nil, state.looks == view.looks,
+            guard state.remember(request), state.looks == view.looks,
                 let seen = state.seen
             else { return }
             state.seen = HistoryMark(
