@@ -1,6 +1,7 @@
 // Reads what the courier asks about.
 
 internal import CronEval
+internal import Gossip
 internal import JobList
 internal import LockLease
 internal import Messages
@@ -73,6 +74,11 @@ actor Lookout {
         if let incidents = look.patrolled {
             // What the events tell must not wait for a patrol that fails.
             do {
+                let present = Set(host.members.filter(\.isPresent).map(\.name))
+                news.failedChecks = try await host.store.failedChecks(
+                    present: present,
+                    at: SystemClock.wall
+                )
                 var round = round
                 news.sight = try await round.sight(of: incidents, watching: look.watched)
                 self.round = round

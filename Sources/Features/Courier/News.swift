@@ -48,6 +48,8 @@ package struct News: Sendable {
     package var batches: [Batch] = []
     /// It is read behind the batches.
     package var sight: Sight?
+    /// Read with each patrol but apart from it, since they tell why a patrol fails.
+    package var failedChecks: [FailedCheck]?
     /// Why there is no sight, although one was asked for.
     package var patrolError: String?
 
@@ -93,7 +95,6 @@ package struct Sight: Sendable {
     package var isRoundOver = true
     package var obligations: [Obligation] = []
     package var refusals: [(requests: RefusedRequests, job: JobSpec?)] = []
-    package var failedChecks: [FailedCheck] = []
     /// By the ids of incidents.
     package var subjects: [String: Subject] = [:]
 

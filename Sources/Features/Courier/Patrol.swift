@@ -40,16 +40,25 @@ struct Patrol {
         return ids.compactMap { alerts.incidents[$0] }
     }
 
+    /// Takes in how members stand, which is known even while the rest of a patrol fails.
+    mutating func take(
+        _ members: [Member],
+        failing checks: [FailedCheck]?,
+        into alerts: inout AlertMachine,
+        at now: Instant
+    ) {
+        // Masters show those of the first tenant to all who have none of their own.
+        let tenants = Set(alerts.rules.policies.keys).union([Tenancy.standard]).sorted()
+        alerts.saw(allowingForTheStore(members, alerts), for: tenants, at: now)
+        if let checks { alerts.saw(checks, of: members, for: tenants, at: now) }
+    }
+
     mutating func take(
         _ sight: Sight,
         _ members: [Member],
         into alerts: inout AlertMachine,
         at now: Instant
     ) {
-        // Masters show those of the first tenant to all who have none of their own.
-        let tenants = Set(alerts.rules.policies.keys).union([Tenancy.standard])
-        alerts.saw(allowingForTheStore(members, alerts), for: tenants.sorted(), at: now)
-        alerts.saw(sight.failedChecks, of: members, for: tenants.sorted(), at: now)
         for failure in sight.failures { alerts.ended(failure) }
         for (id, subject) in sight.subjects { alerts.saw(subject, of: id, at: now) }
         alerts.saw(sight.refusals, at: now)

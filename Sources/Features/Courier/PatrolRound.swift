@@ -48,10 +48,6 @@ struct PatrolRound: Sendable {
     ) async throws -> Sight {
         var sight = Sight()
         for incident in incidents { sight.subjects[incident.id] = try await subject(of: incident) }
-        sight.failedChecks = try await host.store.failedChecks(
-            present: Set(host.members.filter(\.isPresent).map(\.name)),
-            at: SystemClock.wall
-        )
         sight.refusals = try await refusals()
         let census = try await host.store.timerCensus()
         let timers = try await TimerTrouble.all(

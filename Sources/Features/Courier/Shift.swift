@@ -86,8 +86,7 @@ struct Shift {
             to: place,
             with: exchange(&outbox.changes, with: []) + takeIncidents(at: now)
         )
-        if let sight = news.sight { patrol.take(sight, members, into: &alerts, at: now) }
-        note(patrolOf: news, at: now)
+        take(patrolOf: news, members, at: now)
         // An event that is still unread may be the next failure.
         if hasAll, blindPatrols == 0 { alerts.settle(at: now) }
         alerts.tell(by: &outbox, silences: news.silences, at: now, offset: offset)
@@ -95,13 +94,23 @@ struct Shift {
         collectByTenant(at: now)
     }
 
-    private mutating func note(patrolOf news: News, at now: Instant) {
-        if news.sight != nil { blindPatrols = 0 }
-        guard let error = news.patrolError else { return }
-        blindPatrols += 1
-        guard blindPatrols >= Self.blindLimit else { return }
-        let omission = Reasons.omissions.patrolFails(error.cut(to: 200))
-        committer.record.note(omission: omission, in: Tenancy.standard, at: now)
+    private mutating func take(patrolOf news: News, _ members: [Member], at now: Instant) {
+        guard news.sight != nil || news.patrolError != nil else { return }
+        blindPatrols = news.sight == nil ? blindPatrols + 1 : 0
+        var checks = news.failedChecks
+        if let error = news.patrolError, blindPatrols >= Self.blindLimit {
+            let reason = Reasons.omissions.patrolFails(error.cut(to: 200))
+            checks =
+                (checks ?? []) + [
+                    FailedCheck(
+                        of: NodeName(committer.record.node),
+                        check: "courier",
+                        reason: reason
+                    )
+                ]
+        }
+        patrol.take(members, failing: checks, into: &alerts, at: now)
+        if let sight = news.sight { patrol.take(sight, members, into: &alerts, at: now) }
     }
 
     /// Answers whether these were all that the store has.

@@ -460,8 +460,7 @@ import Vocabulary
         office.end(.failed)
         let codes = [20, 25].map { seconds in
             office.pass(seconds: seconds)
-            return CourierRecord(office.ledger[MessageKeys.courier])
-                .troubles(since: .epoch, at: office.now).map(\.what.code)
+            return office.incidents.filter { $0.topic.kind == .checkFailed }.map(\.reason.code)
         }
         #expect(office.arrived.count == 1 && codes == [[], ["patrol-fails"]])
     }

@@ -92,12 +92,8 @@ import Vocabulary
 
     @Test func `each further check that fails is a new alert`() {
         for checks in [["ports"], ["ports", "certificate"], ["certificate"], ["ports"], []] {
-            office.sight = { _ in
-                var sight = Sight()
-                sight.failedChecks = checks.map {
-                    FailedCheck(of: NodeName("n2"), check: $0, reason: .relaying($0))
-                }
-                return sight
+            office.failedChecks = checks.map {
+                FailedCheck(of: NodeName("n2"), check: $0, reason: .relaying($0))
             }
             office.pass(seconds: 70)
         }

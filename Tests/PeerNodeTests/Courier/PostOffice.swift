@@ -35,6 +35,7 @@ final class PostOffice {
     /// What the patrol sees besides the subjects of incidents.
     var sight: (Instant) -> Sight = { _ in Sight() }
     var patrolError: String?
+    var failedChecks: [FailedCheck] = []
     var isStoreAway = false
     var isStoreFull = false
     /// These do nothing, and keep their sessions.
@@ -230,6 +231,7 @@ final class PostOffice {
         news.post = exchange(&post, with: Post())
         news.batches = Array(batches.dropFirst(Int(look.place.position?.commit ?? 0)))
         guard let incidents = look.patrolled else { return news }
+        news.failedChecks = failedChecks
         news.patrolError = patrolError
         news.sight = patrolError == nil ? sight(now) : nil
         for incident in incidents where incident.topic.kind.isOfJob {

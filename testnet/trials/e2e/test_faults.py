@@ -23,7 +23,7 @@ LOOPS = ["windows", "drains", "pings", "prune", "log-retention", "store-health",
 # A drain's deadline leaves this incident even when all works, so it does not count as a report.
 EXPECTED = ("lost", "drained")
 # The others run only with --full.
-USUAL = {(CLAIM, "hang"), ("drains", "fail")}
+USUAL = {(CLAIM, "hang"), ("ledger(keys:)", "fail"), ("runs(_:)", "fail")}
 
 
 def store_calls() -> list[str]:
