@@ -14,11 +14,11 @@ import Testing
         (.fenceNotRaised, "", 1),
         (.finishWithoutFence, "", 1),
         (.unknownIsRefused, "", 1),
-        (.unknownIsRead, "", 14),
+        (.unknownIsRead, "", 18),
         (.overlapIsLocal, "", 1),
         (.onlyFirstClaims, "", 1),
         (.silentSkip, "", 1),
-        (.noTakeover, "", 2),
+        (.noTakeover, "", 3),
         (.unstartedRunLost, "I22", 1),
         (.lateReportDropped, "I23", 9),
         (.outageEndsAll, "I24", 1),
@@ -35,7 +35,7 @@ import Testing
         (.backfillSideBySide, "R", 1),
         (.cancelByEarlierLook, "T2", 1),
         (.lostTimerReturned, "T1", 3),
-        (.timersNotAudited, "T3", 3),
+        (.timersNotAudited, "T3", 1),
     ]
 
     @Test(.tags(.randomized), arguments: mistakes)

@@ -186,8 +186,8 @@ def ping_missing(tenant: Tenant) -> Row:
 
 def declaration_refused(tenant: Tenant) -> Row:
     cluster, items = tenant.cluster, [{"name": "billing/bill", "spec": {"shell": "true"}}]
-    answer = cluster.session.post(f"{cluster.url_of('n1')}/v1/apply", params={"from": "billing", "tenant": tenant.name}, json={"items": items})
-    assert not answer.ok
+    url = f"{cluster.url_of('n1')}/v1/apply?from=billing&tenant={tenant.name}"
+    assert not cluster.session.post(url, json={"items": items}).ok
     return row("an app declares what it may not", tenant, "declaration-refused", "billing")
 
 
