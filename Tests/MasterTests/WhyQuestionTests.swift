@@ -74,7 +74,7 @@ import Vocabulary
             var edited = spec
             edit.change(&edited)
             let timeline = try timeline(of: Job(spec: spec).edited(with: edited, at: editedAt))
-            for asked in [nil, start] + (edit.isWithdrawn ? [time] : []) {
+            for asked in [nil, start, time] {
                 let question = WhyQuestion(asked, at: now, along: timeline)
                 #expect(question.at == start, "row \(row)")
                 #expect(

@@ -62,6 +62,7 @@ package struct WhyQuestion: Equatable, Sendable {
         }
         if let unborn = timeline.unborn(in: reach) { return (unborn, .due) }
         let other = others.filter(reach.contains).min()
+        if other == nil, let start = timeline.start(scheduledIn: reach) { return (start, .due) }
         let end = reach.upperBound
         let withdrawn = [end, .endOfTime].compactMap {
             timeline.withdrawnStart(scheduledBy: end, startingBy: $0)

@@ -175,6 +175,19 @@ package struct JobTimeline: Sendable {
         return nil
     }
 
+    /// The start, with its delay, of a time that the schedule names in `times`.
+    package func start(scheduledIn times: ClosedRange<Instant>) -> Instant? {
+        for span in spans {
+            guard let schedule = span.schedule,
+                let start = schedule.newest(through: span.through, scheduledBy: times.upperBound),
+                start > span.after,
+                times.contains(start.advanced(by: .zero - schedule.delay(at: start)))
+            else { continue }
+            return start
+        }
+        return nil
+    }
+
     /// What jitter adds to the instants around `instant`.
     func delay(at instant: Instant) -> Duration {
         let span = spans.first { $0.after < instant && instant <= $0.through }
