@@ -5,6 +5,7 @@ internal import JobList
 internal import Manifests
 internal import Messages
 internal import Operations
+internal import Verdicts
 package import Vocabulary
 
 /// One trouble for all timers of a job, until none has failed or expired or is late, and there is
@@ -37,7 +38,9 @@ package struct TimerTrouble: Equatable, Sendable {
             let since = max(due, job.timersFree(by: now))
             return !job.isPaused(at: now) && since.duration(to: now) >= lateness ? since : nil
         }
-        let late = timers.oldest[.waiting].flatMap { overdue(max($0, pacedUntil)) }
+        let late = timers.oldest[.waiting].flatMap {
+            overdue(pacedUntil) == nil ? nil : overdue($0)
+        }
         let failing = retried?.firstTurn.flatMap(overdue)
         // Nobody has chosen this pause: a release of the app has left the job out.
         let isDropped = job.pause?.parts.allSatisfy { $0.owner.kind == .code } == true
@@ -84,7 +87,10 @@ extension TimerTrouble {
                 let job = JobDocument.salvage(record.body)?.job
             else { continue }
             var paced = Instant.epoch
-            if isBehind, let name = job.spec.flow.pool {
+            // The rate explains nothing about a job that no node may run.
+            if isBehind, let name = job.spec.flow.pool,
+                !Placement(of: uid, job.spec, tenant: key.tenant, among: host.members).able.isEmpty
+            {
                 paced = try await host.store.pacedUntil(
                     of: ObjectKey(tenant: key.tenant, kind: .pool, name: name),
                     at: census.clock

@@ -127,3 +127,7 @@ extension Problem {
         Refusals.general.noSuchObject(kind, name, nil, nil)
     }
 }
+
+extension Problem: CustomStringConvertible {
+    package var description: String { detail }
+}

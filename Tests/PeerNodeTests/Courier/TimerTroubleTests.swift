@@ -45,9 +45,9 @@ import Vocabulary
         var timers = TimerCensus.Job()
         timers.oldest = [.waiting: ago(600)]
         let found = [-5, 59, 60].map {
-            TimerTrouble(timers, of: job, pacedUntil: ago($0), at: Self.now) != nil
+            TimerTrouble(timers, of: job, pacedUntil: ago($0), at: Self.now)?.since
         }
-        #expect(found == [false, false, true])
+        #expect(found == [nil, nil, ago(600)])
     }
 
     @Test func `includes timers of a job that its app has dropped`() {

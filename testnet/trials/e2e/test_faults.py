@@ -131,6 +131,7 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path) -> No
             lambda: f"undone {judge.undone()}, alerts {judge.alerts()}, called well: {judge.is_called_well()}",
         )
         print(f"{activity} {fault}: {len(judge.owed)} owed, undone {judge.undone()}, alerts {judge.alerts()}")
+        assert "Problem(" not in tenant.rota("doctor", codes=tuple(ANY_EXIT))
         if activity == CLAIM:
             patiently(lambda: {("overdue", "first"), ("overdue", "scheduled")} <= set(tenant.told()), tenant.told)
         (faults / f"{activity}.{fault}").unlink()
@@ -155,8 +156,8 @@ def test_waiting_that_was_asked_for_is_no_problem(faults: Path) -> None:
             tenant.rota("job", "run", *started)
             tenant.rota("timer", "set", "timed", turn, "--in", "1s")
         tenant.cluster.ask("POST", "jobs/first:backfill", {"from": in_seconds(-999 * 86_400), "to": in_seconds(0)})
-        # Once a later timer is reported, all of these have waited for longer than that takes.
-        tenant.add(witness=started["backing-off"] | {"timers": {}})
+        # Once a later timer without a node is reported, all of these have waited for longer than that takes.
+        tenant.add(witness=started["paced"] | {"timers": {}, "where": {"nodes": ["none"]}})
         tenant.rota("timer", "set", "witness", "k", "--in", "10s")
         patiently(tenant.told, tenant.told)
         assert [item["job"] for item in tenant.cluster.ask("GET", "attention")["items"]] == ["witness"]
