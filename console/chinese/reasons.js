@@ -968,6 +968,7 @@ export default {
   'deliveries-refused': '签名有效的 Webhook 投递被拒绝（{count} 次），最近一次在 {at}：{why} 请让对方重新发送，然后用 rota incident ack {job} 清除此项',
   'deliveries-unverified': 'Webhook 投递未能通过验证（{count} 次），最近一次在 {at}：{why}',
   'value-refused': '{field} 的值不被接受[[（{why}）]]。',
+  'accept-late-success': '将其记为成功，并让后续任务继续',
   'pings-refused': 'Ping 被拒绝（{count} 次），最近一次在 {at}：{why} 可用 rota incident ack {job} 清除此项',
   'declarations-refused': '应用 {app} 的声明被拒绝（{count} 次），最近一次在 {at}：{why} 请部署修正后的版本，或用 rota incident ack {app} 清除此项',
   'session-unrenewed': '存储未续期其会话，因此它不启动任何运行',

@@ -21,6 +21,10 @@ package final class RemedyReasons: Catalogue {
     package let startLate = PlainSentence("start-late", "start late instead, under misfire")
     package let seeQuotas = PlainSentence("see-quotas", "see the quotas and their use")
     package let seePools = PlainSentence("see-pools", "see the pools and their use")
+    package let acceptLateSuccess = PlainSentence(
+        "accept-late-success",
+        "count it as a success, and let later jobs go on"
+    )
     package let seeTimers = PlainSentence("see-timers", "see its timers")
     package let seeChain = PlainSentence("see-chain", "see its chain")
     package let seeWhy = PlainSentence("see-why", "see why")

@@ -304,6 +304,15 @@ package struct WhyReport: Equatable, Sendable {
             verdict = .waiting
         }
         if Self.isLost(last, facts) { verdict = .lost }
+        if last.ending.lateState == .succeeded, !last.cause.isPart {
+            remedies.append(
+                .init(
+                    .look,
+                    "rota run mark \(last.id) succeeded",
+                    Reasons.remedies.acceptLateSuccess()
+                )
+            )
+        }
         if verdict == .late, let turn = Self.turn(first, facts) { say(.turn, turn) }
     }
 

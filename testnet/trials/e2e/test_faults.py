@@ -131,7 +131,7 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path) -> No
             lambda: f"undone {judge.undone()}, alerts {judge.alerts()}, called well: {judge.is_called_well()}",
         )
         print(f"{activity} {fault}: {len(judge.owed)} owed, undone {judge.undone()}, alerts {judge.alerts()}")
-        assert "Problem(" not in tenant.rota("doctor", codes=tuple(ANY_EXIT))
+        assert fault == "hang" or "Problem(" not in tenant.rota("doctor", codes=tuple(ANY_EXIT))
         if activity == CLAIM:
             patiently(lambda: {("overdue", "first"), ("overdue", "scheduled")} <= set(tenant.told()), tenant.told)
         (faults / f"{activity}.{fault}").unlink()

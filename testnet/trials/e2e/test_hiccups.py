@@ -125,6 +125,9 @@ def test_a_late_success_is_not_repeated_and_keeps_its_log(tmp_path: Path) -> Non
         os.kill(cluster.pid_of("n2"), signal.SIGCONT)
         eventually(lambda: [run["state"] for run in cluster.all("runs", job="pay")] == ["succeeded", "lost"])
         eventually(lambda: "later reported" in cluster.rota("status", codes=range(10)))
+        assert "rota run mark" in cluster.rota("why", "once")
+        cluster.rota("run", "retry", "once")
+        assert "later reported its success" in cluster.notes
         eventually(lambda: "working" in cluster.rota("run", "logs", "pay", codes=range(10)))
 
 
