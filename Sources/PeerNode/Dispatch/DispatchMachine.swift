@@ -324,11 +324,12 @@ package struct DispatchMachine: Sendable {
         guard let request = requests[id] else { return schedule(.claimRefused(id), at: now) }
         requests[id]?.definitions = found
         let missing = Set(request.items.map(\.job)).filter { found[$0] == nil }
+        // They need the ledger, as flows do. A lane takes all items of a job or none.
+        let catchingUp = Set(request.items.filter { $0.catchUp != nil }.map(\.job))
         let rest = request.items.compactMap { item -> ClaimItem? in
             guard let job = found[item.job] else { return nil }
             var item = item
-            // Both need the ledger, and claims that do not should not wait for them.
-            if job.hasFlow || item.catchUp != nil {
+            if job.hasFlow || catchingUp.contains(item.job) {
                 item.sight = scheduler.sight(for: item, job.spec, job.links, births: job.births)
                 item.sight?.tenant = job.name.tenant
             }

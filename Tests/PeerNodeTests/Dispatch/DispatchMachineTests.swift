@@ -203,6 +203,32 @@ import Vocabulary
         #expect(try !claims(of: .shell(ShellTask(command: "true"))))
     }
 
+    @Test func `a job's catch-up and its waiting start are claimed together`() throws {
+        var node = Node(slots: 50) { $0.misfire = .all(limit: 2) }
+        let time = Instant(unixSeconds: 1_780_272_001)
+        let name = ObjectKey(tenant: "default", kind: .job, name: Self.a.text)
+        let start = Trigger(
+            id: TriggerID(1),
+            key: RunKey(job: Self.a, instant: time),
+            name: name,
+            cause: .manual(by: "ann"),
+            notBefore: time
+        )
+        _ = node.at(1, .runner(isOutdated: true))
+        _ = node.at(60.1, .heard(.deadlineReached))
+        _ = node.at(200, .triggers([start], waiting: [Self.a: 1]))
+        var claims: [[ClaimItem]] = []
+        for case .define(let id, let jobs) in node.at(201, .runner(isOutdated: false)) {
+            for case .claim(_, let items, _) in node.at(
+                201,
+                .defined(id, node.definitions(Array(Set(jobs))))
+            ) {
+                claims.append(items.filter { $0.job == Self.a })
+            }
+        }
+        #expect(claims.map(\.count) == [2] && claims.joined().count { $0.catchUp != nil } == 1)
+    }
+
     @Test func `nothing is claimed while the runner is outdated`() {
         var node = Node()
         _ = node.at(1, .runner(isOutdated: true))
