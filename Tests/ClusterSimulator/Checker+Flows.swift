@@ -54,7 +54,12 @@ extension Checker {
                 if runs.isEmpty,
                     isOwed || !model.skips(of: uid).contains(where: { $0.through == instant })
                 {
-                    report("F2", name, instant, "\(instant) has neither a run nor a reason")
+                    report(
+                        "F2",
+                        name,
+                        instant,
+                        "\(instant) has no run\(isOwed ? "" : " and no skip")"
+                    )
                 }
                 ends[name] = ending(of: runs, since: since)
             }

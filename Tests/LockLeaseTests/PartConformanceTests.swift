@@ -115,4 +115,16 @@ import Vocabulary
         for _ in 1...3 { try await flow.end(flow.take("a")) }
         #expect(try await flow.due() == ["b"])
     }
+
+    @Test(arguments: BackEnd.allCases)
+    func `a run on every node waits while its claims name no node`(_ backEnd: BackEnd) async throws
+    {
+        var flow = try await FlowBench(backEnd, ["a": ["shards": "nodes"]])
+        try await flow.tick("a")
+        #expect(try await flow.take().isEmpty)
+        #expect(try await flow.skips("a").isEmpty)
+        flow.sight.nodes = [NodeName("n1")]
+        try await flow.take()
+        #expect(try await flow.take().map(\.cause) == [.part(on: NodeName("n1"))])
+    }
 }

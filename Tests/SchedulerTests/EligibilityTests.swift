@@ -189,4 +189,14 @@ import Vocabulary
         }
         #expect(zip(ordinals, ordinals.dropFirst()).allSatisfy { $1 == $0 + 1 })
     }
+
+    @Test func `selects a node for a shard of its own despite its faults, unless it is drained`() {
+        let nodes = members {
+            $0[0].isClockOff = true
+            $0[1].isStale = true
+            $0[2].isRunnerSilent = true
+            $0[3].isDraining = true
+        }
+        #expect(Eligibility(of: .init(of: spec()), among: nodes).selected == names.dropLast())
+    }
 }

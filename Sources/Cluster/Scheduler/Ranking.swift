@@ -144,6 +144,11 @@ struct Ranking: Sendable {
         return shard.ranked(shelves[audience]?.eligible ?? [], under: question)
     }
 
+    /// The nodes that these jobs are meant for, by name, whether or not this one takes part.
+    func selected(for audience: Audience) -> [NodeName] {
+        shelves[audience].map { Eligibility(of: $0.key.terms, among: candidates).selected } ?? []
+    }
+
     /// How many take part; 0 if this node does not.
     mutating func count(_ audience: Audience) -> Int {
         freshen(audience)

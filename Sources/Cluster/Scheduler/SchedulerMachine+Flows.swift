@@ -21,11 +21,7 @@ extension SchedulerMachine {
         if spec.flow.shards == .nodes, let slot = jobs.slot(of: item.job),
             let plan = jobs.plan(of: slot)
         {
-            sight.nodes = ranking.order(
-                plans.audience(of: plan),
-                jobs[record: slot].shard,
-                RouteQuestion(route: .spread)
-            ).sorted()
+            sight.nodes = ranking.selected(for: plans.audience(of: plan))
         }
         let instants =
             switch item.subject {

@@ -53,6 +53,7 @@ extension StoreModel {
         }
         guard job.hasRoom else { return .taken(cursor: job.at) }
         guard let flow = job.gate.flow else { return nil }
+        guard !job.lacksNodes(in: sight) else { return .taken(cursor: job.at) }
         if flow.shards != nil,
             instantsUnderWay(of: job.uid, counting: \.isPart).count >= job.capacity
         {
@@ -78,7 +79,7 @@ extension StoreModel {
         if job.flow.within != nil, isHeldByPrecondition(key, cause, of: job, sight, at: now) {
             return true
         }
-        guard job.flow.shards != nil else { return false }
+        guard job.flow.shards != nil, !job.lacksNodes(in: sight) else { return false }
         divide(key, cause, of: job, sight, at: now)
         return true
     }
@@ -130,5 +131,12 @@ extension StoreModel {
                 instantsUnderWay(of: member.uid) { _ in true }.contains(awaited)
             }
         }
+    }
+}
+
+extension JobCursor {
+    /// Whether it runs on every node and the claim names none, so that its time has to wait.
+    fileprivate func lacksNodes(in sight: ClaimSight?) -> Bool {
+        flow.shards == .nodes && sight?.nodes.isEmpty != false
     }
 }

@@ -104,6 +104,10 @@ extension Duration {
 package struct Eligibility: Equatable, Sendable {
     /// By name.
     package private(set) var eligible: [Candidate]
+    /// The nodes that the job is meant for, including those that a fault keeps out of the race.
+    ///
+    /// With `shards: nodes` each gets a shard, so that no fault makes a host miss a run unnoticed.
+    package private(set) var selected: [NodeName] = []
     /// What keeps out the others, by name.
     package private(set) var obstacles: [NodeName: Obstacle] = [:]
 
@@ -143,6 +147,11 @@ package struct Eligibility: Equatable, Sendable {
             zone = spec.isZoned ? spec.timeZone : ""
         }
 
+        fileprivate func missingWorker(at node: Candidate) -> Obstacle? {
+            guard let app, node.tags[app.tag].flatMap({ Int($0) }) ?? -1 < build else { return nil }
+            return .worker(app.name, build: build, lastSeen: node.tags[app.goneTag])
+        }
+
         /// What a node lacks that the selector asks for.
         fileprivate func lack(of candidate: Candidate) -> String? {
             if !nodes.isEmpty, !nodes.contains(candidate.name) {
@@ -171,15 +180,10 @@ package struct Eligibility: Equatable, Sendable {
             keepOut { $0.tags[ContainerTask.nodeTag] == nil ? .containers : nil }
         }
         keepOut { $0.isDraining ? .draining : nil }
+        selected = eligible.filter { terms.missingWorker(at: $0) == nil }.map(\.name)
         keepOut { $0.isRunnerSilent ? .runnerSilent : nil }
         keepOut { $0.missingZones.contains(terms.zone) ? .zone(terms.zone) : nil }
-        if let app = terms.app {
-            keepOut { node in
-                let build = node.tags[app.tag].flatMap { Int($0) } ?? -1
-                return build >= terms.build
-                    ? nil : .worker(app.name, build: terms.build, lastSeen: node.tags[app.goneTag])
-            }
-        }
+        keepOut(terms.missingWorker)
         keepOutUnlessAll { $0.isClockOff ? .clock($0.clockOffset) : nil }
         keepOutUnlessAll { $0.isStale ? .stale : nil }
         guard terms.isZoned else { return }
