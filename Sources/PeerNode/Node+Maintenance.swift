@@ -4,6 +4,7 @@ internal import Gossip
 internal import JobList
 internal import LockLease
 internal import LogSink
+internal import MemberAPI
 internal import Membership
 internal import Messages
 internal import Operations
@@ -21,6 +22,21 @@ extension NodeParts {
                 return
             }
             try await operations.catchUpWindows()
+        }
+    }
+
+    /// Keeps this node's tags in the store, for the members that gossip does not reach.
+    func publishProfile() async {
+        var written: LedgerWrite?
+        await monitor.loop("node-profile", every: .seconds(1)) {
+            guard let session = await sessions.current,
+                let me = members.first(where: { $0.name == name })
+            else { return }
+            let write = NodeProfile.write(of: me, in: session)
+            guard write != written else { return }
+            written = nil
+            try await store.post([write])
+            written = write
         }
     }
 
@@ -53,6 +69,7 @@ extension NodeParts {
             let steps: [() async throws -> Void] = [
                 { try await store.addUpRuns() }, { try await pruneRecords() },
                 { try await store.pruneTotals(at: SystemClock.wall) }, { try await pruneTimers() },
+                { try await store.pruneNodeProfiles() },
             ]
             try await steps.attemptEach { try await $0() }
         }

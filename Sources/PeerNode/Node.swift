@@ -96,6 +96,7 @@ package struct Node: Sendable {
             { await parts.keepStanding() },
             { await parts.doctor.keepChecking { await parts.findings() } },
             { await parts.operations.saveRefusals(under: parts.monitor) },
+            { await parts.publishProfile() },
             { await parts.pruneLogs() },
             { await parts.pruneStore() },
             { await parts.copier?.run() },

@@ -247,12 +247,29 @@ extension NodeParts {
             ),
             log: log,
             definitions: {
-                let jobs = await definitions(of: $0, in: services.replica, log)
+                var jobs = await definitions(of: $0, in: services.replica, log)
+                try await addUnheardNodes(to: &jobs, services)
                 let completed = try await operations.apps.completing(jobs)
                 return try await operations.withSecrets(completed, renewKeys: services.keys.fetch)
             },
             tell: tell
         )
+    }
+
+    private static func addUnheardNodes(
+        to jobs: inout [UID: JobDefinition],
+        _ services: MemberServices
+    ) async throws(StoreError) {
+        let onAllNodes = jobs.filter { $1.spec.flow.shards == .nodes }
+        guard !onAllNodes.isEmpty else { return }
+        // Without its tags, nobody can tell which tenants a node serves.
+        let nodes = try await services.store.unheardNodes(besides: services.gossip.members).filter {
+            !$0.tags.isEmpty
+        }.map { Candidate($0) }
+        for (uid, job) in onAllNodes {
+            let terms = Eligibility.Terms(of: job.spec, in: job.name.tenant)
+            jobs[uid]?.unheardNodes = Eligibility(of: terms, among: nodes).selected
+        }
     }
 
     /// What can be read of these jobs; the rest is said so.

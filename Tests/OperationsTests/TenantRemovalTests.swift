@@ -92,7 +92,8 @@ private struct Furnisher {
             break
         case .sizeProbe, .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit,
             .auditCounter,
-            .totalsMark, .courier, .request, .expiry, .userTurn, .acceptance, .failedChecks:
+            .totalsMark, .courier, .request, .expiry, .userTurn, .acceptance, .failedChecks,
+            .nodeProfile:
             #expect(kind.owner == .cluster)
         }
     }

@@ -36,6 +36,8 @@ package struct JobDefinition: Equatable, Sendable {
     package let links: JobLinks
     /// Of an executor task: the tokens of the app's executors, by address.
     package var executors: [String: String] = [:]
+    /// With `shards: nodes`: the nodes for it that hold a session, and that gossip does not hear.
+    package var unheardNodes: [NodeName] = []
     /// The values of the tenant's secrets that it names, as far as they can be had.
     package var secrets = OpenedSecrets()
     /// When the first jobs of its preconditions were made.

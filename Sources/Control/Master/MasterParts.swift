@@ -70,6 +70,15 @@ struct MasterParts: Sendable {
         return listed.sorted { $0.name < $1.name }
     }
 
+    /// The same with the nodes that only the store knows, by their sessions.
+    func allMembers() async throws(Problem) -> [Member] {
+        let known = gossip.members
+        let unknown = try await ask { store async throws(StoreError) in
+            try await store.unheardNodes(besides: known)
+        }.filter { node in !known.contains { $0.name == node.name } }
+        return await (listedMembers() + unknown).sorted { $0.name < $1.name }
+    }
+
     /// The one tenant that is named, or else all of them.
     func tenants(_ named: String?) async throws(Problem) -> [String] {
         if let named { [named] } else { try await operations.tenants() }

@@ -18,7 +18,7 @@ extension Operations {
     ///   - intent: Whether to do it, or only to see what it would come to.
     /// - Returns: The wish as the list has it.
     /// - Throws: That there is no such node, or that others have wished something since.
-    /// - Complexity: One commit, and one read of the store if a version is expected.
+    /// - Complexity: One commit, and one or two reads of the store.
     package func drain(
         _ name: NodeName,
         _ isDraining: Bool = true,
@@ -28,7 +28,11 @@ extension Operations {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.demand(.drainNode)
-        let nodes = fleet.nodes
+        let nodes =
+            try await fleet.nodes
+            + ask { store async throws(StoreError) in
+                try await store.sessions().filter(\.isLive).map(\.node.name)
+            }
         guard nodes.contains(name) else {
             let near = name.text.nearest(among: nodes.map(\.text))
             throw Refusals.edits.noSuchNode(name, near)
@@ -56,12 +60,15 @@ extension Operations {
     ///
     /// Any number of masters may do so at once: a run's first order counts.
     package func enforceDrainDeadlines() async throws {
-        try await fleet.nodes.attemptEach { node in
-            let key = NodeDocument.key(of: node)
-            // The copy says where to look; the store says whether the drain still holds.
-            guard let seen = try await editor.replica.record(key),
-                NodeDocument.isDraining(seen.body)
-            else { return }
+        // The copy says where to look; the store says whether the drain still holds.
+        var drained: [ObjectKey] = []
+        try await editor.replica.forEach(.node, in: NodeDocument.key(of: NodeName("")).tenant) {
+            if NodeDocument.isDraining($0.body) { drained.append($0.key) }
+        }
+        guard !drained.isEmpty else { return }
+        let live = Set(try await store.sessions().filter(\.isLive).map(\.node.name.text))
+        try await drained.filter { live.contains($0.name) }.attemptEach { key in
+            let node = NodeName(key.name)
             var filter = RunFilter()
             (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
             let runs = try await ask { store async throws(StoreError) in

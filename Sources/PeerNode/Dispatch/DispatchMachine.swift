@@ -335,6 +335,8 @@ package struct DispatchMachine: Sendable {
             }
             if job.spec.flow.shards == .executors {
                 item.sight?.nodes = job.executors.keys.sorted().map { NodeName($0) }
+            } else if !job.unheardNodes.isEmpty, let heard = item.sight?.nodes {
+                item.sight?.nodes = Set(heard + job.unheardNodes).sorted()
             }
             return item
         }

@@ -34,7 +34,7 @@ struct NodeRoutes: Sendable {
         }
         let sight = await MemberSight(master)
         let members = sight.views(
-            of: await master.listedMembers(),
+            of: try await master.allMembers(),
             sessions: sessions,
             showing: TagFilter(for: request.call.principal)
         )

@@ -66,6 +66,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case acceptance = "local/accepted"
     case courier = "local/courier"
     case failedChecks = "local/failed-checks/"
+    case nodeProfile = "local/node/"
     case request = "local/request/"
     case expiry = "expiry/"
     /// Is there for a moment, while a restore tries how much the store takes.
@@ -114,7 +115,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         // A tenant that has users or tokens is not removed.
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .courier,
-            .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks:
+            .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks, .nodeProfile:
             .cluster
         }
     }
