@@ -66,7 +66,7 @@ private struct Furnisher {
         case .timerRetry:
             let job = try await operations.editor.job("plain", tenant: tenant).record
             try await post(kind.key("\(job.uid)/1/1"), "1")
-        case .window, .refusedRequests, .unverifiedRequests:
+        case .window, .refusedRequests, .unverifiedRequests, .droppedWork:
             try await post(kind.key("\(tenant) 0123"), "{}")
         // The same backfill writes both.
         case .backfilled: break

@@ -95,6 +95,8 @@ package struct Sight: Sendable {
     package var isRoundOver = true
     package var obligations: [Obligation] = []
     package var refusals: [(requests: RefusedRequests, job: JobSpec?)] = []
+    /// What restores have dropped, by tenant.
+    package var dropped: [String: Reason] = [:]
     /// By the ids of incidents.
     package var subjects: [String: Subject] = [:]
 

@@ -62,6 +62,7 @@ struct Patrol {
         for failure in sight.failures { alerts.ended(failure) }
         for (id, subject) in sight.subjects { alerts.saw(subject, of: id, at: now) }
         alerts.saw(sight.refusals, at: now)
+        alerts.saw(dropped: sight.dropped, at: now)
         for (run, job) in sight.runs { alerts.saw(open: run, of: job, at: now) }
         let tags = Set(members.filter(\.isPresent).flatMap(\.tags.keys))
         for job in sight.jobs { take(job, tags: tags, into: &alerts, at: now) }
@@ -333,6 +334,16 @@ extension AlertMachine {
             )
         }
         for topic in over { close(topic, as: .ended, at: now) }
+    }
+
+    fileprivate mutating func saw(dropped: [String: Reason], at now: Instant) {
+        for topic in open.keys where topic.kind == .restore && dropped[topic.tenant] == nil {
+            close(topic, as: .ended, at: now)
+        }
+        for (tenant, reason) in dropped {
+            let incident = Incident(DroppedWork.topic(in: tenant), since: now, reason: "")
+            raise(incident, saying: reason, causes: [], at: now)
+        }
     }
 
     /// Takes in how the subject of the incident `id` stands.

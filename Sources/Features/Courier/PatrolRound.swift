@@ -49,6 +49,7 @@ struct PatrolRound: Sendable {
         var sight = Sight()
         for incident in incidents { sight.subjects[incident.id] = try await subject(of: incident) }
         sight.refusals = try await refusals()
+        sight.dropped = try await host.operations.droppedWork()
         let census = try await host.store.timerCensus()
         let timers = try await TimerTrouble.all(
             in: census,

@@ -39,8 +39,9 @@ extension ObjectKind {
 extension Trigger {
     /// What a backup holds in its place: the old cluster may still start it, so no other does.
     ///
-    /// `nil` unless it is an instant of the schedule, which needs a verdict.
+    /// `nil` unless it is an instant of the schedule or of a chain, which needs a verdict.
     package var savedSkip: RunEvent? {
-        cause.isOfSchedule ? .skipped(key.job, name, .single(key.instant, because: .history)) : nil
+        cause.isOfSchedule || cause == .after
+            ? .skipped(key.job, name, .single(key.instant, because: .history)) : nil
     }
 }

@@ -72,7 +72,7 @@ struct TroubleList {
             return entry
         }
         let others = stored.filter { $0.isListed && tenant ?? $0.topic.tenant != $0.topic.tenant }
-            .map(\.topic).filter { [.job, .app, .channel].contains($0.kind.subject) }
+            .map(\.topic).filter { $0.kind.subject != .member }
         elsewhere = Dictionary(grouping: others, by: \.tenant).mapValues {
             Set($0.map(\.subject)).count
         }
@@ -266,6 +266,7 @@ extension Incident {
             return topic.kind == .approval ? "rota run show \(run)" : "rota run logs \(run)"
         case .app: return "rota worker list"
         case .channel: return "rota channel test \(topic.subject)"
+        case .cluster where topic.kind == .restore: return "rota incident ack \(topic.subject)"
         case .member, .cluster: return "rota doctor"
         }
     }

@@ -59,8 +59,9 @@ struct BackupRoutes: Sendable {
             let next = last.map { BackupCursor.objects(after: $0, since: start) }
             return (try Self.page(of: objects), next ?? .ledger(after: ""))
         case .ledger(let key):
-            let entries = try await backup.ledger(after: key)
+            var entries = try await backup.ledger(after: key)
             let next = entries.last.map { BackupCursor.ledger(after: $0.key) }
+            if next == nil { entries = try await backup.omissions() }
             let page = BackupContents { $0.ledger = BackupForm.text(of: entries) }
             return (page, next ?? .timers(after: nil))
         case .timers(let last):

@@ -2,6 +2,7 @@
 
 package import LockLease
 internal import Manifests
+internal import Messages
 package import Vocabulary
 
 extension Operations {
@@ -145,6 +146,22 @@ package struct Backup: Sendable {
         let last = ranges.count == Self.skipLimit ? ranges.last?.through : nil
         let next = SkipPlace(job: job.key, from: last?.advanced(by: .milliseconds(1)))
         return (ranges.map { .skipped(job.uid, job.key, $0) }, next)
+    }
+
+    /// Entries for the new cluster's ledger that name what this backup leaves out.
+    package func omissions() async throws(Problem) -> [LedgerEntry] {
+        let waiting = try await operations.ask { store async throws(StoreError) in
+            try await store.waitingTriggers(in: nil, limit: .max).map(\.name)
+        }
+        // The new cluster finds the other kinds by itself.
+        let troubled = try await operations.messages.incidents(in: nil)
+            .filter {
+                $0.isListed && [.failed, .lost, .notStarted, .refused].contains($0.topic.kind)
+            }
+            .compactMap(\.topic.job)
+        let ledger = Ledger(operations.store)
+        return try await DroppedWork.entries(.waitingStarts, of: waiting, addedTo: ledger)
+            + DroppedWork.entries(.incidents, of: troubled, addedTo: ledger)
     }
 
     /// At most `limit` runs of all tenants that are older than `run`, newest first.

@@ -138,6 +138,7 @@ package struct Restore: Sendable {
     ) async throws(Problem) -> [ObjectKey] {
         var edits: [ObjectEdit] = []
         var taken: [ObjectKey] = []
+        var missed: [ObjectKey] = []
         let present = try await uids(of: objects.map(\.record.key))
         for object in try await withoutRemovedTenants(objects) {
             let record = object.record
@@ -147,8 +148,14 @@ package struct Restore: Sendable {
             }
             let job = record.key.kind == .job ? JobDocument.salvage(record.body)?.job : nil
             edits.append(object.edit(from: backup, gate: job.map { JobGate($0) }))
+            if let job, await wasDue(job, since: object) { missed.append(record.key) }
         }
         guard !edits.isEmpty else { return taken }
+        if !missed.isEmpty {
+            try await add(
+                DroppedWork.entries(.scheduledTimes, of: missed, addedTo: Ledger(operations.store))
+            )
+        }
         // Unchecked: a job that nobody could read in the old cluster must not keep the others out.
         do throws(Problem) {
             _ = try await operations.editor.commit(edits, id: .random, author: caller.name)
@@ -156,6 +163,21 @@ package struct Restore: Sendable {
             throw error.naming(largestOf: objects.map { Piece($0) })
         }
         return taken
+    }
+
+    /// Whether `job` may have had a scheduled time since it was `saved`.
+    private func wasDue(_ job: Job, since saved: SavedObject) async -> Bool {
+        guard !saved.record.isDeleted, !job.isPing else { return false }
+        let schedules = JobSchedules(
+            calendars: operations.calendars,
+            zones: operations.editor.zones
+        )
+        // Its calendar may come with the same page.
+        guard let schedule = await schedules.schedule(of: saved.record, job) else {
+            return job.spec.schedule != nil
+        }
+        let start = max(saved.cursor, saved.record.updatedAt)
+        return job.next(after: start, by: schedule) ?? .endOfTime <= operations.clock.now
     }
 
     /// `objects` without the tombstones that removed tenants have left.

@@ -147,7 +147,8 @@ extension Operations {
             Silence(incident: id),
             time,
             reason,
-            audit("incident.ack", id, by: caller) + topic.refusalRemovals,
+            audit("incident.ack", id, by: caller) + topic.refusalRemovals
+                + DroppedWork.removals(for: topic),
             caller
         )
     }

@@ -20,6 +20,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case backfilled = "backfilled/"
     case refusedRequests = "local/refused/"
     case unverifiedRequests = "local/unverified/"
+    case droppedWork = "dropped/"
     case window = "window/"
     case ping = "ping/"
     case pingUUID = "ping-uuid/"
@@ -107,7 +108,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolTimers: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
             .quotaReceipt, .backfill, .backfilled, .window, .savedGroup, .refusedRequests,
-            .unverifiedRequests:
+            .unverifiedRequests, .droppedWork:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
             .laterQuotas, .postedMessages, .runningTimers:

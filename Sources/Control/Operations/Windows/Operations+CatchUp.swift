@@ -158,6 +158,10 @@ extension Operations {
         if !gap.isEmpty, let first = try await instants(of: record.uid, cutIn: gap).first {
             throw Refusals.windows.cutUnexplained(record.key.name, first)
         }
+        let timeline = await timeline(of: record, job)
+        if let own = history.spans(owedBy: window).compactMap(timeline.backfill).first {
+            throw Refusals.windows.unscheduled(record.key.name, own.from, own.to)
+        }
     }
 
     /// Refuses while the job is paused, or a pause that will end would cut its chain.

@@ -79,6 +79,14 @@ package final class WindowRefusals: Catalogue {
         This offers to go on: rota job resume {job}
         """
     )
+    package let unscheduled = Refusal<String, Instant, Instant>(
+        "window-unscheduled",
+        .conflict,
+        """
+        Since an edit, {job} follows another job, so its own times from {from} to {to} cannot be \
+        caught up. Give it its schedule back, or give the window up.
+        """
+    )
     package let outgrown = Refusal<String, Instant, Instant>(
         "window-outgrown",
         .conflict,

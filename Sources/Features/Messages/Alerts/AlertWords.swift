@@ -177,6 +177,7 @@ package struct AlertWords {
             case .recovered: say("It has recovered after \(lasted).", "历时 \(lasted)。")
             case .ended where [.refused, .declarationRefused].contains(topic.kind):
                 say("It was acknowledged, or replaced by a later request.", "已被确认，或已被之后的请求取代。")
+            case .ended where topic.kind == .restore: say("It was acknowledged.", "已被确认。")
             case .ended where topic.kind == .checkFailed:
                 say("The member can no longer be checked.", "已无法再检查该成员。")
             case .ended:

@@ -73,7 +73,7 @@ extension Incident.Kind {
     var impliedBy: Self? {
         [
             .timers: .failed, .refused: .failed, .declarationRefused: .noWorker,
-            .overdue: .notStarted, .checkFailed: .nodeDown,
+            .overdue: .notStarted, .restore: .notStarted, .checkFailed: .nodeDown,
         ][self]
     }
 

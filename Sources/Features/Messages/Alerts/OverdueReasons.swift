@@ -50,6 +50,19 @@ package final class OverdueReasons: Catalogue {
         again, or cancel them
         """
     )
+    package let droppedByRestore = Sentence<[Reason]>(
+        "dropped-by-restore",
+        "a restore has dropped {what}; see rota why JOB, and start what is still needed"
+    )
+    package let droppedStarts = Sentence<String>("dropped-starts", "the waiting starts of {jobs}")
+    package let droppedTimes = Sentence<String>(
+        "dropped-times",
+        "the times since the backup at which {jobs} came due"
+    )
+    package let droppedIncidents = Sentence<String>(
+        "dropped-incidents",
+        "the open incidents of {jobs}"
+    )
     package let deliveriesRefused = Sentence<Int, Instant, Reason, String>(
         "deliveries-refused",
         """

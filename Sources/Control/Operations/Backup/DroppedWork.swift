@@ -1,0 +1,88 @@
+// What a restore has not carried over; it is listed until somebody acknowledges it.
+
+package import Fields
+package import Messages
+package import Vocabulary
+internal import Documents
+internal import LockLease
+
+/// The jobs of one tenant that have lost something of one kind in a restore.
+package struct DroppedWork: Document {
+    enum Kind: String, CaseIterable {
+        case waitingStarts = "waiting-starts"
+        case scheduledTimes = "scheduled-times"
+        case incidents
+
+        func key(in tenant: String) -> String {
+            LedgerKind.droppedWork.key("\(tenant) \(rawValue)")
+        }
+    }
+
+    /// So many jobs are named.
+    private static let nameLimit = 5
+
+    package static let blank = Self()
+    package static let table = FieldTable<Self>([
+        Field("tenant", \.tenant, .anyText, help: "Whose jobs they are.").demanded,
+        Field("kind", \.kind, .word, help: "What they have lost.").demanded,
+        Field("jobs", \.jobs, .anyTexts, help: "The first by name; one more than are shown."),
+    ])
+
+    fileprivate var tenant = ""
+    private var kind = Kind.waitingStarts
+    private var jobs: [String] = []
+
+    /// The topic of the incident that lists all that `tenant` has lost.
+    package static func topic(in tenant: String) -> Incident.Topic {
+        .init(.restore, "dropped-work", in: tenant)
+    }
+
+    /// What the acknowledgement of `topic` removes.
+    static func removals(for topic: Incident.Topic) -> [LedgerWrite] {
+        guard topic == Self.topic(in: topic.tenant) else { return [] }
+        return Kind.allCases.map { .remove($0.key(in: topic.tenant)) }
+    }
+
+    /// The entries that add `jobs` to those that `ledger` names; adding them again changes nothing.
+    static func entries(
+        _ kind: Kind,
+        of jobs: [ObjectKey],
+        addedTo ledger: Ledger
+    ) async throws(Problem) -> [LedgerEntry] {
+        var entries: [LedgerEntry] = []
+        for (tenant, own) in Dictionary(grouping: jobs, by: \.tenant) {
+            let key = kind.key(in: tenant)
+            let former = try await ledger.value(key).flatMap { Self(whole: $0) }?.jobs ?? []
+            var work = Self()
+            work.tenant = tenant
+            work.kind = kind
+            work.jobs = Array(Set(former + own.map(\.name)).sorted().prefix(nameLimit + 1))
+            entries.append(LedgerEntry(key: key, value: JSON.bytes(work.written)))
+        }
+        return entries
+    }
+
+    fileprivate var reason: Reason {
+        let names =
+            jobs.prefix(Self.nameLimit).joined(separator: ", ")
+            + (jobs.count > Self.nameLimit ? ", …" : "")
+        return switch kind {
+        case .waitingStarts: Reasons.overdue.droppedStarts(names)
+        case .scheduledTimes: Reasons.overdue.droppedTimes(names)
+        case .incidents: Reasons.overdue.droppedIncidents(names)
+        }
+    }
+}
+
+extension Operations {
+    /// By tenant, what restores have dropped and nobody has acknowledged; none while one lasts.
+    package func droppedWork() async throws(Problem) -> [String: Reason] {
+        let all = try await Ledger(store).values(under: LedgerKind.droppedWork.prefix).compactMap {
+            DroppedWork(whole: $0.value)
+        }
+        guard !all.isEmpty, try await unfinishedRestore() == nil else { return [:] }
+        return Dictionary(grouping: all, by: \.tenant).mapValues {
+            Reasons.overdue.droppedByRestore($0.map(\.reason))
+        }
+    }
+}
