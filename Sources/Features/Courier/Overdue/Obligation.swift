@@ -19,13 +19,13 @@ package struct Obligation: Sendable {
     }
 
     package let work: Work
-    let job: ObjectKey
+    package let job: ObjectKey
     let uid: UID
     let spec: JobSpec
     /// Why it has not happened, if that is known.
     var cause: Reason?
-    /// Whether it was overdue, and has a permitted wait by now, which is no recovery.
-    var isExcused = false
+    /// Whether somebody has asked for its wait; for one that was overdue, that is no recovery.
+    package internal(set) var isExcused = false
 
     package init(_ work: Work, of job: ObjectKey, uid: UID, _ spec: JobSpec, cause: Reason? = nil) {
         self.work = work

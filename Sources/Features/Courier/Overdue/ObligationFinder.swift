@@ -17,6 +17,7 @@ struct ObligationFinder {
     private static let giveBackLimit = 5
 
     private let host: any CourierHost
+    private let members: [Member]
     private let former: Set<Obligation.Work>
     private let formerJobs: Set<UID>
     private let listed: Set<ObjectKey>
@@ -34,6 +35,7 @@ struct ObligationFinder {
         at now: Instant
     ) {
         self.host = host
+        members = host.members
         self.former = Set(former.map(\.work))
         formerJobs = Set(former.map(\.uid))
         self.listed = listed
@@ -43,14 +45,16 @@ struct ObligationFinder {
             store: host.store,
             replica: host.replica,
             editor: host.operations.editor,
-            members: host.members
+            members: members
         )
     }
 
     /// Those of all waiting starts and windows, and of the jobs and runs in `sight`.
     mutating func obligations(in sight: Sight) async throws -> [Obligation] {
-        try await ofStarts() + ofSchedules(sight.jobs) + ofGiveBacks(sight.jobs)
+        let all =
+            try await ofStarts() + ofSchedules(sight.jobs) + ofGiveBacks(sight.jobs)
             + ofRuns(sight.runs.map(\.run)) + ofWindows()
+        return all.filter { !$0.isExcused || former.contains($0.work) && listed.contains($0.job) }
     }
 
     /// The store offers only starts whose back-off is over and for which `overlap` has room.
@@ -61,12 +65,25 @@ struct ObligationFinder {
             guard let job = await hindrances.job(start.name)?.job,
                 !(job.isPaused(at: now) && start.cause.waitsInPause)
             else { continue }
-            var mayWait = try await isHindered(start.name, at: start.key.instant)
-            if !mayWait { mayWait = try await awaitsTurn(start, of: job) }
-            found += unstarted(
-                Obligation(.start(start.key), of: start.name, uid: start.key.job, job.spec),
-                mayWait: mayWait
-            )
+            let uid = start.key.job
+            var due = try await dueStart(start.key, start.cause, of: start.name, job.spec)
+            if !due.obligation(among: members, by: cutoff).isExcused {
+                due.isJobRunning = try await !hindrances.isIdle(uid)
+                if job.spec.flow.shards != nil {
+                    due.hasWaitingShards = try await host.store.waitingTriggers(of: uid).contains(
+                        where: \.cause.isPart
+                    )
+                }
+                if !job.spec.isFollower, !job.links.followers.isEmpty,
+                    case .chainBusy(let other)? = try await host.store.steer(
+                        .askTurn(uid),
+                        posting: []
+                    ).obstacle
+                {
+                    due.timeInChain = other
+                }
+            }
+            found.append(due.obligation(among: members, by: cutoff))
         }
         return found
     }
@@ -80,11 +97,8 @@ struct ObligationFinder {
         var found: [Obligation] = []
         for (job, key) in share(of: due, by: { ($0.job.key, .scheduledTime($0.key)) }) {
             guard let spec = job.spec else { continue }
-            let mayWait = try await isHindered(job.key, at: key.instant)
-            found += unstarted(
-                Obligation(.scheduledTime(key), of: job.key, uid: job.uid, spec),
-                mayWait: mayWait
-            )
+            let start = try await dueStart(key, nil, of: job.key, spec)
+            found.append(start.obligation(among: members, by: cutoff))
         }
         return found
     }
@@ -155,64 +169,19 @@ struct ObligationFinder {
         return found
     }
 
-    /// Whether a limit that somebody has set holds the job back, or a lack that has its own
-    /// incident.
-    private mutating func isHindered(_ job: ObjectKey, at instant: Instant) async throws -> Bool {
-        switch try await hindrances.hindrance(of: job) {
-        case nil: false
-        case .fullPool, .usedUp, .cooldown, .noNode, .noWorker: true
-        case .busyChain(let other): other != instant
-        case .pacedPool(let name, _):
-            try await host.store.pacedUntil(
-                of: ObjectKey(tenant: job.tenant, kind: .pool, name: name),
-                at: now
-            ) > cutoff
+    private mutating func dueStart(
+        _ key: RunKey,
+        _ cause: Cause?,
+        of job: ObjectKey,
+        _ spec: JobSpec
+    ) async throws -> DueStart {
+        var start = DueStart(key, cause, of: job, spec)
+        start.hindrance = try await hindrances.hindrance(of: job)
+        if case .pacedPool(let name, _)? = start.hindrance {
+            let pool = ObjectKey(tenant: job.tenant, kind: .pool, name: name)
+            start.pacedUntil = try await host.store.pacedUntil(of: pool, at: now)
         }
-    }
-
-    /// Whether `start` waits for other times or shards of its own job or chain.
-    private mutating func awaitsTurn(_ start: Trigger, of job: Job) async throws -> Bool {
-        let (uid, cause) = (start.key.job, start.cause)
-        let isSharded = job.spec.flow.shards != nil
-        if cause.waitsItsTurn || cause == .catchUp || isSharded, try await !hindrances.isIdle(uid) {
-            return true
-        }
-        guard !cause.isPart else { return false }
-        if cause.waitsItsTurn, !hasFreeSlot(for: job.spec, uid, in: start.name.tenant) {
-            return true
-        }
-        if isSharded, try await host.store.waitingTriggers(of: uid).contains(where: \.cause.isPart)
-        {
-            return true
-        }
-        // The times of a backfill pass through a chain one by one, also if it is not `serial`.
-        guard !job.spec.isFollower, !job.links.followers.isEmpty,
-            cause.waitsItsTurn || cause == .after || start.key.attempt > 1,
-            case .chainBusy(let other)? = try await host.store.steer(.askTurn(uid), posting: [])
-                .obstacle
-        else { return false }
-        return other != start.key.instant
-    }
-
-    /// `obligation` with its cause; none if it may wait, and is not listed already.
-    private func unstarted(_ obligation: Obligation, mayWait: Bool) -> [Obligation] {
-        guard !mayWait || former.contains(obligation.work) && listed.contains(obligation.job) else {
-            return []
-        }
-        var found = obligation
-        found.isExcused = mayWait
-        if !hasFreeSlot(for: found.spec, found.uid, in: found.job.tenant) {
-            found.cause = Reasons.overdue.slotsBusy()
-        }
-        return [found]
-    }
-
-    private func hasFreeSlot(for spec: JobSpec, _ job: UID, in tenant: String) -> Bool {
-        let members = host.members
-        let able = Set(Placement(of: job, spec, tenant: tenant, among: members).able)
-        return members.contains {
-            able.contains($0.name) && ($0.load.running < $0.load.slots || $0.load.slots == 0)
-        }
+        return start
     }
 
     /// Of each tenant, those that were found before, and others by chance so that all get their

@@ -1,7 +1,7 @@
 // From obligations that stay unmet to incidents.
 
 internal import Messages
-internal import Vocabulary
+package import Vocabulary
 
 /// Lists a job once one of its obligations has been seen at every patrol for long enough; pure.
 ///
@@ -67,5 +67,5 @@ struct OverdueWatch {
 
 extension Timings {
     /// How long after its time work is first looked into, so that punctual work costs no reads.
-    var obligationDelay: Duration { overdueWork / 4 }
+    package var obligationDelay: Duration { overdueWork / 4 }
 }

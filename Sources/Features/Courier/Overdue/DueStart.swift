@@ -1,0 +1,72 @@
+// The list of the waits that people ask for; any other wait is a problem.
+
+package import Gossip
+package import Verdicts
+package import Vocabulary
+internal import LockLease
+internal import Messages
+
+/// A scheduled time or a waiting start that is past its time, with all that could excuse it; pure.
+package struct DueStart {
+    private let name: ObjectKey
+    private let key: RunKey
+    private let spec: JobSpec
+    /// `nil` for a scheduled time that nobody has claimed.
+    private let cause: Cause?
+
+    package var hindrance: Hindrance?
+    /// Until when the rate of the job's pool explains a wait.
+    package var pacedUntil = Instant.epoch
+    package var isJobRunning = false
+    package var hasWaitingShards = false
+    /// The oldest time that is under way in the chain that the job leads.
+    package var timeInChain: Instant?
+
+    package init(_ key: RunKey, _ cause: Cause?, of name: ObjectKey, _ spec: JobSpec) {
+        self.name = name
+        self.key = key
+        self.spec = spec
+        self.cause = cause
+    }
+
+    /// What it owed by `cutoff`; it is excused if somebody has asked for its wait.
+    package func obligation(among members: [Member], by cutoff: Instant) -> Obligation {
+        let able = Set(Placement(of: key.job, spec, tenant: name.tenant, among: members).able)
+        let hasFreeSlot = members.contains {
+            able.contains($0.name) && ($0.load.running < $0.load.slots || $0.load.slots == 0)
+        }
+        var found = Obligation(
+            cause == nil ? .scheduledTime(key) : .start(key),
+            of: name,
+            uid: key.job,
+            spec,
+            cause: hasFreeSlot ? nil : Reasons.overdue.slotsBusy()
+        )
+        // The lack of a node or a worker has an incident of its own.
+        found.isExcused =
+            able.isEmpty || isLimited(at: cutoff) || awaitsTurn(hasFreeSlot: hasFreeSlot)
+        return found
+    }
+
+    private func isLimited(at cutoff: Instant) -> Bool {
+        switch hindrance {
+        case nil, .noNode, .noWorker: false
+        case .fullPool, .usedUp, .cooldown: true
+        case .busyChain(let other): other != key.instant
+        case .pacedPool: pacedUntil > cutoff
+        }
+    }
+
+    /// Whether it waits for other times or shards of its own job or chain.
+    private func awaitsTurn(hasFreeSlot: Bool) -> Bool {
+        guard let cause else { return false }
+        if isJobRunning, cause.waitsItsTurn || cause == .catchUp || spec.flow.shards != nil {
+            return true
+        }
+        guard !cause.isPart else { return false }
+        if hasWaitingShards || cause.waitsItsTurn && !hasFreeSlot { return true }
+        // The times of a backfill pass through a chain one by one, also if it is not `serial`.
+        return (cause.waitsItsTurn || cause == .after || key.attempt > 1)
+            && timeInChain ?? key.instant != key.instant
+    }
+}
