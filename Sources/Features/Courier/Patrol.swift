@@ -296,7 +296,7 @@ extension AlertMachine {
         for (name, failures) in failing where known[name]?.isPresent != false {
             var seen: Set<String> = []
             let reasons = failures.filter {
-                !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.check).inserted
+                !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.name).inserted
             }.map(\.reason)
             guard !reasons.isEmpty else { continue }
             let details = reasons.dropFirst().reduce(reasons[0]) { $0.adding(note: $1) }
@@ -351,6 +351,8 @@ extension AlertMachine {
         guard let incident = incidents[id], incident.closed == nil else { return }
         guard case .job(let uid, let isPaused, let ended) = subject, incident.job ?? uid == uid
         else {
+            // A run outlasts its job.
+            if incident.topic.kind == .overdue, incident[.run] != nil { return }
             return close(incident.topic, as: .deleted, at: now)
         }
         if isPaused, incident.topic.kind == .notStarted, incident[.cut] == nil {

@@ -31,6 +31,8 @@ struct Shift {
     private let timings: Timings
     private var patrol: Patrol
     private var blindPatrols = 0
+    /// As they were last read; a read that fails is no recovery.
+    private var failedChecks: [FailedCheck]?
     /// How far the events were taken in; the committer knows how far that is stored.
     private var place: CourierRecord.Place
 
@@ -97,17 +99,11 @@ struct Shift {
     private mutating func take(patrolOf news: News, _ members: [Member], at now: Instant) {
         guard news.sight != nil || news.patrolError != nil else { return }
         blindPatrols = news.sight == nil ? blindPatrols + 1 : 0
-        var checks = news.failedChecks
+        failedChecks = news.failedChecks ?? failedChecks
+        var checks = failedChecks
         if let error = news.patrolError, blindPatrols >= Self.blindLimit {
             let reason = Reasons.omissions.patrolFails(error.cut(to: 200))
-            checks =
-                (checks ?? []) + [
-                    FailedCheck(
-                        of: NodeName(committer.record.node),
-                        check: "courier",
-                        reason: reason
-                    )
-                ]
+            checks = (checks ?? []) + [.courier(on: NodeName(committer.record.node), reason)]
         }
         patrol.take(members, failing: checks, into: &alerts, at: now)
         if let sight = news.sight { patrol.take(sight, members, into: &alerts, at: now) }

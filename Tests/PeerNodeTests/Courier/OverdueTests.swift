@@ -1,5 +1,6 @@
 // Work that is past its time, and checks that keep failing.
 
+import API
 import Gossip
 import Messages
 import Operations
@@ -91,9 +92,12 @@ import Vocabulary
     }
 
     @Test func `each further check that fails is a new alert`() {
-        for checks in [["ports"], ["ports", "certificate"], ["certificate"], ["ports"], []] {
+        let rounds: [[FindingView.Check]] = [
+            [.ports], [.ports, .certificate], [.certificate], [.ports], [],
+        ]
+        for checks in rounds {
             office.failedChecks = checks.map {
-                FailedCheck(of: NodeName("n2"), check: $0, reason: .relaying($0))
+                FailedCheck(of: NodeName("n2"), check: $0, reason: .relaying($0.rawValue))
             }
             office.pass(seconds: 70)
         }

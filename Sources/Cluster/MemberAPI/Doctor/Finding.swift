@@ -65,7 +65,7 @@ package struct Finding: Equatable, Sendable {
         let advice = Reasons.checks.toFix((Self.isInImage ? forImage : self).remedy)
         return FailedCheck(
             of: subject ?? me,
-            check: check.rawValue,
+            check: check,
             reason: reason.adding(note: advice)
         )
     }

@@ -58,7 +58,7 @@ package struct MemberDoctor: Sendable {
             }
             let former = exchange(&suspects, with: [])
             let lasting = failures.filter { failure in
-                former.contains { $0.member == failure.member && $0.check == failure.check }
+                former.contains { $0.member == failure.member && $0.name == failure.name }
             }
             guard hasReport || !failures.isEmpty else { return }
             hasReport = true

@@ -1,27 +1,34 @@
 // What members leave in the ledger when a check of `rota doctor` keeps failing.
 
+package import API
 package import LockLease
 package import Vocabulary
-internal import API
 internal import Documents
 
 /// A check that fails for one member.
 package struct FailedCheck: Equatable, Sendable {
     /// The member at fault, which need not be the one that has made the check.
     package let member: NodeName
-    /// Its name in `rota doctor`.
-    package let check: String
+    fileprivate let check: FindingView.Check
     package let reason: Reason
 
-    package init(of member: NodeName, check: String, reason: Reason) {
+    package init(of member: NodeName, check: FindingView.Check, reason: Reason) {
         self.member = member
         self.check = check
         self.reason = reason
     }
 
+    /// The courier on `node` cannot do its work.
+    package static func courier(on node: NodeName, _ reason: Reason) -> Self {
+        Self(of: node, check: .courier, reason: reason)
+    }
+
+    /// Its name in `rota doctor`.
+    package var name: String { check.rawValue }
+
     /// Whether it also fails for a problem that the member's gossip flags tell.
     package var mayBeGossiped: Bool {
-        ![.certificate, .settings, .tzdata, .ports].contains(FindingView.Check(rawValue: check))
+        ![.certificate, .settings, .tzdata, .ports, .courier].contains(check)
     }
 }
 
@@ -35,7 +42,7 @@ extension LeaseStore {
         let key = LedgerKind.failedChecks.key(member.text)
         let items = failures.prefix(20).map { failure -> Value in
             [
-                "member": .string(failure.member.text), "check": .string(failure.check),
+                "member": .string(failure.member.text), "check": .string(failure.name),
                 "reason": failure.reason.asValue,
             ]
         }
@@ -56,7 +63,7 @@ extension LeaseStore {
                 let reason = item["reason"].flatMap(Reason.init(decoding:)) ?? .relaying("")
                 return FailedCheck(
                     of: NodeName(item.text("member")),
-                    check: item.text("check"),
+                    check: .init(rawValue: item.text("check")) ?? .background,
                     reason: reason
                 )
             }

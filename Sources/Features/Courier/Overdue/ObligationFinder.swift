@@ -142,14 +142,17 @@ struct ObligationFinder {
         )
         var found: [Obligation] = []
         for (uid, runs) in Dictionary(grouping: old, by: \.key.job) {
-            guard let record = try await host.replica.record(uid: uid),
-                let spec = JobDocument.salvage(record.body)?.job.spec
-            else { continue }
+            let record = try await host.replica.record(uid: uid)
+            // The run of a deleted job is still owed its kill and its takeover.
+            let spec =
+                record.flatMap { JobDocument.salvage($0.body) }?.job.spec
+                ?? JobSpec(task: .shell(ShellTask(command: "")))
+            let isListed = runs.contains { listed.contains($0.name) }
             found += runs.compactMap {
                 Obligation(
                     ofOpen: $0,
                     spec,
-                    editedAt: record.updatedAt,
+                    editedAt: isListed ? .epoch : record?.updatedAt ?? .epoch,
                     isOrphaned: !living.contains($0.session),
                     by: cutoff
                 )

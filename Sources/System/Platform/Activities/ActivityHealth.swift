@@ -7,12 +7,6 @@ package enum Activity: Hashable, Comparable, Sendable {
     case loop(String)
     /// By the name of its method in the store's contract.
     case storeCall(String)
-
-    package var name: String {
-        switch self {
-        case .loop(let name), .storeCall(let name): name
-        }
-    }
 }
 
 /// Tells lasting failures from passing ones; pure.
