@@ -17,6 +17,8 @@ struct PatrolRound: Sendable {
     private static let startLimit = 1_000
     /// So many times the list is asked in one patrol; it answers a megabyte at most.
     private static let readLimit = 4
+    /// So many pages of jobs that have come due are checked in one patrol.
+    private static let cursorPages = 20
     /// An upgrade and a restore bring failures of which no event tells.
     private static let auditPause = Duration.seconds(600)
 
@@ -25,6 +27,7 @@ struct PatrolRound: Sendable {
     private let facts: FactFinder
     private var lastJob: ObjectKey?
     private var lastRun: RunID?
+    private var upcoming = UpcomingTimes()
     /// Those of the last patrol; their jobs and runs are looked at again out of turn.
     private var obligations: [Obligation] = []
     /// When the last round began that looked at how each job has last ended, and whether this does.
@@ -71,16 +74,21 @@ struct PatrolRound: Sendable {
             let isDue = audit.map { $0.began.duration(to: now) >= Self.auditPause } ?? true
             audit = (isDue ? now : audit?.began ?? now, isDue)
         }
-        let page = try await nextJobs()
-        sight.isRoundOver = lastJob == nil
-        var records = page
         let urgent =
             obligations.map(\.job) + listed.compactMap(\.topic.job)
             + timers.keys.shuffled().prefix(Patrol.page)
-        for key in Set(urgent).subtracting(page.map(\.key)) {
+        let page = try await nextJobs()
+        sight.isRoundOver = lastJob == nil
+        let cutoff = SystemClock.wall.advanced(by: .zero - host.timings.obligationDelay)
+        var records = page
+        for key in try await jobsDue(before: cutoff).union(urgent).subtracting(page.map(\.key)) {
             if let record = try await host.replica.record(key) { records.append(record) }
         }
         sight.jobs = try await jobs(records, timers: timers, watching: watched)
+        for job in sight.jobs {
+            guard let time = job.unclaimed else { continue }
+            upcoming.add(.init(job: job.key, uid: job.uid, time: time), after: cutoff)
+        }
         var finder = ObligationFinder(
             host,
             following: obligations,
@@ -89,13 +97,37 @@ struct PatrolRound: Sendable {
         )
         obligations = try await finder.obligations(in: sight)
         sight.obligations = obligations
-        guard audit?.goesOn == true else { return sight }
+        if audit?.goesOn == true { sight.failures = try await lastFailures(of: page) }
+        return sight
+    }
+
+    /// Jobs that have come due since their turn; first those whose time has no verdict.
+    private mutating func jobsDue(before cutoff: Instant) async throws(StoreError) -> Set<ObjectKey>
+    {
+        var behind: [ObjectKey] = []
+        var punctual: [ObjectKey] = []
+        for _ in 0..<Self.cursorPages where behind.count < Patrol.page {
+            let due = upcoming.take(before: cutoff, limit: Patrol.page)
+            guard !due.isEmpty else { break }
+            let cursors = try await host.store.cursors(of: Array(Set(due.map(\.uid))))
+            for entry in due {
+                if cursors[entry.uid] ?? .endOfTime < entry.time {
+                    behind.append(entry.job)
+                } else {
+                    punctual.append(entry.job)
+                }
+            }
+        }
+        // The punctual ones are looked at for their next time.
+        return Set(behind + punctual.prefix(Patrol.page))
+    }
+
+    private func lastFailures(of page: [ObjectRecord]) async throws -> [RunEnd] {
         var last: [RunRecord] = []
         for run in try await facts.lastEnds(of: page.map(\.uid)) {
             last.append(try await host.store.speaking(for: run))
         }
-        sight.failures = try await facts.ends(last.filter { RunState.troubles.contains($0.state) })
-        return sight
+        return try await facts.ends(last.filter { RunState.troubles.contains($0.state) })
     }
 
     /// The next page of open runs, and those of `others` that are still open.

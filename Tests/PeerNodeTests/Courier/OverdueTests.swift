@@ -103,4 +103,18 @@ import Vocabulary
         }
         #expect(told == [.checkFailed, .checkFailed, nil])
     }
+
+    @Test func `is looked for once at each scheduled time, the oldest first`() {
+        func time(_ seconds: Int) -> Instant { office.now.advanced(by: .seconds(seconds)) }
+        let run = office.run(.open)
+        var upcoming = UpcomingTimes()
+        for seconds in [-1, 30, 10, 10, 20, 90, 4_000] {
+            upcoming.add(
+                .init(job: run.name, uid: run.key.job, time: time(seconds)),
+                after: office.now
+            )
+        }
+        let taken = [5, 60, 60, 9_000].map { upcoming.take(before: time($0), limit: 2).map(\.time) }
+        #expect(taken == [[], [10, 20], [30], [90]].map { $0.map(time) })
+    }
 }

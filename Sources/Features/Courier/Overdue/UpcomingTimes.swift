@@ -1,0 +1,38 @@
+// The scheduled times that come due before the patrol reaches their jobs again.
+
+internal import Vocabulary
+
+/// Remembers the next time of each job that a patrol has looked at; pure.
+///
+/// A round through 100,000 jobs takes minutes. With these, a job is checked when it is due.
+struct UpcomingTimes: Sendable {
+    struct Entry: Hashable, Sendable {
+        let job: ObjectKey
+        let uid: UID
+        let time: Instant
+    }
+
+    /// Later times are left to a later round.
+    private static let horizon = Duration.seconds(3_600)
+
+    private var bySecond: [Int64: Set<Entry>] = [:]
+
+    /// Remembers `entry`, unless it was due by `cutoff` and so has been judged already.
+    mutating func add(_ entry: Entry, after cutoff: Instant) {
+        guard cutoff < entry.time, entry.time <= cutoff.advanced(by: Self.horizon) else { return }
+        bySecond[entry.time.unixSeconds, default: []].insert(entry)
+    }
+
+    /// Removes and returns the oldest of those that were due before `cutoff`.
+    mutating func take(before cutoff: Instant, limit: Int) -> [Entry] {
+        var due: [Entry] = []
+        for second in bySecond.keys.filter({ $0 < cutoff.unixSeconds }).sorted()
+        where due.count < limit {
+            let part = Array(bySecond[second, default: []].prefix(limit - due.count))
+            bySecond[second]?.subtract(part)
+            if bySecond[second]?.isEmpty == true { bySecond[second] = nil }
+            due += part
+        }
+        return due
+    }
+}
