@@ -22,12 +22,14 @@ package struct TimerTrouble: Equatable, Sendable {
     ///
     /// `full`: The tenant's quota, if it is used up and this job is the one to say so.
     /// `retried`: The oldest timer that is at a further attempt.
+    /// `failure`: Why one of the timers has failed.
     /// `pacedUntil`: Until when the rate of the job's pool explains a wait.
     package init?(
         _ timers: TimerCensus.Job,
         of job: Job,
         full: Int? = nil,
         retried: TimerRecord? = nil,
+        failure: Reason? = nil,
         pacedUntil: Instant = .epoch,
         lateness: Duration = Timings().overdueWork,
         at now: Instant
@@ -49,7 +51,10 @@ package struct TimerTrouble: Equatable, Sendable {
         }
         let words = Reasons.incidents
         let found: [(reason: Reason?, since: Instant?)] = [
-            (timers.counts[.failed].map { words.timersFailed($0) }, timers.oldest[.failed]),
+            (
+                timers.counts[.failed].map { words.timersFailed($0, failure) },
+                timers.oldest[.failed]
+            ),
             (expired.map { words.timersExpired($0) }, timers.oldest[.expired]),
             (failing == nil ? nil : retried?.retryReason, failing),
             (stranded.map { Reasons.overdue.timersStranded($0) }, stranded),
@@ -59,12 +64,15 @@ package struct TimerTrouble: Equatable, Sendable {
         let reasons = found.compactMap(\.reason)
         guard let first = reasons.first else { return nil }
         reason = reasons.dropFirst().reduce(first) { Reasons.general.withNote($0, $1) }
-        causes = reasons.map(\.code)
+        causes = reasons.map(\.code) + (failure.map { [$0.code] } ?? [])
         since = found.first { $0.reason != nil }?.since ?? now
     }
 }
 
 extension TimerTrouble {
+    /// For so many jobs, the reason of a failure is looked up.
+    private static let explainedJobs = 50
+
     /// Those of the jobs in `census`.
     package static func all(
         in census: TimerCensus,
@@ -77,6 +85,9 @@ extension TimerTrouble {
         let full = try await host.store.fullTimerQuotas(in: census, of: tenant)
         let retried = try await host.store.oldestRetriedTimers(of: Array(jobs.keys))
         let cutoff = census.clock.advanced(by: .zero - lateness)
+        let explained = Set(
+            jobs.filter { $1.counts[.failed] != nil }.keys.sorted().prefix(explainedJobs)
+        )
         var troubles: [ObjectKey: Self] = [:]
         for (uid, timers) in jobs {
             let isBehind = timers.oldest[.waiting] ?? .endOfTime <= cutoff
@@ -101,12 +112,27 @@ extension TimerTrouble {
                 of: job,
                 full: full[uid],
                 retried: retried[uid],
+                failure: explained.contains(uid)
+                    ? try await host.store.timerFailure(of: uid, at: census.clock) : nil,
                 pacedUntil: paced,
                 lateness: lateness,
                 at: census.clock
             )
         }
         return troubles
+    }
+}
+
+extension LeaseStore {
+    /// Why a timer of `job` has failed: one of the last minute if there is one, else the oldest.
+    fileprivate func timerFailure(of job: UID, at now: Instant) async throws(StoreError) -> Reason?
+    {
+        guard let oldest = try await timers(.page(job, .failed, after: nil, limit: 1)).first else {
+            return nil
+        }
+        let place = TimerPlace(at: now.advanced(by: .seconds(-60)), mark: oldest.id.mark)
+        let recent = try await timers(.page(job, .failed, after: place, limit: 20))
+        return (recent.last ?? oldest).attempts.last?.ending.reason
     }
 }
 

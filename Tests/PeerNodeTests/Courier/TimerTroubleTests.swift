@@ -1,11 +1,11 @@
 // When the timers of a job need somebody.
 
-import Courier
 import LockLease
 import Manifests
 import Testing
 import Vocabulary
 
+@testable import Courier
 @testable import PeerNode
 
 @Suite struct `The trouble of timers` {
@@ -59,5 +59,14 @@ import Vocabulary
     @Test func `does not end by pruning`() {
         #expect(job.spec.retention(ofTimersIn: .expired) == nil)
         #expect(job.spec.retention(ofTimersIn: .done) == TimerSpec().keep)
+    }
+
+    @Test func `has a new cause when timers fail in a new way`() {
+        var timers = TimerCensus.Job()
+        timers.counts = [.failed: 3]
+        let failures = [Reasons.endings.openInBackup(), .relaying("refused")]
+        let found = failures.compactMap { TimerTrouble(timers, of: job, failure: $0, at: Self.now) }
+        #expect(Set(found.map(\.causes)).count == 2)
+        #expect(found.last?.reason.text == "timers that have failed: 3 (for example: refused)")
     }
 }

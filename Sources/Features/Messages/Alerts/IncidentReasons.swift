@@ -102,7 +102,10 @@ package final class IncidentReasons: Catalogue {
         "store-refuses-writes",
         "{member} cannot write to it, and starts no run: {error}"
     )
-    package let timersFailed = Sentence<Int>("timers-failed", "timers that have failed: {count}")
+    package let timersFailed = Sentence<Int, Reason?>(
+        "timers-failed",
+        "timers that have failed: {count}[[ (for example: {why})]]"
+    )
     package let timersExpired = Sentence<Int>(
         "timers-expired",
         "timers that have expired without a start: {count}"
