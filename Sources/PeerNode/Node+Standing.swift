@@ -20,7 +20,7 @@ extension NodeParts {
         var zoneData = ZoneDataWatch(own: zones.release)
         var missingZones = MissingZoneWatch()
         var offer = HostOffer()
-        while !Task.isCancelled {
+        await monitor.loop("node-status", every: .zero) {
             // Files are read off the loop, which a disk must not hold up.
             await renewZones(&zoneData)
             await tellMissingZones(&missingZones)

@@ -89,8 +89,8 @@ package struct Node: Sendable {
             { await parts.dispatcher.run() },
             { await parts.keepSession() },
             { await parts.carryNews() },
-            { await parts.follower.run() },
-            { await parts.watch.run() },
+            { await parts.follower.run(under: parts.monitor) },
+            { await parts.watch.run(under: parts.monitor) },
             { await server.renewCertificates(by: parts.client, parts.gossip) },
             { await ServiceManager.report { await parts.statusLine() } },
             { await parts.keepStanding() },
@@ -132,8 +132,7 @@ extension NodeParts {
                     parts.settings.member.name,
                     among: parts.gossip.members.filter { $0.state == .alive }.map(\.name)
                 )
-            },
-            log: log
+            }
         ) { news in
             switch news {
             case .triggers: parts.triggerWatch.refresh()

@@ -40,7 +40,11 @@ import Vocabulary
             me: NodeName("n1"),
             log: log
         )
-        let running = Task { await follower.run() }
+        let monitor = ActivityMonitor(
+            patience: .seconds(20),
+            log: DaemonLog(name: "test", lowest: .error)
+        )
+        let running = Task { await follower.run(under: monitor) }
         defer { running.cancel() }
         try await work()
         running.cancel()

@@ -25,7 +25,6 @@ struct AgentEditor {
             tailer: StoreTailer(store: store, list: replica),
             replica: replica,
             isTailer: isTailer,
-            log: log,
             tell: { _ in }
         )
     }

@@ -63,7 +63,8 @@ struct RaceAgent {
                 for await item in news { carry(item) }
             }
             if let watch = editor.storeWatch(isTailer: { isTailer(gossip) }) {
-                group.addTask { await watch.run() }
+                let monitor = ActivityMonitor(patience: Timings().failingActivity, log: editor.log)
+                group.addTask { await watch.run(under: monitor) }
             }
             for await order in orders.all { await editor.carryOut(order) }
         }

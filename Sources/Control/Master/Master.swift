@@ -216,18 +216,14 @@ package struct Master: Sendable {
     /// Fetches what other masters have committed and gossip has not brought.
     private func follow() async {
         var last: StorePulse?
-        while !Task.isCancelled {
-            do {
-                let pulse =
-                    if let last {
-                        try await parts.store.pulse(after: last, within: Self.patience)
-                    } else { try await parts.store.pulse() }
-                last = pulse
-                if await parts.replica.position() != pulse.head {
-                    _ = await parts.tailer.catchUp()
-                }
-            } catch {
-                await Task.pause(for: Self.patience)
+        await parts.monitor.loop("store-watch", every: .zero, isSlow: true) {
+            let pulse =
+                if let last {
+                    try await parts.store.pulse(after: last, within: Self.patience)
+                } else { try await parts.store.pulse() }
+            last = pulse
+            if await parts.replica.position() != pulse.head {
+                _ = await parts.tailer.catchUp()
             }
         }
     }

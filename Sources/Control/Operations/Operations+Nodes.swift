@@ -62,7 +62,7 @@ extension Operations {
     package func enforceDrainDeadlines() async throws {
         // The copy says where to look; the store says whether the drain still holds.
         var drained: [ObjectKey] = []
-        try await editor.replica.forEach(.node, in: NodeDocument.key(of: NodeName("")).tenant) {
+        try await editor.replica.forEach(.node, in: NodeDocument.tenant) {
             if NodeDocument.isDraining($0.body) { drained.append($0.key) }
         }
         guard !drained.isEmpty else { return }

@@ -74,6 +74,7 @@ actor Lookout {
         if let incidents = look.patrolled {
             // What the events tell must not wait for a patrol that fails.
             do {
+                try await InjectedFault.check("patrol")
                 let present = Set(host.members.filter(\.isPresent).map(\.name))
                 news.failedChecks = try await host.store.failedChecks(
                     present: present,

@@ -5,9 +5,11 @@ package import Vocabulary
 
 /// The body of a `node` object.
 package enum NodeDocument {
+    package static let tenant = "system"
+
     /// Where the wishes about the node called `name` are kept.
     package static func key(of name: NodeName) -> ObjectKey {
-        ObjectKey(tenant: "system", kind: .node, name: name.text)
+        ObjectKey(tenant: tenant, kind: .node, name: name.text)
     }
 
     package static func body(isDraining: Bool, deadline: Instant? = nil) -> [UInt8] {

@@ -49,36 +49,32 @@ package struct ListFollower: Sendable {
     }
 
     /// Follows until the surrounding task is cancelled.
-    package func run() async {
+    package func run(under monitor: ActivityMonitor) async {
         let loader = ListLoader(replica: replica, holder: holder, log: log)
-        while !Task.isCancelled {
-            do throws(ReplicaError) {
-                let start = try await loader.load()
-                await setDrain(try await replica.record(NodeDocument.key(of: me)))
-                let cursor = feed.cursor(
-                    since: start,
-                    filter: FeedFilter(kinds: [.calendar, .job, .node])
-                )
-                await withTaskCancellationHandler {
-                    await follow(cursor)
-                } onCancel: {
-                    cursor.cancel()
-                }
-            } catch {
-                log.warning("list.unreadable", ["error": "\(error)"])
-                await Task.pause(for: .seconds(1))
+        var cursor: FeedCursor?
+        await monitor.loop("job-list", every: .zero, isSlow: true) {
+            if let current = cursor {
+                if await !follow(current) { cursor = nil }
+                return
             }
+            let start = try await loader.load()
+            await setDrain(try await replica.record(NodeDocument.key(of: me)))
+            cursor = feed.cursor(since: start, filter: FeedFilter(kinds: [.calendar, .job, .node]))
         }
     }
 
-    /// Reads on until the history that `cursor` stands on is gone, or it is cancelled.
-    private func follow(_ cursor: FeedCursor) async {
-        do throws(FeedError) {
-            while true { await apply(try await cursor.next(timeout: .seconds(30))) }
-        } catch .cancelled {
-            return
-        } catch {
-            log.info("list.restarted", ["reason": "\(error)"])
+    /// Applies the next changes; `false` if the history that `cursor` stands on is gone.
+    private func follow(_ cursor: FeedCursor) async -> Bool {
+        await withTaskCancellationHandler {
+            do throws(FeedError) {
+                await apply(try await cursor.next(timeout: .seconds(30)))
+                return true
+            } catch {
+                if !Task.isCancelled { log.info("list.restarted", ["reason": "\(error)"]) }
+                return false
+            }
+        } onCancel: {
+            cursor.cancel()
         }
     }
 

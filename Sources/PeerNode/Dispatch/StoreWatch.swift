@@ -29,7 +29,7 @@ package struct StoreWatch: Sendable {
 
     /// How long the store is asked to wait for something new.
     private static let patience = Duration.seconds(1)
-    /// The pause while something is outstanding, or the store is away.
+    /// The pause while something is outstanding.
     private static let interval = Duration.milliseconds(200)
     /// How long a tailer asks the store to wait while edits come: it looks more often then.
     private static let briskPatience = Duration.milliseconds(50)
@@ -41,7 +41,6 @@ package struct StoreWatch: Sendable {
     private let replica: Replica
     /// Whether this node is among those that fetch edits at once, rather than wait for gossip.
     private let isTailer: @Sendable () -> Bool
-    private let log: DaemonLog
     private let tell: @Sendable (News) async -> Void
 
     package init(
@@ -49,44 +48,37 @@ package struct StoreWatch: Sendable {
         tailer: StoreTailer,
         replica: Replica,
         isTailer: @escaping @Sendable () -> Bool,
-        log: DaemonLog,
         tell: @escaping @Sendable (News) async -> Void
     ) {
         self.store = store
         self.tailer = tailer
         self.replica = replica
         self.isTailer = isTailer
-        self.log = log
         self.tell = tell
     }
 
     /// Watches until the surrounding task is cancelled.
-    package func run() async {
+    package func run(under monitor: ActivityMonitor) async {
         var last: StorePulse?
         var arrears: Arrears?
         var movedAt: MonotonicInstant?
         var freshness = Freshness(patience: Self.patienceWithList)
-        while !Task.isCancelled {
-            do throws(StoreError) {
-                let pulse = try await next(
-                    after: last,
-                    behindSince: arrears?.since,
-                    movedAt: movedAt
-                )
-                // Before the list is followed, which may take long.
-                if pulse.triggers != last?.triggers { await tell(.triggers) }
-                if let last, last.head != pulse.head { movedAt = SystemClock.monotonic }
-                arrears = await follow(pulse.head, arrears)
-                let isLevel = await isLevel(with: pulse.head, last: last?.head)
-                if let isStale = freshness.news(isLevel: isLevel, at: SystemClock.monotonic) {
-                    await tell(.stale(isStale))
-                }
-                if pulse.kills != last?.kills { await tell(.kills) }
-                last = pulse
-            } catch {
-                log.debug("store.pulse-failed", ["error": "\(error)"])
-                await Task.pause(for: Self.interval)
+        await monitor.loop("store-watch", every: .zero, isSlow: true) {
+            let pulse = try await next(
+                after: last,
+                behindSince: arrears?.since,
+                movedAt: movedAt
+            )
+            // Before the list is followed, which may take long.
+            if pulse.triggers != last?.triggers { await tell(.triggers) }
+            if let last, last.head != pulse.head { movedAt = SystemClock.monotonic }
+            arrears = await follow(pulse.head, arrears)
+            let isLevel = await isLevel(with: pulse.head, last: last?.head)
+            if let isStale = freshness.news(isLevel: isLevel, at: SystemClock.monotonic) {
+                await tell(.stale(isStale))
             }
+            if pulse.kills != last?.kills { await tell(.kills) }
+            last = pulse
         }
     }
 

@@ -33,13 +33,14 @@ import Vocabulary
             store: store,
             tailer: StoreTailer(store: store, list: replica),
             replica: replica,
-            isTailer: { false },
-            log: log
+            isTailer: { false }
         ) { news in
             if case .triggers = news { triggers.refresh() }
         }
         let watching = Task {
-            async let pulsing: Void = pulses.run()
+            async let pulsing: Void = pulses.run(
+                under: ActivityMonitor(patience: .seconds(20), log: log)
+            )
             await triggers.run(asking: store, on: loop, log: log) { due, _ in
                 told.withLock { $0 += due.map(\.id) }
                 store.finish(due)

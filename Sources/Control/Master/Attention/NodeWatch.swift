@@ -60,13 +60,12 @@ final class NodeWatch: Sendable {
         let watch = RuleWatch(master.replica)
         let answers = Answers()
         await withDiscardingTaskGroup { group in
-            repeat {
+            await master.monitor.loop("node-watch", every: CourierMachine.beat, startsAtOnce: true)
+            {
                 let members = master.members
                 see(members, at: master.clock.now)
-                guard trouble != nil || alarm.isActive, let rules = try? await watch.current()
-                else {
-                    continue
-                }
+                guard trouble != nil || alarm.isActive else { return }
+                let rules = try await watch.current()
                 for (channel, attempt) in answers.take() { alarm.hear(attempt, from: channel) }
                 let deliveries = alarm.look(
                     trouble,
@@ -84,7 +83,7 @@ final class NodeWatch: Sendable {
                         )
                     }
                 }
-            } while await Task.pause(for: CourierMachine.beat)
+            }
         }
     }
 

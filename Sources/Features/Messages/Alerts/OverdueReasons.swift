@@ -52,7 +52,7 @@ package final class OverdueReasons: Catalogue {
     )
     package let droppedByRestore = Sentence<[Reason]>(
         "dropped-by-restore",
-        "a restore has dropped {what}; see rota why JOB, and start what is still needed"
+        "a restore has dropped {what/; }. See rota why JOB, and start what is still needed"
     )
     package let droppedStarts = Sentence<String>("dropped-starts", "the waiting starts of {jobs}")
     package let droppedTimes = Sentence<String>(

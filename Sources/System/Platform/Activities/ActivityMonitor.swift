@@ -7,6 +7,7 @@ internal import Vocabulary
 package final class ActivityMonitor: Sendable {
     /// A loop that has failed quickly is tried again after this long at most.
     private static let retryInterval = Duration.seconds(10)
+    private static let shortestRetry = Duration.milliseconds(200)
     /// A loop that keeps failing is logged this often.
     private static let logInterval = Duration.seconds(60)
 
@@ -36,6 +37,8 @@ package final class ActivityMonitor: Sendable {
     /// Calls `pass` after each `interval` until the task is cancelled; its errors are logged and
     /// counted.
     ///
+    /// The interval is zero for a pass that waits for its work by itself.
+    ///
     /// `isSlow`: Its work grows with the data. If it runs once a minute or less, it gets a
     /// twentieth of the time at most.
     package func loop(
@@ -47,7 +50,7 @@ package final class ActivityMonitor: Sendable {
     ) async {
         var pause = startsAtOnce ? .zero : interval
         var nextLog = SystemClock.monotonic
-        while await Task.pause(for: pause) {
+        while pause == .zero ? !Task.isCancelled : await Task.pause(for: pause) {
             let start = SystemClock.monotonic
             let ticket = begin(.loop(name), isSlow: isSlow)
             func rest() -> Duration {
@@ -61,7 +64,7 @@ package final class ActivityMonitor: Sendable {
                 pause = max(interval, rest())
             } catch {
                 end(ticket, error: "\(error)")
-                pause = min(interval, max(Self.retryInterval, rest()))
+                pause = max(Self.shortestRetry, min(interval, max(Self.retryInterval, rest())))
                 guard start >= nextLog, !Task.isCancelled else { continue }
                 nextLog = start.advanced(by: Self.logInterval)
                 log.warning("\(name).failed", ["error": "\(error)"])
