@@ -411,10 +411,9 @@ let package = Package(
             "ClusterSimulator",
             in: .tests,
             on: [
-                "Courier", "CronEval", "Documents", "Gossip", "GossipSimulator", "JobList",
-                "LockLease", "Manifests", "Membership",
-                "Messages", "Operations", "PeerNode", "Platform", "Runner", "Scheduler",
-                "Vocabulary",
+                "API", "Courier", "CronEval", "Documents", "Gossip", "GossipSimulator", "JobList",
+                "LockLease", "Manifests", "Membership", "Messages", "Operations", "PeerNode",
+                "Platform", "Runner", "Scheduler", "Verdicts", "Vocabulary",
             ]
         ),
         tool("simulate-cluster", of: "ClusterSimulator", in: "Tests"),

@@ -59,7 +59,7 @@ final class Alerting {
             ["when": kinds, "channel": .string(Self.hook), "escalate": escalation]
         )
         add(.policy, "people", ["when": kinds, "channel": "chat"])
-        changeWeather()
+        if world.setup.has(.alerts) { changeWeather() }
     }
 
     private func changeWeather() {

@@ -82,6 +82,7 @@ final class Evidence {
         let grant = order.grant
         let node = world.nodes[task.host]
         tasks[grant.run] = task
+        world.judge?.taskBegan(order)
         hosts[task.host, default: []].append(task)
         if let key = grant.cause.timer { return world.timerClients?.started(grant, of: key) ?? () }
         let start = Start(

@@ -5,7 +5,7 @@ internal import Vocabulary
 
 extension SimulatedNode {
     /// Asks the store, unless its history is in doubt and turns out to have gone back.
-    func ask(_ request: StoreRequest, answer: @escaping (StoreReply) -> Void) {
+    func askWitnessed(_ request: StoreRequest, answer: @escaping (StoreReply) -> Void) {
         let reply: (StoreReply) -> Void = { [unowned self] reply in
             world.after(0, on: self, "reply") { answer(reply) }
         }

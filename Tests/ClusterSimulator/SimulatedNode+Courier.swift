@@ -8,6 +8,7 @@ internal import Manifests
 internal import Messages
 internal import Operations
 internal import Vocabulary
+import API
 
 extension SimulatedNode {
     func beginCourier() {
@@ -85,7 +86,7 @@ extension SimulatedNode {
 }
 
 extension World {
-    fileprivate var gossipMembers: [Member] {
+    var gossipMembers: [Member] {
         nodes.map { node in
             let state: MemberState = node.isUp && !node.isFrozen ? .alive : .failed
             return Member(
@@ -151,7 +152,14 @@ extension World {
                 } ?? .gone
         }
         let starts = waitingStarts
-        for key in look.watched.union(starts.keys).sorted() {
+        if judge != nil {
+            news.failedChecks = nodes.filter { $0.isUp && $0.failedSelfChecks > 1 }.map {
+                FailedCheck(of: $0.name, check: .background, reason: .relaying("a call fails"))
+            }
+            if setup.listsOverdueWork { sight.obligations = obligations }
+            sight.jobs = timerSights
+        }
+        for key in look.watched.union(starts.keys).sorted() where job(key)?.job.spec.timers == nil {
             guard let (uid, job) = job(key) else { continue }
             let own = starts[key]?.filter { $0.key.job == uid } ?? []
             var seen = JobSight(key, uid: uid, job, unclaimed: nil, starts: own, at: storeClock)

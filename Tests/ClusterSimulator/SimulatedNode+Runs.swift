@@ -158,7 +158,7 @@ extension World {
             order,
             on: node,
             length: draw(habits.shortest...habits.longest),
-            fails: happens(habits.failsInPercent),
+            fails: judge?.isMeantToFail(order) ?? happens(habits.failsInPercent),
             isDeaf: happens(habits.deafInPercent)
         )
         say("\(node.name) starts \(order.name.name) for \(order.grant.key.instant)")

@@ -92,6 +92,9 @@ final class SimulatedNode {
 
     var courier: CourierMachine?
     var courierWake: MonotonicInstant?
+    var activities = ActivityHealth(patience: .zero)
+    /// How many in a row have failed.
+    var failedSelfChecks = 0
 
     // The runs.
     var runnerTrust: SessionTrust?
@@ -200,6 +203,7 @@ final class SimulatedNode {
     }
 
     private func begin() {
+        if world.judge != nil { beginSelfChecks() }
         handle(.began)
         handle(SessionMachine.Event.start)
         loadAll()

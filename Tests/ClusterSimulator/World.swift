@@ -38,6 +38,8 @@ final class World {
     let evidence: Evidence
     var inspector: Inspector
     var alerting: Alerting?
+    var judge: Judge?
+    var fault: LastingFault?
     var repairing: Repairing?
     var timerClients: TimerClients?
     var triggerWaits = TriggerWaits()
@@ -168,6 +170,8 @@ struct Setup {
     var isOnOneHost = false
     var slots = 50
     var jobs = 30
+    /// Turned off only to show that the judge notices it.
+    var listsOverdueWork = true
     var requestMemory = Duration.seconds(900)
 
     func has(_ trouble: Trouble) -> Bool { troubles.contains(trouble) }

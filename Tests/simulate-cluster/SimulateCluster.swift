@@ -18,6 +18,9 @@ struct SimulateCluster {
             let limit = words.first.flatMap { UInt64($0) }
             return await runGate(named.isEmpty ? Mutant.allCases : named, limit: limit)
         }
+        if words.first == "judge" {
+            return runJudge(seeds: words.last.flatMap { UInt64($0) } ?? 20)
+        }
         var options: [String: String] = [:]
         while words.count >= 2, words[0].hasPrefix("--") {
             options[String(words[0].dropFirst(2))] = words[1]
@@ -152,6 +155,24 @@ struct SimulateCluster {
         }
     }
 
+    private static func runJudge(seeds: UInt64) {
+        var failed = 0
+        for fault in [nil] + LastingFault.all.map(Optional.some) {
+            let outcomes = (0..<seeds).map { JudgedScenario(seed: $0, fault: fault).run() }
+            say(
+                "\(fault?.description ?? "healthy"): overdue in \(outcomes.count(where: \.wasOverdue))"
+            )
+            for (seed, outcome) in outcomes.enumerated() {
+                guard let found = outcome.violations.first else { continue }
+                failed += 1
+                say(
+                    "  FAILED seed \(seed), \(found.at / 1_000) s: \(found.invariant) \(found.text)"
+                )
+            }
+        }
+        exit(failed == 0 ? 0 : 1)
+    }
+
     private static func runGate(_ mutants: [Mutant], limit: UInt64?) async {
         var missed = 0
         await withTaskGroup(of: (Mutant, MutationGate.Find?).self) { group in
@@ -180,7 +201,8 @@ struct SimulateCluster {
     private static func fail(_ why: String) {
         say(
             """
-            \(why). Words: mutants, --seeds, --from, --seed, --hours, --troubles, --mutant. \
+            \(why). Words: mutants, judge, --seeds, --from, --seed, --hours, --troubles, \
+            --mutant. \
             Troubles: \(Trouble.allCases.map(\.rawValue).joined(separator: ", ")). \
             Mutants: \(Mutant.allCases.map(\.rawValue).joined(separator: ", "))
             """

@@ -1,0 +1,132 @@
+// Orders work, and knows nothing but its orders and what tasks have done.
+
+internal import LockLease
+internal import Manifests
+internal import Runner
+internal import Vocabulary
+
+/// Keeps one piece of each kind of work ordered, and says which of them are overdue.
+final class Judge {
+    /// Each is the name of a job.
+    enum Work: String, CaseIterable {
+        case scheduled, follower, retried, sharded, timed, killed
+    }
+
+    private static let period = Int64.seconds(30)
+
+    private unowned let world: World
+    /// When each piece that is not done was due.
+    private var owed: [Work: Int64] = [.scheduled: Judge.period]
+    private var shards: Set<Int> = []
+    /// The long tasks that it has seen begin, and not end.
+    private var runsToKill: [RunID] = []
+    private var orders = 0
+    private(set) var doneCount = 0
+
+    init(_ world: World) {
+        self.world = world
+        func spec(
+            lasting seconds: Int64 = 1,
+            _ change: (inout JobSpec) -> Void = { _ in }
+        ) -> JobSpec {
+            var habits = TaskHabits()
+            habits.shortest = .seconds(seconds)
+            habits.longest = .seconds(seconds)
+            var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+            spec.overlap = .allow(limit: nil)
+            spec.nodeLoss = .retry(limit: 9)
+            spec.retries.limit = 9
+            spec.retries.backoff = .seconds(1)
+            change(&spec)
+            return spec
+        }
+        let specs = [
+            "scheduled": spec { $0.schedule = "@every 30s" }, "first": spec(),
+            "follower": spec { $0.flow.after = ["first": .succeeded] }, "retried": spec(),
+            "sharded": spec { $0.flow.shards = .count(2) },
+            "timed": spec { $0.timers = TimerSpec() },
+            "killed": spec(lasting: 9_000),
+            // These two keep the cluster busy with long waits that are asked for.
+            "queued": spec(lasting: 100) { $0.overlap = .queue },
+            "pooled": spec(lasting: 100) { $0.flow.pool = "db" },
+        ]
+        var members: [String: JobGraph.Member] = [:]
+        for (name, spec) in specs { members[name] = (UID(name), Job(spec: spec)) }
+        world.graph = try? JobGraph(members)
+        world.setPool(to: World.poolLimit)
+        world.master = SimulatedMaster(world)
+        world.master?.create(world.graph)
+        world.after(Self.period, "judge") { [unowned self] in
+            for _ in 1...6 {
+                for name in ["queued", "pooled"] { self.world.master?.trigger(name) }
+            }
+            keepOrdering()
+        }
+    }
+
+    func work(overdueBy limit: Int64) -> [Work] {
+        let hadRuns = !runsToKill.isEmpty
+        runsToKill.removeAll { world.evidence.tasks[$0]?.isAlive == false }
+        if hadRuns, runsToKill.isEmpty { owed[.killed] = nil }
+        return Work.allCases.filter { world.now - (owed[$0] ?? world.now) >= limit }
+    }
+
+    func isMeantToFail(_ order: RunOrder) -> Bool {
+        order.name.name == Work.retried.rawValue && order.grant.key.attempt == 1
+    }
+
+    func taskBegan(_ order: RunOrder) {
+        guard let work = Work(rawValue: order.name.name), !isMeantToFail(order) else { return }
+        if work == .sharded {
+            shards.insert(order.grant.key.shard.index)
+            guard shards.count == 2 else { return }
+            shards = []
+        }
+        doneCount += 1
+        owed[work] = work == .scheduled ? world.now + Self.period : nil
+        guard work == .killed else { return }
+        // Only the store tells the node of this order.
+        let kill = KillOrder(
+            run: order.grant.run,
+            author: "judge",
+            grace: .zero,
+            requestedAt: world.storeClock
+        )
+        world.send(.kill(kill), from: -1) { _ in }
+        runsToKill.append(kill.run)
+        owed[work] = world.now
+    }
+
+    private func keepOrdering() {
+        for work in Work.allCases where owed[work] == nil && world.happens(50) {
+            // A task and a back-off may come before it.
+            owed[work] = world.now + .seconds(2)
+            if work == .timed {
+                setTimer()
+            } else {
+                world.master?.trigger(work == .follower ? "first" : work.rawValue)
+            }
+        }
+        world.after(world.draw(1...Self.period), "judge") { [unowned self] in keepOrdering() }
+    }
+
+    private func setTimer() {
+        guard let key = world.master?.key(Work.timed.rawValue),
+            let job = world.store.model.object(key)
+        else { return }
+        orders += 1
+        let change = TimerChange(
+            .set(TimerSetting(.after(.seconds(2)), stamp: UInt64(orders))),
+            TimerKey("timer-\(orders)")
+        )
+        let order = TimerOrder(.change([change], revision: job.revision, room: .max), of: job.uid)
+        let request = StoreRequest.work(isWriting: true) { [world] () throws(StoreError) in
+            world.tell(
+                try world.store.model.carryOut(order, at: world.storeClock),
+                of: job.uid,
+                from: nil
+            )
+        }
+        world.send(request, from: -1) { _ in }
+    }
+}

@@ -1,0 +1,47 @@
+// One kind of call to the store that fails or hangs on every node, until it is repaired.
+
+/// The fault of a ``JudgedScenario``.
+package struct LastingFault: Sendable, CustomStringConvertible {
+    enum Call: String, CaseIterable, Sendable {
+        case open, renew, sessions, expire, takeOver, claim, cursors, finish, triggers, head
+        /// Those of the ledger and of timers.
+        case otherReads, otherWrites
+    }
+
+    enum Manner: Sendable {
+        case fails, hangs
+        /// It hangs where no monitor sees it, which stands for a cause that nobody has thought of.
+        case stalls
+    }
+
+    package static let all: [Self] =
+        Call.allCases.flatMap { [Self(call: $0, manner: .fails), Self(call: $0, manner: .hangs)] }
+        + [Call.claim, .triggers, .takeOver].map { Self(call: $0, manner: .stalls) }
+
+    let call: Call
+    let manner: Manner
+
+    package var description: String { "\(call) \(manner)" }
+}
+
+extension StoreRequest {
+    /// `nil` for those that a node needs only after an edit, or never.
+    var call: LastingFault.Call? {
+        switch self {
+        case .open: .open
+        case .renew: .renew
+        case .sessions: .sessions
+        case .expire: .expire
+        case .takeOver: .takeOver
+        case .claim: .claim
+        case .cursors: .cursors
+        case .finish: .finish
+        case .triggers: .triggers
+        case .head: .head
+        case .work(let isWriting, _): isWriting ? .otherWrites : .otherReads
+        case .identify, .close, .changes, .snapshot, .object, .commit, .trigger, .kill, .runs,
+            .lastRun, .prune, .accept:
+            nil
+        }
+    }
+}

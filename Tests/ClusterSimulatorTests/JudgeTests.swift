@@ -1,0 +1,27 @@
+import TestSupport
+import Testing
+
+@testable import ClusterSimulator
+
+/// A sample of what `simulate-cluster judge` runs for many seeds.
+@Suite struct `The list of problems, under an independent judge` {
+    @Test(.tags(.randomized), arguments: LastingFault.all)
+    func `is not empty while work is overdue, and is empty after the repair`(_ fault: LastingFault)
+    {
+        #expect(JudgedScenario(seed: 1, fault: fault).run().violations == [])
+    }
+
+    @Test func `stays empty in a busy and healthy cluster`() {
+        let outcome = JudgedScenario(seed: 2, fault: nil).run()
+        #expect(outcome.violations == [] && outcome.doneCount > 200)
+    }
+
+    @Test func `is found wrong if it has only the causes that are known`() {
+        let scenario = JudgedScenario(
+            seed: 1,
+            fault: LastingFault(call: .triggers, manner: .stalls),
+            listsOverdueWork: false
+        )
+        #expect(scenario.run().violations.map(\.invariant) == ["J1"])
+    }
+}
