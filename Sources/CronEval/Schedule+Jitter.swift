@@ -105,14 +105,16 @@ extension Schedule {
     /// `nil` if nothing was due in `era`, as is also the case with a text that cannot be read.
     private func schedule(of era: Era, seed: String, in zones: ZoneCatalog) -> Self? {
         guard let text = era.schedule else { return nil }
-        return try? Self(
-            parsing: text,
-            zone: era.timeZone,
-            in: zones,
-            seed: seed,
-            clockChanges: era.rules.clockChanges,
-            calendar: restriction?.calendar
-        )
+        return ifValid {
+            try Self(
+                parsing: text,
+                zone: era.timeZone,
+                in: zones,
+                seed: seed,
+                clockChanges: era.rules.clockChanges,
+                calendar: restriction?.calendar
+            )
+        }
     }
 
     /// How long after its scheduled time `fire` is.

@@ -214,7 +214,7 @@ extension ByteReader {
         for _ in 0..<(try count("members", upTo: RosterSnapshot.limit)) {
             entry = try inner("a member", upTo: WireLimit.entry)
             // One member that this release cannot read must not keep us from all the others.
-            if let statement = try? entry.statement() { statements.append(statement) }
+            if let statement = ifValid({ try entry.statement() }) { statements.append(statement) }
         }
         return RosterSnapshot(sender: sender, statements: statements)
     }

@@ -1,6 +1,7 @@
 // The contract of the shared store: what every back end does, and in which order.
 
 package import Vocabulary
+internal import Platform
 
 /// The shared, linearizable place: objects, sessions, cursors, claims, triggers and kills.
 ///
@@ -360,7 +361,7 @@ extension LeaseStore {
         after seen: StorePulse,
         within limit: Duration
     ) async throws(StoreError) -> StorePulse {
-        try await poll(after: seen, within: limit) { try? await Task.sleep(for: $0) }
+        try await poll(after: seen, within: limit) { await Task.pause(for: $0) }
     }
 
     /// Asks again and again, the more often the shorter `limit` is.

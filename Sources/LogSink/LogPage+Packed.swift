@@ -29,7 +29,7 @@ extension LogPage {
     /// Reads what ``packed`` wrote, or `nil` for anything else, and for a page that no log has.
     package init?(packed bytes: [UInt8]) {
         guard let newline = bytes.firstIndex(of: LogLine.newline, in: bytes.indices),
-            let head = try? JSON.parse(Array(bytes[..<newline]), limit: newline),
+            let head = JSON.parseIfValid(Array(bytes[..<newline]), limit: newline),
             let next = head["next"]?.integer, let end = head["end"]?.integer,
             let from = head["from"]?.integer, let until = head["until"]?.integer, from <= until
         else { return nil }

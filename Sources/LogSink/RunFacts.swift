@@ -77,7 +77,7 @@ extension RunFacts {
 
     /// What a back end has stored; nothing if it is none of ours.
     init(stored text: String?) {
-        let value = text.flatMap { try? JSON.parse(Array($0.utf8)) }
+        let value = text.flatMap { JSON.parseIfValid(Array($0.utf8)) }
         self = value.flatMap { Self($0) } ?? Self()
     }
 }

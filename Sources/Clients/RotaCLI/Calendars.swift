@@ -44,7 +44,7 @@ enum Calendars {
     }
 
     private static func date(_ text: String, _ session: Session) throws(Failure) -> CivilDate {
-        if case .once(let range)? = try? CalendarDays(parsing: text),
+        if case .once(let range)? = ifValid({ try CalendarDays(parsing: text) }),
             range.lowerBound == range.upperBound
         {
             return range.lowerBound

@@ -35,7 +35,8 @@ enum CrontabImport {
             session.note("There is nothing to import.")
             return plan.refusedCount > 0 ? .failed : .done
         }
-        let defaults = ((try? await ForeignImport.target(session))?.defaults ?? [:]).keys.filter {
+        let target = await ifAvailable { try await ForeignImport.target(session) }
+        let defaults = (target?.defaults ?? [:]).keys.filter {
             name in plan.manifests.contains { $0["spec"]?[name] == nil }
         }
         if !defaults.isEmpty {

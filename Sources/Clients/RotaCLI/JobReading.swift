@@ -125,8 +125,10 @@ extension JobView {
         if case .ping(let ping) = spec.task { text = ping.schedule }
         // The text may name another zone than the spec does.
         let zone = text.map { text in
-            (try? Schedule(parsing: text, zone: spec.timeZone, in: session.zones, seed: ""))?
-                .zoneName
+            ifValid {
+                try Schedule(parsing: text, zone: spec.timeZone, in: session.zones, seed: "")
+            }?
+            .zoneName
                 ?? spec.timeZone
         }
         return session.times.schedule(status.words, in: zone)

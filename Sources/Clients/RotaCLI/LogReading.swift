@@ -41,7 +41,8 @@ enum LogReading {
     /// Goes on with the runs that have taken a Pod over.
     private static func followSuccessors(of first: RunID, _ session: Session) async throws(Failure)
     {
-        guard (try? await session.api.get(Endpoints.run(first)))?.pod != nil else { return }
+        guard await ifAvailable({ try await session.api.get(Endpoints.run(first)) })?.pod != nil
+        else { return }
         let deadline = Deadline(nil, session.world.clock)
         var id = first
         while let next = try await Running.end(of: id, deadline, session).successor {

@@ -24,7 +24,8 @@ enum NodeNotice {
 
     /// Looks for nodes that fit; that they cannot be asked for is no fault.
     private static func tell(_ selector: NodeSelector, _ session: Session) async {
-        guard let nodes = try? await session.api.list(Endpoints.nodes()) else { return }
+        guard let nodes = await ifAvailable({ try await session.api.list(Endpoints.nodes()) })
+        else { return }
         let present = nodes.map(\.name.text)
         for name in selector.nodes.map(\.text) where !present.contains(name) {
             let question = name.nearest(among: present).map { ": did you mean \($0)?" } ?? ""

@@ -80,7 +80,7 @@ enum Pausing {
         session.note("The pause has cut the chain at job/\(job.plain) in \(count): \(list)")
         let isWanted =
             session.invocation.has(continuing)
-            || session.canAsk && (try? session.confirm("Go on with them")) != nil
+            || session.canAsk && ifSuccessful { try session.confirm("Go on with them") } != nil
         guard isWanted else {
             var overtaken = 0
             for instant in cut where await adviseIfOvertaken(instant, at: job, session) {
@@ -112,7 +112,9 @@ enum Pausing {
         at job: String,
         _ session: Session
     ) async -> Bool {
-        let graph = try? await session.api.get(Endpoints.graph(job, query: GraphQuery(at: instant)))
+        let graph = await ifAvailable {
+            try await session.api.get(Endpoints.graph(job, query: GraphQuery(at: instant)))
+        }
         let steps = graph?.content.items.map(\.content) ?? []
         let first = steps.first { $0.name == job }?.first ?? job
         let chain = steps.filter { $0.name == first || $0.first == first }

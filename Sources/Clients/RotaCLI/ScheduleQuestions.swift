@@ -96,7 +96,7 @@ enum ScheduleQuestions {
             }
         } else {
             let bytes = try session.world.input(path)
-            let utf8 = (try? SavedText.utf8(bytes)) ?? bytes
+            let utf8 = ifValid { try SavedText.utf8(bytes) } ?? bytes
             session.world.terminal.write(batch.answer(utf8), to: .output)
         }
         session.world.terminal.write(batch.finish(), to: .output)

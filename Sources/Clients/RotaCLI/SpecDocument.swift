@@ -109,7 +109,7 @@ enum SpecDocument {
     }
 
     static func isSchedule(_ text: String, _ session: Session) -> Bool {
-        (try? Schedule(parsing: text, zone: "UTC", in: session.zones, seed: "")) != nil
+        ifValid { try Schedule(parsing: text, zone: "UTC", in: session.zones, seed: "") } != nil
     }
 
     private static func rules(_ given: Invocation) -> [String: Value] {

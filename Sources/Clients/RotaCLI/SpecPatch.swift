@@ -72,7 +72,8 @@ struct SpecPatch {
 
     /// `{file: PATH}` would become the file's text, which nobody means.
     private static func refuseFileReference(_ text: String, at path: [String]) throws(Failure) {
-        guard text.hasPrefix("{"), let value = try? YAML.parse(Array(text.utf8)).first else {
+        guard text.hasPrefix("{"), let value = ifValid({ try YAML.parse(Array(text.utf8)).first })
+        else {
             return
         }
         var named: String?

@@ -60,7 +60,9 @@ package struct ContextFile: Equatable, Sendable {
 
     /// Reads ``bytes``, also if somebody has mended them by hand; `nil` if they are something else.
     package init?(_ bytes: [UInt8]) {
-        guard let value = try? JSON.parse(Array(SavedText.read(bytes).utf8)) else { return nil }
+        guard let value = ifValid({ try JSON.parse(Array(SavedText.read(bytes).utf8)) }) else {
+            return nil
+        }
         let fields = KeyedMapping<Key>(value)
         guard let named = fields[.contexts]?.object else { return nil }
         current = fields[.current]?.string

@@ -95,7 +95,7 @@ package enum JoinCommand {
         )
         call.body = JSON.bytes(request.value)
         let answer = try await client.send(call)
-        let value = (try? JSON.parse(answer.body)) ?? .null
+        let value = JSON.parseIfValid(answer.body) ?? .null
         guard answer.status == 200 else {
             let detail = value["detail"]?.string ?? "The master answers \(answer.status)."
             throw MemberError((detail + (value["hint"]?.string.map { " Try: \($0)" } ?? "")).plain)

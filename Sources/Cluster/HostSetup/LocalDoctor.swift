@@ -84,12 +84,14 @@ package enum LocalDoctor {
                     mend: "set listen = HOST:PORT"
                 )
             )
-        } else if let answer = try? await client.send(
-            "GET",
-            MemberDoctor.path,
-            to: address,
-            within: MemberDoctor.patience
-        ),
+        } else if let answer = await ifSuccessful({
+            try await client.send(
+                "GET",
+                MemberDoctor.path,
+                to: address,
+                within: MemberDoctor.patience
+            )
+        }),
             let own = MemberDoctor.findings(in: answer)
         {
             return (findings + [.ok(.members, "it runs")]).views(of: name) + own

@@ -46,14 +46,14 @@ actor FreshCopy: ListInstallation {
     /// Removes what an earlier process did not finish.
     static func discard(_ path: String) {
         let path = self.path(beside: path)
-        for suffix in ["", "-wal", "-shm", "-journal"] { try? FileStore.remove(path + suffix) }
+        for suffix in ["", "-wal", "-shm", "-journal"] { FileStore.discard(path + suffix) }
     }
 
     func discard() {
         loading = nil
-        try? file?.close()
+        bestEffort { try file?.close() }
         file = nil
-        try? FileStore.remove(path)
+        FileStore.discard(path)
     }
 
     func progress() -> InstallProgress { done }
@@ -133,7 +133,7 @@ actor FreshCopy: ListInstallation {
 
     private func open() throws(SQLiteError) -> Connection {
         if let loading { return loading }
-        try? FileStore.remove(path)
+        FileStore.discard(path)
         let connection = try Connection(path: path)
         try connection.execute(
             """

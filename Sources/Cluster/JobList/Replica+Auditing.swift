@@ -13,7 +13,7 @@ extension Replica: AuditedList {
 
     package func audit() -> (position: Position, sums: BucketSums) {
         // Sums that are behind belong to no position.
-        guard (try? settle()) != nil else { return (.start, file.sums) }
+        guard ifSuccessful({ try settle() }) != nil else { return (.start, file.sums) }
         return (file.meta.position, file.sums)
     }
 

@@ -130,7 +130,8 @@ extension Replica {
                     definition.body = StoredBody(record.body, of: job)
                     return definition
                 }
-                guard var definition = try? found[uid]?.get(), !definition.links.firsts.isEmpty
+                guard var definition = ifValid({ try found[uid]?.get() }),
+                    !definition.links.firsts.isEmpty
                 else { continue }
                 for first in Set(definition.links.firsts.values) {
                     let firsts = try connection.records(

@@ -54,7 +54,7 @@ package actor Replica: ReplicatedList {
             (file, damaged) = try ReplicaFile.open(settings.path)
         } catch {
             // What is not ours is left as it was, without our lock beside it.
-            try? FileStore.remove(ReplicaLock.path(settings.path))
+            FileStore.discard(ReplicaLock.path(settings.path))
             throw error
         }
         FreshCopy.discard(settings.path)
@@ -87,8 +87,8 @@ package actor Replica: ReplicatedList {
         if let fresh { await fresh.copy.discard() }
         fresh = nil
         // Without it the next process does so.
-        _ = try? file.change { meta throws(SQLiteError) in meta }
-        try? file.close()
+        bestEffort { try file.change { meta throws(SQLiteError) in meta } }
+        bestEffort { try file.close() }
         lock.unlock()
     }
 
@@ -97,7 +97,7 @@ package actor Replica: ReplicatedList {
 
     /// How many objects are not deleted.
     package var count: Int {
-        try? settle()
+        bestEffort { try settle() }
         return Int(file.meta.live)
     }
 

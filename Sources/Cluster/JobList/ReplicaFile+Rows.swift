@@ -20,7 +20,7 @@ extension Connection {
             return result
         } catch {
             // SQLite has rolled back by itself after some errors, a full disk among them.
-            if isInTransaction { _ = try? run("ROLLBACK") }
+            if isInTransaction { bestEffort { try run("ROLLBACK") } }
             throw error
         }
     }

@@ -52,7 +52,7 @@ actor ReplicaReader {
         do throws(SQLiteError) {
             let connection = try current()
             try connection.run("BEGIN")
-            defer { _ = try? connection.run("COMMIT") }
+            defer { bestEffort { try connection.run("COMMIT") } }
             return try work(connection)
         } catch {
             throw ReplicaError(error)

@@ -79,6 +79,8 @@ package final class Authorizer: Sendable {
         }
         guard isDue else { return }
         let use = JSON.bytes(TokenView.Use(at: SystemClock.wall, from: address).value)
-        Task { [store] in try? await store.post([.put(TokenScope.useKey(of: digest), use)]) }
+        Task { [store] in
+            await bestEffort { try await store.post([.put(TokenScope.useKey(of: digest), use)]) }
+        }
     }
 }

@@ -36,7 +36,7 @@ extension HTTPResponse {
     func asYAML(ifWantedBy request: HTTPRequest) -> Self {
         guard request.header("accept")?.hasPrefix("application/yaml") == true,
             headers.first?.value == "application/json", case .bytes(let bytes) = body,
-            let value = try? JSON.parse(bytes)
+            let value = JSON.parseIfValid(bytes)
         else { return self }
         return Self(
             status: status,

@@ -32,7 +32,7 @@ package struct HeldKeys: Equatable, Sendable {
 
     /// - Returns: `nil` for an answer that is none.
     package init?(_ body: [UInt8]) {
-        guard let value = try? JSON.parse(body), let name = value["name"]?.string,
+        guard let value = JSON.parseIfValid(body), let name = value["name"]?.string,
             let cluster = value["cluster"]?.string, let version = value["version"]?.integer,
             let used = value["use"]?.integer.flatMap(UInt8.init(exactly:)),
             let ids = value["keys"]?.array?.map({ $0.integer.flatMap(UInt8.init(exactly:)) }),

@@ -74,7 +74,9 @@ extension Router {
 
     /// Refuses a feed that would replay what a removed tenant of the same name has had.
     private func checkFeedStart(of call: Call) async throws(Problem) {
-        guard call.principal.clusterRole == nil, let since = try? FeedAnswer.position(call) else {
+        guard call.principal.clusterRole == nil,
+            let since = ifValid({ try FeedAnswer.position(call) })
+        else {
             return
         }
         let words = call.words("topics")

@@ -2,6 +2,7 @@
 
 package import LockLease
 internal import Synchronization
+internal import Vocabulary
 
 /// Asks the store on behalf of scrapes, and gives up waiting after a while.
 ///
@@ -33,7 +34,7 @@ package final class StoreProbe<Answer: Sendable>: Sendable {
             defer { listeners[tenant, default: [:]][ticket] = listener }
             return listeners[tenant] == nil
         }
-        if isFirst { Task { tell(try? await question(), about: tenant) } }
+        if isFirst { Task { tell(await ifSuccessful { try await question() }, about: tenant) } }
         let timer = Task { [patience] in
             try await Task.sleep(for: patience)
             listener.finish()

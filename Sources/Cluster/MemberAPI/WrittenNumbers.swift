@@ -41,7 +41,9 @@ enum WrittenNumbers {
     private static let lead = "this is "
 
     /// A request's body with text wherever a manifest has text.
-    static func read(_ body: [UInt8]) -> Value? { try? JSON.parse(body, texts: .ofManifests) }
+    static func read(_ body: [UInt8]) -> Value? {
+        ifValid { try JSON.parse(body, texts: .ofManifests) }
+    }
 
     /// Whether the whole number 0 stands anywhere in `value`.
     static func hasZero(_ value: Value) -> Bool {
@@ -75,7 +77,7 @@ enum WrittenNumbers {
     /// - Complexity: O(bytes of the body) if a fault is about a value, else O(faults).
     static func named(in problem: Problem, as body: [UInt8]) -> Problem {
         guard problem.faults.contains(where: { $0.detail.contains(lead) }),
-            let read = try? JSON.parse(body), let written = Self.read(body)
+            let read = JSON.parseIfValid(body), let written = Self.read(body)
         else { return problem }
         var reason = problem.reason
         let faults = problem.faults.map { fault in

@@ -116,9 +116,9 @@ package final class RunJournal {
         entries.removeAll { $0.run == run }
         guard !noted.isEmpty else { return notes.clear() }
         // If there is no room for it, the run is reported once more, and recorded already.
-        try? notes.append("\(run) \(Self.forgotten)")
+        bestEffort { try notes.append("\(run) \(Self.forgotten)") }
         guard notes.size > max(Self.slack, 4 * sizeWhenDropped) else { return }
-        try? notes.shrink { line in Self.run(of: line).map(noted.contains) ?? false }
+        bestEffort { try notes.shrink { line in Self.run(of: line).map(noted.contains) ?? false } }
         sizeWhenDropped = notes.size
     }
 
@@ -129,7 +129,7 @@ package final class RunJournal {
             let text = line.dropFirst(run.text.count + 1)
             if text == Self.forgotten {
                 found[run] = nil
-            } else if let value = try? JSON.parse(Array(text.utf8)) {
+            } else if let value = JSON.parseIfValid(Array(text.utf8)) {
                 // A line that was cut short, by a crash or for want of room, did not happen.
                 found[run, default: Entry(run: run)].apply(Step(value))
             }

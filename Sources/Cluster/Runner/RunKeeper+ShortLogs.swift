@@ -24,7 +24,7 @@ extension RunKeeper {
         while !shortLogs.isEmpty {
             let batch = Array(shortLogs.prefix(Self.commitLimit))
             shortLogs.removeFirst(batch.count)
-            let isStored = (try? await sink.add(batch)) != nil
+            let isStored = await ifSuccessful { try await sink.add(batch) } != nil
             isSinkDoubted = !isStored
             for log in batch {
                 logs[log.run]?.isWriting = false

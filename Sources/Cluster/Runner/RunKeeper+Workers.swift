@@ -98,7 +98,7 @@ extension RunKeeper {
         guard let entry = runs[run], !entry.isBarNoted, entry.hasResults || entry.machine.isUnwanted
         else { return }
         // On a full disk, the next report tries again.
-        runs[run]?.isBarNoted = (try? journal.barSuccess(of: run)) != nil
+        runs[run]?.isBarNoted = ifSuccessful { try journal.barSuccess(of: run) } != nil
     }
 
     /// Ends a run that no worker has started; one that has started goes on.

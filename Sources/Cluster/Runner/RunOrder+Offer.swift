@@ -26,9 +26,11 @@ extension RunOrder {
         guard case .worker(let task) = spec.task else { return nil }
         // A payload of the job's own takes the timer's in by template.
         let given = task.payload == .null ? payload : nil
-        guard (try? checkFilledSize(with: TaskVariables.values(for: self, secrets: [:]))) != nil,
-            let payload = given.map({ (try? JSON.parse(Array($0.utf8))) ?? .string($0) })
-                ?? (try? filling(task.payload))
+        guard
+            ifValid({ try checkFilledSize(with: TaskVariables.values(for: self, secrets: [:])) })
+                != nil,
+            let payload = given.map({ JSON.parseIfValid(Array($0.utf8)) ?? .string($0) })
+                ?? ifValid({ try filling(task.payload) })
         else { return nil }
         let key = grant.key
         let instant = key.instant.description

@@ -101,7 +101,7 @@ package enum RunnerProcess {
                 with: Array("\(cgroups.path)\n".utf8)
             )
         } catch {
-            try? FileStore.remove(RunnerPlace.cgroupFile(in: settings.dataFolder))
+            FileStore.discard(RunnerPlace.cgroupFile(in: settings.dataFolder))
             log.info("runner.no-cgroups", ["error": "\(error)"])
         }
         return host

@@ -82,7 +82,7 @@ extension Line {
     private static let byteLimit = 8 << 20
 
     fileprivate init?(bytes: [UInt8]) {
-        guard let value = try? JSON.parse(bytes, limit: Self.byteLimit) else { return nil }
+        guard let value = JSON.parseIfValid(bytes, limit: Self.byteLimit) else { return nil }
         self.init(value)
     }
 

@@ -26,7 +26,9 @@ final class SpecTexts: Sendable {
     func spec(of text: String, _ digest: Digest) -> JobSpec? {
         let found = known.withLock { $0.last { $0.digest == digest && $0.text == text } }
         if let found { return found.spec }
-        guard let spec = try? JobDocument.decodeBody(Array(text.utf8)).spec else { return nil }
+        guard let spec = ifValid({ try JobDocument.decodeBody(Array(text.utf8)).spec }) else {
+            return nil
+        }
         remember(spec, text, digest)
         return spec
     }

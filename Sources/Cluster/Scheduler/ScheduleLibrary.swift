@@ -105,7 +105,7 @@ struct ScheduleLibrary: Sendable {
     mutating func renew() {
         for index in shelves.indices {
             guard var shelf = shelves[index],
-                let schedule = try? compile(shelf.key, shelf.rule, seed: "")
+                let schedule = ifValid({ try compile(shelf.key, shelf.rule, seed: "") })
             else { continue }
             shelf.places = Array(repeating: -1, count: shelf.places.count)
             shelf.compiled = shelf.dials == nil ? [Compiled(schedule)] : []
@@ -199,7 +199,7 @@ struct ScheduleLibrary: Sendable {
         guard let shelf = shelves[index] else { return nil }
         let schedule =
             shelf.place(for: seed).map { shelf.compiled[$0].schedule }
-            ?? (try? compile(shelf.key, shelf.rule, seed: seed.text))
+            ?? ifValid { try compile(shelf.key, shelf.rule, seed: seed.text) }
         guard shelf.key.hasJitter else { return schedule }
         return schedule?.delayed(upTo: shelf.key.jitter, seed: seed.text)
             .following(shelf.key.jitterChanges, seed: seed.text, in: zones)
@@ -249,7 +249,7 @@ struct ScheduleLibrary: Sendable {
     private mutating func place(_ index: Index, for seed: JobSeed) -> Int? {
         if let place = shelves[index]?.place(for: seed) { return place }
         guard let shelf = shelves[index], !shelf.places.isEmpty,
-            let schedule = try? compile(shelf.key, shelf.rule, seed: seed.text)
+            let schedule = ifValid({ try compile(shelf.key, shelf.rule, seed: seed.text) })
         else { return nil }
         return shelves[index]?.keep(schedule, for: seed)
     }

@@ -23,7 +23,9 @@ package struct JobFilter: Sendable {
     /// Of a job that cannot be read, only the name counts.
     package func wants(_ record: ObjectRecord) -> Bool {
         if text.isEmpty || needle.isIn(record.key.name.utf8) { return true }
-        guard let spec = try? JobDocument.decodeBody(record.body).spec else { return false }
+        guard let spec = ifValid({ try JobDocument.decodeBody(record.body).spec }) else {
+            return false
+        }
         return spec.labels.contains { $0.lowercased() == text }
             || needle.isIn(spec.description.lowercased().utf8)
     }

@@ -180,7 +180,7 @@ package actor UpcomingJobs {
             tables[record.key.tenant]?.doubtCalendars()
             return
         }
-        guard let job = try? Editor.decode(record) else {
+        guard let job = ifValid({ try Editor.decode(record) }) else {
             unreadable[record.key.tenant, default: []].insert(record.key.name)
             let name = record.key.name
             summaries[record.key.tenant, default: [:]][name] = JobSummary(record, nil, next: nil)

@@ -20,16 +20,18 @@ package struct JobSchedules: Sendable {
             guard found.count == use.names.count else { return nil }
             rule = use.rule(use.names.compactMap { found[$0]?.present })
         }
-        return job.spec.schedule.flatMap {
-            try? Schedule(
-                parsing: $0,
-                zone: job.spec.timeZone,
-                in: zones,
-                seed: record.uid.text,
-                rules: job.spec.rules,
-                calendar: rule
-            )
-            .following(job.jitterChanges, seed: record.uid.text, in: zones)
+        return job.spec.schedule.flatMap { text in
+            ifValid {
+                try Schedule(
+                    parsing: text,
+                    zone: job.spec.timeZone,
+                    in: zones,
+                    seed: record.uid.text,
+                    rules: job.spec.rules,
+                    calendar: rule
+                )
+                .following(job.jitterChanges, seed: record.uid.text, in: zones)
+            }
         }
     }
 }

@@ -4,6 +4,7 @@ internal import Documents
 package import LockLease
 internal import Manifests
 package import Vocabulary
+internal import Platform
 
 /// Reads and writes JSON in the ledger.
 package struct Ledger: Sendable {
@@ -14,7 +15,7 @@ package struct Ledger: Sendable {
     /// The documents of those keys that have one.
     package func values(_ keys: [String]) async throws(Problem) -> [String: Value] {
         do throws(StoreError) {
-            return try await store.ledger(keys: keys).compactMapValues { try? JSON.parse($0) }
+            return try await store.ledger(keys: keys).compactMapValues { JSON.parseIfValid($0) }
         } catch { throw Problem(error) }
     }
 
@@ -24,7 +25,7 @@ package struct Ledger: Sendable {
     func values(under prefix: String) async throws(Problem) -> [(name: String, value: Value)] {
         do throws(StoreError) {
             return try await store.ledger(under: prefix).map {
-                (String($0.key.dropFirst(prefix.count)), (try? JSON.parse($0.value)) ?? .null)
+                (String($0.key.dropFirst(prefix.count)), JSON.parseIfValid($0.value) ?? .null)
             }
         } catch { throw Problem(error) }
     }
@@ -41,7 +42,7 @@ package struct Ledger: Sendable {
         for attempt in 1..<20 {
             do throws(Problem) { return try await change() } catch {
                 guard error == .overtaken else { throw error }
-                try? await Task.sleep(for: .milliseconds(Int.random(in: 0...5 * attempt)))
+                await Task.pause(for: .milliseconds(Int.random(in: 0...5 * attempt)))
             }
         }
         return try await change()

@@ -71,7 +71,7 @@ extension Operations {
     func chain(
         of first: ObjectRecord
     ) async throws(Problem) -> [(name: String, uid: UID, job: Job?)] {
-        let job = try? Editor.decode(first)
+        let job = ifValid { try Editor.decode(first) }
         guard job?.links.followers.isEmpty == false else {
             return [(first.key.name, first.uid, job)]
         }
@@ -86,7 +86,7 @@ extension Operations {
             let from = record.starts.first?.instant, let through = record.starts.last?.instant
         else { return nil }
         let chain = try await chain(of: first)
-        let keep = (try? Editor.decode(first))?.spec.keep ?? Retention()
+        let keep = ifValid { try Editor.decode(first) }?.spec.keep ?? Retention()
         return try await ask { store async throws(StoreError) in
             var traces = BackfillProgress.Traces()
             // In the order in which work moves on, so that none is missed on its way.

@@ -121,7 +121,7 @@ extension Operations {
         let entries = try await ask { store async throws(StoreError) in
             try await store.ledger(under: BackfilledStretch.prefix(of: job))
         }
-        let all = entries.compactMap { try? BackfilledStretch($0.value) }
+        let all = entries.compactMap { entry in ifValid { try BackfilledStretch(entry.value) } }
         let moved = all.compactMap { $0.moved(along: timeline) }.filter { $0.overlaps(reach) }
         let near = all.filter { $0.instants.overlaps(reach) }
         guard let since = near.map(\.orderedAt).min() else { return moved }

@@ -95,7 +95,9 @@ extension Operations {
             throw Problem(error, pointer: "#/spec")
         }
         try await calendars.checkPeriods(of: spec, key, pointer: "#/spec/periods")
-        let old = present.flatMap { try? CalendarDocument.decodeBody($0.body) }
+        let old = present.flatMap { record in
+            ifValid { try CalendarDocument.decodeBody(record.body) }
+        }
         let moment = await clock.moment()
         let edit = Editor.put(
             old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec),

@@ -140,7 +140,9 @@ extension Operations {
     ///
     /// - Complexity: Two reads of the store for a job that follows others.
     package func cutInstants(of record: ObjectRecord) async throws(Problem) -> [Instant] {
-        guard let job = try? Editor.decode(record), job.spec.isFollower else { return [] }
+        guard let job = ifValid({ try Editor.decode(record) }), job.spec.isFollower else {
+            return []
+        }
         let now = clock.now
         let stretches = job.stretches
         let starts = [.startOfTime] + stretches.map(\.through)

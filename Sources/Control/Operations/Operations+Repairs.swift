@@ -34,7 +34,8 @@ extension Operations {
         var (order, job, plan) = try await planRerun(of: run, isAgain: isAgain, caller)
         try await demandRoomToWait(of: job)
         order.attempt = plan.attempt
-        let isInChain = run.cause.isPart || (try? Editor.decode(job))?.links.isEmpty == false
+        let isInChain =
+            run.cause.isPart || ifValid { try Editor.decode(job) }?.links.isEmpty == false
         let diff =
             ["run: \(run.id)", "instant: \(run.key.instant)"] + (isAgain ? ["again: true"] : [])
         let writes =

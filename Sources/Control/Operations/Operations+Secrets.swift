@@ -28,7 +28,9 @@ extension Operations {
         guard !needy.isEmpty else { return jobs }
         let others = jobs.filter { needy[$0.key] == nil }
         let head = try await store.identify().head.revision
-        guard (try? await editor.catchUp(to: head)) != nil else { return others }
+        guard await ifSuccessful({ try await editor.catchUp(to: head) }) != nil else {
+            return others
+        }
         // Asked first: a restore that ends meanwhile brings values that were not seen.
         let isRestoring = await restoreTrouble() != nil
         var opened = await opening(needy)
@@ -45,7 +47,11 @@ extension Operations {
         var opened: [UID: JobDefinition] = [:]
         for (uid, var job) in jobs {
             let names = job.spec.secrets.storedNames
-            guard let secrets = try? await opener.open(names, of: job.name.tenant) else { continue }
+            guard
+                let secrets = await ifSuccessful({
+                    try await opener.open(names, of: job.name.tenant)
+                })
+            else { continue }
             job.secrets = secrets
             opened[uid] = job
         }

@@ -113,7 +113,9 @@ extension Operations {
         guard job.updatedAt > start, job.version.rawValue > 1 else { return present }
         var versions: [(head: ObjectHead, keep: Retention?)] = []
         try await formerVersions(of: job.uid).forEach { version in
-            let spec = try? JobDocument.decodeSpec(version["spec"] ?? .null, zones: editor.zones)
+            let spec = ifValid {
+                try JobDocument.decodeSpec(version["spec"] ?? .null, zones: editor.zones)
+            }
             versions.append((ObjectHead(lenient: version), spec?.keep))
         }
         let first = versions.lastIndex { $0.head.updated <= start || $0.head.version == 1 }

@@ -141,7 +141,7 @@ package struct OpenIDProvider: Sendable {
         let bytes = token.split(separator: ".").dropFirst().first.flatMap {
             Base64.bytes(urlText: $0)
         }
-        let claims = (try? JSON.parse(bytes ?? [])) ?? [:]
+        let claims = JSON.parseIfValid(bytes ?? []) ?? [:]
         let audiences = Set(claims.texts("aud"))
         let parties = claims.texts("azp")
         // Further audiences are trusted only in a token that says that it was issued to us.
@@ -199,7 +199,7 @@ package struct OpenIDProvider: Sendable {
         do { answer = try await client.send(call) } catch {
             throw Refusals.signIn.providerSilent("\(error)")
         }
-        let value = (try? JSON.parse(answer.body)) ?? [:]
+        let value = JSON.parseIfValid(answer.body) ?? [:]
         guard answer.status == 200 else {
             throw Refusals.signIn.providerFailed(call.url, answer.status, value.text("error"))
         }

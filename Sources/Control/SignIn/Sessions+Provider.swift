@@ -36,10 +36,12 @@ extension Sessions {
             }
             guard wait == nil else { throw error }
             // If the store is away, the line in the log has to do.
-            try? await accounts.recordRefusal(
-                of: source,
-                details: ["reason: \(error.detail.plain)"] + details
-            )
+            await bestEffort {
+                try await accounts.recordRefusal(
+                    of: source,
+                    details: ["reason: \(error.detail.plain)"] + details
+                )
+            }
             throw error
         }
     }

@@ -86,7 +86,7 @@ extension ScheduleError {
 
 extension FieldPattern {
     static func isNamed(_ name: String) -> Bool {
-        let pattern = try? named(name, at: 0..<0)
+        let pattern = ifValid { try named(name, at: 0..<0) }
         return pattern != nil
     }
 }

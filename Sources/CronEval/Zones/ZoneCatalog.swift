@@ -1,6 +1,7 @@
 // Time zones by name, each read once.
 
 internal import Synchronization
+internal import Vocabulary
 
 /// The time zones that schedules may name, read from the time zone database when first asked for.
 package final class ZoneCatalog: Sendable {
@@ -59,7 +60,7 @@ package final class ZoneCatalog: Sendable {
     private func readRules(named name: String) -> TimeZoneRules? {
         if let rules = state.withLock({ $0.known[name] }) { return rules }
         guard Self.isPlausible(name) else { return nil }
-        guard let bytes = load(name), let rules = try? TimeZoneRules(tzif: bytes) else {
+        guard let bytes = load(name), let rules = ifValid({ try TimeZoneRules(tzif: bytes) }) else {
             state.withLock { state in
                 if state.missing.count < Self.missingLimit { state.missing.insert(name) }
             }

@@ -110,7 +110,7 @@ struct PingEndpoint: Endpoint {
             } catch { if error.kind != .nameTaken { throw error } }
         }
         guard let job = try await member.operations.editor.current(key),
-            case .ping? = (try? JobDocument.decodeBody(job.body))?.spec.task
+            case .ping? = ifValid({ try JobDocument.decodeBody(job.body) })?.spec.task
         else { throw Self.notFound }
         return (job, caller, false)
     }

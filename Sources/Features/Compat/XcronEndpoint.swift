@@ -68,7 +68,8 @@ final class XcronEndpoint: Endpoint {
     }
 
     private static func body(of call: ForeignCall) throws(Problem) -> Value {
-        guard let body = try? JSON.parse(rounding: call.request.body).withLowercaseNames,
+        guard
+            let body = ifValid({ try JSON.parse(rounding: call.request.body).withLowercaseNames }),
             body.object != nil
         else {
             throw wrong(1000, Refusals.compat.xcronBodyMalformed())

@@ -80,7 +80,7 @@ struct XcronTimers {
     func query(_ id: XcronID) async throws(Problem) -> Value {
         let timer = try await timer(id)
         let notes = timer.plan.data.parameters
-        let body = (try? JSON.parse(Array(timer.plan.data.payload.utf8))) ?? [:]
+        let body = JSON.parseIfValid(Array(timer.plan.data.payload.utf8)) ?? [:]
         return [
             "task_id": .string(id.text), "create_time": .of(notes["created"]),
             "type": .of(notes["kind"].flatMap { Int($0) }),

@@ -29,7 +29,9 @@ extension DkronJob {
                 }
             ),
             "metadata": .object(
-                ((try? CommandWords.mapping(labels, by: "=")) ?? [:]).mapValues(Value.string)
+                (ifValid { try CommandWords.mapping(labels, by: "=") } ?? [:]).mapValues(
+                    Value.string
+                )
             ),
             "executor": spec["http"] == nil ? "shell" : "http",
             "executor_config": .sparse(spec["http"] == nil ? shellConfig(spec) : httpConfig(spec)),

@@ -179,7 +179,7 @@ package enum DkronJob {
         it.take(config + "url", as: "http.url", ForeignURL.template)
         it.take(config + "body", as: "http.body") { .verbatim($0.scalar ?? "") }
         it.take(config + "headers", as: "http.headers") { text throws(Untranslatable) in
-            guard let lines = (try? JSON.parse(Array((text.scalar ?? "").utf8)))?.array else {
+            guard let lines = JSON.parseIfValid(Array((text.scalar ?? "").utf8))?.array else {
                 throw Untranslatable(#"write a list such as ["Accept: text/plain"]"#)
             }
             let headers = try CommandWords.mapping(lines.compactMap(\.string), by: ":")

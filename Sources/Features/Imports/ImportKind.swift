@@ -110,8 +110,10 @@ package enum ImportKind: String, CaseIterable, Sendable {
         let bytes = Array(text.utf8)
         let limit = 64 << 20
         let lines = bytes.split(separator: 0x0A).lazy.filter { $0 != [0x0D] }
-        if lines.allSatisfy({ (try? JSON.parse(Array($0), limit: limit)) != nil }) {
-            return lines.compactMap { try? JSON.parse(Array($0), limit: limit) }.flatMap(unwrapped)
+        if lines.allSatisfy({ JSON.parseIfValid(Array($0), limit: limit) != nil }) {
+            return lines.compactMap { JSON.parseIfValid(Array($0), limit: limit) }.flatMap(
+                unwrapped
+            )
         }
         do throws(DocumentError) {
             let isJSON = text.trimmed.hasPrefix("{") || text.trimmed.hasPrefix("[")

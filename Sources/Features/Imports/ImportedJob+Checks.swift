@@ -31,7 +31,9 @@ extension ImportedJob {
         let all = spec.texts("schedule")
         let due = all.filter { text in
             let body = text.split(separator: " ").drop { $0.contains("TZ=") }.joined(separator: " ")
-            let schedule = try? Schedule(parsing: body, in: ZoneCatalog { _ in nil }, seed: "0")
+            let schedule = ifValid {
+                try Schedule(parsing: body, in: ZoneCatalog { _ in nil }, seed: "0")
+            }
             return schedule?.neverFires != true
         }
         guard due.count < all.count else { return }

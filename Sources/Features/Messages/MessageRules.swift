@@ -92,7 +92,7 @@ package struct MessageRules: Sendable {
     package func opened(_ key: ObjectKey, by vault: Vault) -> Channel? {
         guard var channel = channels[key], let text = sealed[key] else { return channels[key] }
         guard let bytes = vault.open(text, for: key.description),
-            let values = try? JSON.parse(bytes).object
+            let values = JSON.parseIfValid(bytes)?.object
         else { return nil }
         channel.reveal(values.compactMapValues(\.string))
         return channel

@@ -45,7 +45,7 @@ package struct WorkPoll: Sendable {
             free: min(1_000, try fields.number("free") ?? 1)
         )
         // Earlier releases have let any value pass under this name.
-        capacity = try? fields.number("slots")
+        capacity = ifValid { try fields.number("slots") }
         wait = .milliseconds(min(60_000, try fields.number("wait_ms") ?? 25_000))
     }
 }

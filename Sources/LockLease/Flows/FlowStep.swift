@@ -229,15 +229,18 @@ extension LeaseStore {
     /// The steps that are kept of these instants, in their order; one read.
     package func steps(of runs: [RunKey]) async throws(StoreError) -> [FlowStep?] {
         let keys = runs.map { FlowStep.key($0.job, $0.instant) }
-        let found = try await ledger(keys: Array(Set(keys))).compactMapValues { try? FlowStep($0) }
+        let found = try await ledger(keys: Array(Set(keys))).compactMapValues { bytes in
+            ifValid { try FlowStep(bytes) }
+        }
         return keys.map { found[$0] }
     }
 
     /// The instants of `job` whose steps are kept, oldest first.
     package func stepInstants(of job: UID) async throws(StoreError) -> [Instant] {
-        try await ledger(StepIndex.key(job)).flatMap { try? StepIndex($0) }.map {
-            ($0.open + $0.over).sorted()
-        } ?? []
+        try await ledger(StepIndex.key(job)).flatMap { bytes in ifValid { try StepIndex(bytes) } }
+            .map {
+                ($0.open + $0.over).sorted()
+            } ?? []
     }
 
     /// Claims, and gives each grant its inputs where its item asks for them.

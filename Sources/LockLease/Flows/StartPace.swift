@@ -22,7 +22,7 @@ struct StartPace {
         interval = (rate.period.length.milliseconds * 1_000 + refills - 1) / refills
         now = instant.unixMilliseconds * 1_000
         var reader = CompactReader(bytes ?? [])
-        let kept = (try? reader.number()) ?? 0
+        let kept = ifValid { try reader.number() } ?? 0
         // What a clock has written that was far ahead must not hold the pool up for as long.
         let isAbsurd = kept > now + rate.period.length.milliseconds * 1_000
         fullAt = Instant(unixMilliseconds: ((isAbsurd ? 0 : kept) + capacity * interval) / 1_000)

@@ -14,9 +14,9 @@ package struct Cooldown {
     /// `nil`: no run has ended yet.
     package init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
-        lastEnd = (try? reader.instant()) ?? .epoch
-        heldUntil = (try? reader.instant()) ?? .epoch
-        wasBackfill = (try? reader.flag()) ?? false
+        lastEnd = ifValid { try reader.instant() } ?? .epoch
+        heldUntil = ifValid { try reader.instant() } ?? .epoch
+        wasBackfill = ifValid { try reader.flag() } ?? false
     }
 
     fileprivate var bytes: [UInt8] {

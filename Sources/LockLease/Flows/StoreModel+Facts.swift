@@ -90,14 +90,16 @@ extension StoreModel {
     }
 
     mutating func index(of job: UID) -> StepIndex? {
-        value(StepIndex.key(job)).flatMap { try? StepIndex($0) }
+        value(StepIndex.key(job)).flatMap { bytes in ifValid { try StepIndex(bytes) } }
     }
 
     /// A step as it is kept, or as the runs tell of one that is not; a new one if nothing does.
     mutating func step(_ job: UID, _ instant: Instant) -> FlowStep {
         let key = FlowStep.key(job, instant)
         let isLoaded = [has(.ledger(key)), has(.ledger(StepIndex.key(job)))].allSatisfy(\.self)
-        if let kept = ledger[key].flatMap({ try? FlowStep($0) }) { return kept }
+        if let kept = ledger[key].flatMap({ bytes in ifValid { try FlowStep(bytes) } }) {
+            return kept
+        }
         guard isLoaded, instant <= index(of: job)?.horizon ?? .endOfTime else { return FlowStep() }
         return rebuiltStep(job, instant)
     }

@@ -62,13 +62,17 @@ private struct PoolUse {
 
     init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
-        jobs = ((try? reader.texts()) ?? []).map { UID($0) }
-        freedAt = (try? reader.instant()) ?? .epoch
-        let times = try? reader.named { reader throws(UnreadableValue) in try reader.instant() }
+        jobs = (ifValid { try reader.texts() } ?? []).map { UID($0) }
+        freedAt = ifValid { try reader.instant() } ?? .epoch
+        let times = ifValid {
+            try reader.named { reader throws(UnreadableValue) in try reader.instant() }
+        }
         lapsed = times ?? [:]
-        let offers = try? reader.named { reader throws(UnreadableValue) in try reader.instant() }
+        let offers = ifValid {
+            try reader.named { reader throws(UnreadableValue) in try reader.instant() }
+        }
         offered = offers ?? [:]
-        served = Set((try? reader.texts()) ?? [])
+        served = Set(ifValid { try reader.texts() } ?? [])
     }
 
     var bytes: [UInt8] {

@@ -12,8 +12,10 @@ private struct ParallelStretches {
 
     init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
-        let pairs = try? reader.list { reader throws(UnreadableValue) in
-            (try reader.instant(), try reader.instant())
+        let pairs = ifValid {
+            try reader.list { reader throws(UnreadableValue) in
+                (try reader.instant(), try reader.instant())
+            }
         }
         all = (pairs ?? []).filter { $0 <= $1 }.map { $0...$1 }
     }
@@ -110,7 +112,7 @@ extension StoreModel {
     ) -> Instant? {
         // The jobs of last time, all at once; else each step down the chain is a round trip.
         var reader = CompactReader(value(Self.membersKey(first.uid)) ?? [])
-        for uid in (try? reader.texts()) ?? [] { has(.work(UID(uid))) }
+        for uid in ifValid({ try reader.texts() }) ?? [] { has(.work(UID(uid))) }
         let members = Set(chain(from: first.uid).map(\.uid))
         let waiting = pending.values.lazy.map(\.trigger).filter { trigger in
             trigger.key.job == first.uid

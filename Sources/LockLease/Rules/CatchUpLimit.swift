@@ -39,7 +39,9 @@ extension StoreModel {
     /// `nil` unless a catch-up of `job` is unfinished.
     mutating func catchUpProgress(of job: UID) -> CatchUpLimit.Progress? {
         var reader = CompactReader(value(Self.catchUpKey(job)) ?? [])
-        return try? CatchUpLimit.Progress(runs: Int(reader.number()), through: reader.instant())
+        return ifValid {
+            try CatchUpLimit.Progress(runs: Int(reader.number()), through: reader.instant())
+        }
     }
 
     mutating func save(_ progress: CatchUpLimit.Progress?, of job: UID) {

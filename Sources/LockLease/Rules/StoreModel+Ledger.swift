@@ -47,7 +47,9 @@ extension StoreModel {
     }
 
     func runQuota(of tenant: String) -> RunQuota? {
-        ledger.isEmpty ? nil : ledger[RunQuota.key(tenant)].flatMap { try? RunQuota($0) }
+        ledger.isEmpty
+            ? nil
+            : ledger[RunQuota.key(tenant)].flatMap { bytes in ifValid { try RunQuota(bytes) } }
     }
 
     /// How many more runs `tenant` may start; `nil`: it has no quota.

@@ -24,7 +24,9 @@ package struct Acceptance {
 
     package init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
-        guard let number = try? reader.unsigned(), let time = try? reader.instant() else { return }
+        guard let number = ifValid({ try reader.unsigned() }),
+            let time = ifValid({ try reader.instant() })
+        else { return }
         epoch = UInt32(clamping: number)
         at = time
     }

@@ -74,7 +74,7 @@ package actor PostgresLogReader: LogReader {
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
-        guard let answer = try? link.repeated([PostgresLogQueries.row(of: run)]),
+        guard let answer = ifSuccessful({ try link.repeated([PostgresLogQueries.row(of: run)]) }),
             let row = PostgresLogQueries.row(answer[0]), !row.isClosed, row.end <= offset
         else { return }
         await withCheckedContinuation { continuation in
@@ -108,7 +108,7 @@ package actor PostgresLogReader: LogReader {
         let runs = waiters.runs
         guard !runs.isEmpty else { return }
         // Without an answer all go on: whoever waits finds out by reading.
-        let answer = try? link.repeated([PostgresLogQueries.ends(of: runs)])[0]
+        let answer = ifSuccessful { try link.repeated([PostgresLogQueries.ends(of: runs)])[0] }
         let ends = answer.map(PostgresLogQueries.ends) ?? [:]
         for run in runs {
             if let end = ends[run] { waiters.grew(run, to: end) } else { waiters.ended(run) }

@@ -1,6 +1,7 @@
 // The tables of the central log store, and how a schema comes to hold them.
 
 internal import Postgres
+internal import Vocabulary
 
 /// Makes a schema one of this release's, or says why it cannot be.
 struct PostgresLogSchema {
@@ -25,10 +26,12 @@ struct PostgresLogSchema {
             // Whoever waits here for another's making of the tables makes none then.
             try ask("SELECT pg_advisory_lock(1383036002, hashtext($1))", [.text(schema)])
             defer {
-                _ = try? ask(
-                    "SELECT pg_advisory_unlock(1383036002, hashtext($1))",
-                    [.text(schema)]
-                )
+                bestEffort {
+                    try ask(
+                        "SELECT pg_advisory_unlock(1383036002, hashtext($1))",
+                        [.text(schema)]
+                    )
+                }
             }
             let found = try number()
             guard found <= Self.version else {
@@ -78,7 +81,9 @@ struct PostgresLogSchema {
                 until: deadline
             )
         } catch {
-            if connection.isOpen { try? connection.execute("ROLLBACK", until: deadline) }
+            if connection.isOpen {
+                bestEffort { try connection.execute("ROLLBACK", until: deadline) }
+            }
             throw error
         }
     }
@@ -91,7 +96,9 @@ struct PostgresLogSchema {
                 until: deadline
             )
         } catch {
-            if connection.isOpen { try? connection.execute("ROLLBACK", until: deadline) }
+            if connection.isOpen {
+                bestEffort { try connection.execute("ROLLBACK", until: deadline) }
+            }
             throw error
         }
     }

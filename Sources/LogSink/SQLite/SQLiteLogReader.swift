@@ -104,10 +104,11 @@ package actor SQLiteLogReader: LogReader {
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
-        guard let tables = try? tables() else { return }
+        guard let tables = ifSuccessful({ try tables() }) else { return }
         // Before the row, so that what comes after it is seen as a change.
-        if !isLooking { seen = (try? Self.dataVersion(tables)) ?? 0 }
-        guard let row = try? tables.row(of: run), !row.isClosed, row.end <= offset else { return }
+        if !isLooking { seen = ifSuccessful { try Self.dataVersion(tables) } ?? 0 }
+        guard let row = ifSuccessful({ try tables.row(of: run) }), !row.isClosed, row.end <= offset
+        else { return }
         await withCheckedContinuation { continuation in
             let number = waiters.add(continuation, for: run, beyond: offset)
             loop.call(at: SystemClock.monotonic.advanced(by: timeout)) { [weak self] in

@@ -71,7 +71,7 @@ enum SQLiteLogSchema {
             try connection.execute("CREATE TABLE IF NOT EXISTS \(LogShares.table)")
             try connection.execute("COMMIT")
         } catch {
-            if connection.isInTransaction { try? connection.execute("ROLLBACK") }
+            if connection.isInTransaction { bestEffort { try connection.execute("ROLLBACK") } }
             throw error
         }
     }

@@ -178,7 +178,7 @@ package actor SQLiteLogSink: LogSink {
     }
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
-        guard let log = try? row(of: run), !log.isClosed else { return }
+        guard let log = ifSuccessful({ try row(of: run) }), !log.isClosed else { return }
         guard max(log.end, open[run]?.layout.end ?? 0) <= offset else { return }
         await withCheckedContinuation { continuation in
             let number = waiters.add(continuation, for: run, beyond: offset)
@@ -375,7 +375,7 @@ package actor SQLiteLogSink: LogSink {
             try connection.execute("COMMIT")
         } catch {
             // A full disk may have rolled back already.
-            if connection.isInTransaction { try? connection.execute("ROLLBACK") }
+            if connection.isInTransaction { bestEffort { try connection.execute("ROLLBACK") } }
             throw error
         }
     }

@@ -127,7 +127,7 @@ struct SQLiteLogTables {
         _ body: () throws(SQLiteError) -> Result
     ) throws(SQLiteError) -> Result {
         try connection.execute("BEGIN")
-        defer { if connection.isInTransaction { try? connection.execute("COMMIT") } }
+        defer { if connection.isInTransaction { bestEffort { try connection.execute("COMMIT") } } }
         return try body()
     }
 

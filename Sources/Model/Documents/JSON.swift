@@ -33,6 +33,11 @@ package enum JSON {
         return try reader.document(as: place)
     }
 
+    /// Like ``parse(_:limit:texts:as:)``, but `nil` for what is no JSON or is too long.
+    package static func parseIfValid(_ bytes: [UInt8], limit: Int = 4 << 20) -> Value? {
+        ifValid { try parse(bytes, limit: limit) }
+    }
+
     /// Reads as Go and JavaScript do: a whole number beyond 64 bits is rounded, not refused.
     package static func parse(rounding bytes: [UInt8]) throws(DocumentError) -> Value {
         var reader = JSONReader(bytes)
@@ -46,7 +51,7 @@ package enum JSON {
     package static func skim(_ bytes: [UInt8]) -> Value? {
         var reader = JSONReader(bytes)
         reader.isLenient = true
-        return try? reader.document()
+        return ifValid { try reader.document() }
     }
 
     /// The bytes of `value`: fields sorted by name, no escaped slashes, no white space.

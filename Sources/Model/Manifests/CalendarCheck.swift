@@ -38,14 +38,16 @@ package enum CalendarCheck {
         }
         guard faults.isEmpty, let text = spec.schedule else { return faults }
         let rule = use.rule(use.names.compactMap { calendars[$0] })
-        let schedule = try? Schedule(
-            parsing: text,
-            zone: spec.timeZone,
-            in: zones,
-            seed: "0",
-            rules: spec.rules,
-            calendar: rule
-        )
+        let schedule = ifValid {
+            try Schedule(
+                parsing: text,
+                zone: spec.timeZone,
+                in: zones,
+                seed: "0",
+                rules: spec.rules,
+                calendar: rule
+            )
+        }
         if schedule?.neverFires == true {
             let names = use.names.joined(separator: ", ")
             add(

@@ -20,10 +20,10 @@ package enum NodeDocument {
 
     /// When the runs are killed that a draining node still has; `nil`: never.
     package static func deadline(_ body: [UInt8]) -> Instant? {
-        (try? JSON.parse(body))?["deadline"]?.instant
+        JSON.parseIfValid(body)?["deadline"]?.instant
     }
 
     package static func isDraining(_ body: [UInt8]) -> Bool {
-        (try? JSON.parse(body))?["draining"]?.bool ?? false
+        JSON.parseIfValid(body)?["draining"]?.bool ?? false
     }
 }

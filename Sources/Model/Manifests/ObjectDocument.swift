@@ -57,17 +57,17 @@ package enum ObjectDocument {
             if key == Manifest.Key.set.rawValue { found = value }
             return found == nil
         }
-        return found.flatMap { try? JSON.parse(Array(body[$0])).string }
+        return found.flatMap { JSON.parseIfValid(Array(body[$0]))?.string }
     }
 
     /// A stored `body` in another set, or in none; all else stays, read or not.
     package static func body(_ body: [UInt8], in applySet: String?) -> [UInt8] {
-        guard var members = (try? Value(stored: body))?.object else { return body }
+        guard var members = ifValid({ try Value(stored: body) })?.object else { return body }
         members[Manifest.Key.set.rawValue] = applySet.map(Value.string)
         return JSON.bytes(.object(members))
     }
 
     private static func body(of record: ObjectRecord) -> Value? {
-        record.isDeleted ? nil : try? Value(stored: record.body)
+        record.isDeleted ? nil : ifValid { try Value(stored: record.body) }
     }
 }

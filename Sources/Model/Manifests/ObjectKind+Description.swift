@@ -71,7 +71,7 @@ extension ObjectKind {
         case .cluster: return nil
         case .tenantsWork, .tenantsSetup: return key.tenant
         case .namedInBody:
-            let name = (try? JSON.parse(body))?["tenant"]?.string
+            let name = JSON.parseIfValid(body)?["tenant"]?.string
             return name == "*" ? nil : name
         }
     }

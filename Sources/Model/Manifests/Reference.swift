@@ -19,7 +19,8 @@ package struct Reference: Hashable, Sendable {
 
     /// What the object at `key` names in its stored `body`.
     package static func all(in body: [UInt8], of key: ObjectKey) -> [Self] {
-        guard let kind = key.kind.manifestKind, let spec = (try? Value(stored: body))?["spec"]
+        guard let kind = key.kind.manifestKind,
+            let spec = ifValid({ try Value(stored: body) })?["spec"]
         else { return [] }
         return kind.references(in: spec)
     }

@@ -19,7 +19,7 @@ package struct SealedValues: Sendable {
 
     package init(of record: ObjectRecord) {
         key = record.key
-        body = (try? Value(stored: record.body)) ?? .null
+        body = ifValid { try Value(stored: record.body) } ?? .null
     }
 
     /// What the body of `key` holds for `values`.
@@ -40,7 +40,7 @@ package struct SealedValues: Sendable {
     /// The values; `nil` if there are none, or `vault` has no key for them.
     package func opened(by vault: Vault) -> [String: Value]? {
         guard let bytes = text.flatMap({ vault.open($0, for: key.description) }) else { return nil }
-        return (try? JSON.parse(bytes, limit: bytes.count))?.object
+        return JSON.parseIfValid(bytes, limit: bytes.count)?.object
     }
 
     /// The fields that have to be written before the object is of use to those who have `vault`.

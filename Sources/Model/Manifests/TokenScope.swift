@@ -34,7 +34,7 @@ package struct TokenScope: Equatable, Sendable {
 
     /// `nil` for a token that was taken back, or that this release cannot read.
     package init?(_ record: ObjectRecord) {
-        let body = Body((try? JSON.parse(record.body)) ?? .null)
+        let body = Body(JSON.parseIfValid(record.body) ?? .null)
         let limits = body[.limited].map { Body($0) }
         guard let name = body[.name]?.string, let tenant = body[.tenant]?.string,
             let role = Role(tokenWord: (limits ?? body).text(.role))

@@ -149,6 +149,8 @@ extension JobSpec {
     package var hasLaterPatterns: Bool {
         var patterns = flow.parameters.values.map(\.pattern)
         if case .http(let request) = task { patterns.append(request.expectedBody) }
-        return patterns.contains { $0.flatMap { try? BytePattern($0) }?.hasLaterSigns == true }
+        return patterns.contains {
+            $0.flatMap { text in ifValid { try BytePattern(text) } }?.hasLaterSigns == true
+        }
     }
 }

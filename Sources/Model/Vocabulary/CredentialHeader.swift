@@ -12,7 +12,7 @@ package enum CredentialHeader {
     /// Those of a job's `spec` whose values are written out, by name.
     package static func inClear(in spec: Value) -> [(name: String, value: String)] {
         (spec["http"]?.pairs("headers") ?? []).filter { name, value in
-            isOne(name) && !value.isEmpty && (try? TaskTemplate(value))?.isPlain == true
+            isOne(name) && !value.isEmpty && ifValid { try TaskTemplate(value) }?.isPlain == true
         }
     }
 }

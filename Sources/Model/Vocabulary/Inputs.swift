@@ -77,7 +77,7 @@ package struct JobParameter: Hashable, Sendable {
             return "one of \(choices.joined(separator: ", "))"
         }
         guard let pattern,
-            (try? BytePattern("^(\(pattern))$"))?.isFound(in: Array(value.utf8)) != true
+            ifValid({ try BytePattern("^(\(pattern))$") })?.isFound(in: Array(value.utf8)) != true
         else { return nil }
         return "something that matches \(pattern)"
     }
@@ -122,21 +122,25 @@ extension JobSpec {
         }
         return texts.sorted { $0.key < $1.key }.flatMap { field, texts -> [FieldTemplate] in
             let more = field == "message" ? MessageTask.names : []
-            return texts.compactMap { try? TaskTemplate($0 ?? "", knowing: more) }
-                .map { FieldTemplate(field: field, template: $0) }
+            return texts.compactMap { text in
+                ifValid { try TaskTemplate(text ?? "", knowing: more) }
+            }
+            .map { FieldTemplate(field: field, template: $0) }
         }
     }
 
     /// The inputs that its templates and its `shards` ask for.
     package var inputNames: Set<String> {
-        let shards = (try? TaskTemplate(flow.shards?.text ?? ""))?.inputs ?? []
+        let shards = ifValid { try TaskTemplate(flow.shards?.text ?? "") }?.inputs ?? []
         return Set(inputTemplates.flatMap(\.template.inputs) + shards)
     }
 
     /// Whether any template of it has a `{{json.NAME}}`, which release 0.2.0 cannot fill.
     package var hasJSONNames: Bool {
         inputTemplates.contains(where: \.template.hasJSONNames)
-            || task.loginTexts.contains { (try? TaskTemplate($0 ?? ""))?.hasJSONNames == true }
+            || task.loginTexts.contains { text in
+                ifValid { try TaskTemplate(text ?? "") }?.hasJSONNames == true
+            }
     }
 
     /// Whether the job itself gives the input `name` the empty text, or offers that as a choice.

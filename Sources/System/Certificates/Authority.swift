@@ -17,8 +17,8 @@ package struct Authority: Sendable {
     /// The one of `certificates` that `key` belongs to.
     package init(among certificates: [Certificate], key: PrivateKey) throws(CertificateError) {
         guard
-            let own = certificates.first(where: {
-                (try? Credentials(chain: $0.pem, key: key)) != nil
+            let own = certificates.first(where: { certificate in
+                ifValid { try Credentials(chain: certificate.pem, key: key) } != nil
             })
         else {
             throw CertificateError(description: "the key belongs to none of the authorities")

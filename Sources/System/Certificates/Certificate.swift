@@ -44,14 +44,16 @@ package struct Certificate: Equatable, Sendable {
 
     /// Whether a client that dials `host`, a name or an address, finds it here; RFC 6125.
     package func names(_ host: String) -> Bool {
-        guard let handle = try? Self.open(pem) else { return false }
+        guard let handle = ifValid({ try Self.open(pem) }) else { return false }
         defer { withExtendedLifetime(handle) {} }
         return unsafe gnutls_x509_crt_check_hostname(handle.pointer, host) != 0
     }
 
     /// Whether it says that `authority` has issued it; the signature is for clients to check.
     package func isIssued(by authority: Certificate) -> Bool {
-        guard let own = try? Self.open(pem), let issuer = try? Self.open(authority.pem) else {
+        guard let own = ifValid({ try Self.open(pem) }),
+            let issuer = ifValid({ try Self.open(authority.pem) })
+        else {
             return false
         }
         defer { withExtendedLifetime((own, issuer)) {} }

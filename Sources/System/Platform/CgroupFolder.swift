@@ -2,6 +2,7 @@
 
 internal import CLinux
 internal import Glibc
+internal import Vocabulary
 
 /// One group, a folder of the kernel's; every process in it and below it belongs to the run.
 ///
@@ -38,7 +39,9 @@ package struct CgroupFolder: Equatable, Sendable {
     /// Sends KILL to all processes at once, those included that are being started.
     package func kill() {
         // Linux 5.14. Before that each by itself; the caller asks again until nobody is left.
-        guard (try? Self.write("1", to: path + "/cgroup.kill")) == nil else { return }
+        guard ifSuccessful({ try Self.write("1", to: path + "/cgroup.kill") }) == nil else {
+            return
+        }
         ProcessTree.signal(.kill, members)
     }
 
@@ -57,7 +60,7 @@ package struct CgroupFolder: Equatable, Sendable {
     /// The members of it and of the groups below.
     package var processIDs: [Int32] {
         folders.flatMap { folder in
-            let bytes = (try? FileStore.read(folder + "/cgroup.procs")) ?? []
+            let bytes = FileStore.kernelFile(folder + "/cgroup.procs") ?? []
             return bytes.split(separator: 0x0A).compactMap {
                 Int32(String(decoding: $0, as: UTF8.self))
             }
@@ -85,7 +88,7 @@ package struct CgroupFolder: Equatable, Sendable {
 
     /// The number behind `key` in a file of lines such as `populated 1`.
     static func number(of key: String, in path: String) -> Int? {
-        guard let bytes = try? FileStore.read(path, limit: 65_536) else { return nil }
+        guard let bytes = FileStore.kernelFile(path, limit: 65_536) else { return nil }
         for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") {
             let words = line.split(separator: " ")
             if words.count == 2, words[0] == key { return Int(words[1]) }

@@ -46,7 +46,7 @@ package struct CgroupRoot: Equatable, Sendable {
         home = company == .alone ? try Self.vacate(own) : own
         path = own == "/" ? "/" + name : "\(own)/\(name)"
         try Self.prepare(path, below: own)
-        let bytes = (try? FileStore.read(path + "/cgroup.subtree_control", limit: 4_096)) ?? []
+        let bytes = FileStore.kernelFile(path + "/cgroup.subtree_control", limit: 4_096) ?? []
         let enabled = String(decoding: bytes, as: UTF8.self).split { $0.isWhitespace }
         hasMemory = enabled.contains("memory")
         hasProcesses = enabled.contains("pids")
@@ -66,7 +66,9 @@ package struct CgroupRoot: Equatable, Sendable {
 
     private static func enableControllers(below folder: String) {
         for controller in ["memory", "pids"] {
-            try? CgroupFolder.write("+" + controller, to: folder + "/cgroup.subtree_control")
+            bestEffort {
+                try CgroupFolder.write("+" + controller, to: folder + "/cgroup.subtree_control")
+            }
         }
     }
 
@@ -86,13 +88,13 @@ package struct CgroupRoot: Equatable, Sendable {
         let isRoot = unsafe access(own + "/cgroup.type", F_OK) != 0
         if !isRoot, isForThreads(path) {
             // Releases up to 0.1.0 turned this on, and the group outlives them.
-            try? CgroupFolder.write("-pids", to: own + "/cgroup.subtree_control")
+            bestEffort { try CgroupFolder.write("-pids", to: own + "/cgroup.subtree_control") }
         }
         for folder in isRoot ? [own, path] : [path] { enableControllers(below: folder) }
     }
 
     private static func isForThreads(_ path: String) -> Bool {
-        let bytes = (try? FileStore.read(path + "/cgroup.type", limit: 64)) ?? []
+        let bytes = FileStore.kernelFile(path + "/cgroup.type", limit: 64) ?? []
         return String(decoding: bytes, as: UTF8.self).hasPrefix("domain invalid")
     }
 
@@ -152,7 +154,7 @@ package struct CgroupRoot: Equatable, Sendable {
                 // Half a task is no task.
                 try CgroupFolder.write("1", to: folder.path + "/memory.oom.group")
                 // Absent where there is no swap.
-                try? CgroupFolder.write("0", to: folder.path + "/memory.swap.max")
+                bestEffort { try CgroupFolder.write("0", to: folder.path + "/memory.swap.max") }
             }
             if hasProcesses, let processes = limits.processes {
                 try CgroupFolder.write("\(processes)", to: folder.path + "/pids.max")
@@ -172,7 +174,7 @@ package struct CgroupRoot: Equatable, Sendable {
             let members = folder.processIDs
             guard !members.isEmpty else { break }
             for member in members {
-                try? CgroupFolder.write("\(member)", to: home + "/cgroup.procs")
+                bestEffort { try CgroupFolder.write("\(member)", to: home + "/cgroup.procs") }
             }
         }
         folder.remove()

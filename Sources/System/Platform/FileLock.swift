@@ -65,7 +65,7 @@ package final class FileLock {
     private func listedHolder() -> (processID: Int32, state: String)? {
         var status = stat()
         guard unsafe fstat(descriptor, &status) == 0,
-            let bytes = try? FileStore.read("/proc/locks")
+            let bytes = FileStore.kernelFile("/proc/locks")
         else { return nil }
         for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") {
             // `1: FLOCK ADVISORY WRITE 4711 fe:00:1234 0 EOF`; a waiter has `->` after the number.
@@ -79,7 +79,7 @@ package final class FileLock {
     }
 
     private static func state(of processID: Int32) -> String {
-        guard let bytes = try? FileStore.read("/proc/\(processID)/stat") else { return "?" }
+        guard let bytes = FileStore.kernelFile("/proc/\(processID)/stat") else { return "?" }
         // The name in parentheses may hold anything, so the state is looked for behind it.
         let text = String(decoding: bytes, as: UTF8.self)
         return text.split(separator: ")").last?.split(separator: " ").first.map(String.init) ?? "?"

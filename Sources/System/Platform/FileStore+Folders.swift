@@ -2,6 +2,7 @@
 
 internal import CLinux
 internal import Glibc
+internal import Vocabulary
 
 extension FileStore {
     /// The names in the folder at `path` in order, without `.` and `..`; `nil` if it is no folder.
@@ -47,6 +48,9 @@ extension FileStore {
             throw .last(while: "remove \(path)")
         }
     }
+
+    /// Removes a file that does no harm if it stays.
+    package static func discard(_ path: String) { bestEffort { try remove(path) } }
 
     /// The absolute path of a file, without links; `nil` if it is not there.
     package static func realPath(_ path: String) -> String? {

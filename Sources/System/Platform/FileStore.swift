@@ -2,6 +2,7 @@
 
 internal import CLinux
 internal import Glibc
+internal import Vocabulary
 
 /// Reads and replaces small files.
 package enum FileStore {
@@ -29,6 +30,21 @@ package enum FileStore {
             }
             bytes += buffer[..<count]
         }
+    }
+
+    /// Like ``read(_:limit:)``, but `nil` if there is no such file; any other failure is thrown.
+    package static func readIfPresent(_ path: String) throws(SystemError) -> [UInt8]? {
+        do throws(SystemError) { return try read(path) } catch {
+            guard error.code == ENOENT || error.code == ENOTDIR else { throw error }
+            return nil
+        }
+    }
+
+    /// A file of `/proc` or of a cgroup; `nil` if the kernel does not show it.
+    ///
+    /// Processes and groups vanish at any moment, and those of other users may be hidden.
+    static func kernelFile(_ path: String, limit: Int = 16 << 20) -> [UInt8]? {
+        ifSuccessful { try read(path, limit: limit) }
     }
 
     /// The first bytes of the file at `path`, at most `limit`.

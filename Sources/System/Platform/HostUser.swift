@@ -1,6 +1,7 @@
 // The users of this host, as its name service knows them.
 
 internal import Glibc
+internal import Vocabulary
 
 /// A user with everything that becoming one takes.
 package struct HostUser: Equatable, Sendable {
@@ -36,8 +37,10 @@ extension HostUser {
     /// The user of this process; one that has no name is called by its number.
     package static var own: Self {
         let id = ownID
-        let found = try? unsafe lookUp("user \(id)") { unsafe getpwuid_r(id, $0, $1, $2, $3) }
-        if let user = found.flatMap({ $0 }) { return user }
+        let found = ifSuccessful {
+            try unsafe lookUp("user \(id)") { unsafe getpwuid_r(id, $0, $1, $2, $3) }
+        }
+        if let user = found { return user }
         let group = getegid()
         return Self(
             name: "\(id)",

@@ -2,6 +2,7 @@
 
 internal import Glibc
 internal import Synchronization
+internal import Vocabulary
 
 /// A connection that carries lines, on the thread of a loop.
 ///
@@ -151,7 +152,7 @@ package final class LineChannel: Sendable {
     }
 
     private func block() {
-        guard let watch = try? WriteWatch(of: socket) else { return end() }
+        guard let watch = ifSuccessful({ try WriteWatch(of: socket) }) else { return end() }
         state.withLock { state in
             // Only once half is sent, or the rest would be moved for every socketful.
             if state.sent >= state.unsent.count / 2 {

@@ -2,6 +2,7 @@
 
 internal import CLinux
 internal import Glibc
+internal import Vocabulary
 
 extension OpenFolder {
     /// A folder that is being emptied.
@@ -70,7 +71,7 @@ extension OpenFolder {
 
     private func forceOpen(_ name: Name, shownAs shown: String) -> OpenFolder? {
         unsafe fchmodat(descriptor, name, 0o700, AT_SYMLINK_NOFOLLOW)
-        return try? OpenFolder(name, in: descriptor, shownAs: shown)
+        return ifSuccessful { try OpenFolder(name, in: descriptor, shownAs: shown) }
     }
 
     /// If this folder was moved meanwhile, `..` is one that is not to be touched.

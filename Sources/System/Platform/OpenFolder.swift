@@ -2,6 +2,7 @@
 
 internal import CLinux
 internal import Glibc
+internal import Vocabulary
 
 /// A folder that is held open, so that no step in it follows a link.
 package final class OpenFolder {
@@ -62,7 +63,10 @@ package final class OpenFolder {
         mode: UInt32
     ) throws(SystemError) {
         if let first = folders.first {
-            let next = if let found = try? folder(first) { found } else { try makeFolder(first) }
+            let next =
+                if let found = ifSuccessful({ try folder(first) }) { found } else {
+                    try makeFolder(first)
+                }
             return try next.write(bytes, to: name, below: folders.dropFirst(), mode: mode)
         }
         let shown = "\(path)/\(name)"

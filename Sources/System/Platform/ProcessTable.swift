@@ -90,7 +90,7 @@ package enum ProcessTable {
 
     /// The variable called `name` with which `processID` was started.
     package static func variable(_ name: String, of processID: Int32) -> String? {
-        guard let bytes = try? FileStore.read("/proc/\(processID)/environ", limit: 4 << 20) else {
+        guard let bytes = FileStore.kernelFile("/proc/\(processID)/environ", limit: 4 << 20) else {
             return nil
         }
         let start = Array("\(name)=".utf8)
@@ -100,7 +100,7 @@ package enum ProcessTable {
 
     /// Whether `processID` was started with `variable`, such as `A=b`, in its environment.
     package static func isMarked(_ processID: Int32, with variable: String) -> Bool {
-        guard let bytes = try? FileStore.read("/proc/\(processID)/environ", limit: 4 << 20) else {
+        guard let bytes = FileStore.kernelFile("/proc/\(processID)/environ", limit: 4 << 20) else {
             return false
         }
         return bytes.split(separator: 0).contains { $0.elementsEqual(variable.utf8) }

@@ -1,6 +1,7 @@
 // Where the time zone database is.
 
 internal import Glibc
+internal import Vocabulary
 
 /// Reads TZif files of the system's time zone database.
 package enum ZoneInfoFiles {
@@ -28,13 +29,15 @@ package enum ZoneInfoFiles {
     }
 
     private static func file(named name: String) -> [UInt8]? {
-        let bytes = try? FileStore.read("\(folder)/\(name)", limit: 1 << 20)
+        let bytes = ifSuccessful { try FileStore.read("\(folder)/\(name)", limit: 1 << 20) }
         return bytes.flatMap { $0.starts(with: "TZif".utf8) ? $0 : nil }
     }
 
     /// What an old name stands for: a line such as `L America/Los_Angeles US/Pacific`; zic(8).
     private static func target(of name: String) -> String? {
-        guard let bytes = try? FileStore.read("\(folder)/tzdata.zi", limit: 4 << 20) else {
+        guard
+            let bytes = ifSuccessful({ try FileStore.read("\(folder)/tzdata.zi", limit: 4 << 20) })
+        else {
             return nil
         }
         return target(of: name, in: bytes)
@@ -52,7 +55,11 @@ package enum ZoneInfoFiles {
 
     /// The release of the database, such as `2025b`, or `unknown`.
     package static var version: String {
-        guard let bytes = try? FileStore.beginning(of: "\(folder)/tzdata.zi", limit: 64) else {
+        guard
+            let bytes = ifSuccessful({
+                try FileStore.beginning(of: "\(folder)/tzdata.zi", limit: 64)
+            })
+        else {
             return "unknown"
         }
         let line = bytes.prefix { $0 != 0x0A }

@@ -130,7 +130,7 @@ enum ForeignImport {
         let wishes = try wishes(kind, session)
         var files = UnitFiles()
         if path != "-" {
-            files.text = { try? SavedText.read(disk.read($0)) }
+            files.text = { path in ifSuccessful { try SavedText.read(disk.read(path)) } }
             files.names = { disk.names(in: $0) ?? (disk.isFolder($0) ? nil : []) }
         }
         // An instance has no file of its own.

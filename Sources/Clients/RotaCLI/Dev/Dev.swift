@@ -133,8 +133,8 @@ struct Dev: Sendable {
 
     private static func isFree(_ port: Int) -> Bool {
         guard let address = SocketAddress("\(DevPlan.host):\(port)") else { return false }
-        return (try? Socket.listener(at: address)) != nil
-            && (try? Socket.datagrams(at: address)) != nil
+        return ifSuccessful { try Socket.listener(at: address) } != nil
+            && ifSuccessful { try Socket.datagrams(at: address) } != nil
     }
 
     private func listenForAlerts() throws(Failure) -> HTTPServer {
@@ -207,7 +207,12 @@ struct Dev: Sendable {
     private func stop() async {
         session.note("Stopping; Ctrl-C once more does not wait.")
         // Only its node ends a runner, with the runs that it has.
-        try? await members.start(await members.dead.filter { !$0.isMaster }, within: .seconds(10))
+        await bestEffort {
+            try await members.start(
+                await members.dead.filter { !$0.isMaster },
+                within: .seconds(10)
+            )
+        }
         await members.stop(plan.nodes)
         await members.stop([plan.master])
         session.note("Stopped. Jobs and runs are kept in \(plan.folder)")

@@ -30,7 +30,7 @@ struct DevCluster {
         guard !FileStore.exists(path) else { return }
         let program = try DevMembers.path(of: plan.master.program, in: world)
         let line = ([program] + words).map(\.shellQuoted).joined(separator: " ")
-        let printed = (try? Terminal.output(of: line + " 2>/dev/null")) ?? []
+        let printed = ifSuccessful { try Terminal.output(of: line + " 2>/dev/null") } ?? []
         guard !printed.isEmpty else { throw Failure(.failed, "\(path) cannot be made", next: line) }
         try Failure.reading { () throws(SystemError) in try FileStore.replace(path, with: printed) }
     }

@@ -26,10 +26,11 @@ final class DevMark: Sendable {
     init(in world: World) throws(Failure) {
         let places = Self.places(in: world)
         let usable = places.first { folder in
-            try? FileStore.makePrivateFolder(folder)
-            return (try? FileLock(path: Self.lockFile(in: folder))) != nil
+            bestEffort { try FileStore.makePrivateFolder(folder) }
+            return ifSuccessful { try FileLock(path: Self.lockFile(in: folder)) } != nil
         }
-        guard let usable, let lock = try? FileLock(path: Self.lockFile(in: usable)) else {
+        guard let usable, let lock = ifSuccessful({ try FileLock(path: Self.lockFile(in: usable)) })
+        else {
             throw Failure(
                 .failed,
                 "The folder \(places[0]) cannot be written to",
@@ -38,7 +39,7 @@ final class DevMark: Sendable {
         }
         folder = usable
         // Whoever only looks holds the lock for a moment too.
-        guard (try? lock.lock(within: .milliseconds(200))) == true else {
+        guard ifSuccessful({ try lock.lock(within: .milliseconds(200)) }) == true else {
             throw Failure(
                 .conflict,
                 "rota dev runs already"
@@ -47,7 +48,7 @@ final class DevMark: Sendable {
             )
         }
         self.lock = Mutex(lock)
-        try? FileStore.remove(Self.contextFile(in: folder))
+        FileStore.discard(Self.contextFile(in: folder))
     }
 
     /// Lets other commands go to `context`.
@@ -59,10 +60,11 @@ final class DevMark: Sendable {
 
     /// That of this user's `rota dev`, if one runs.
     static func context(in world: World) -> ClusterContext? {
-        let folder = places(in: world).first {
-            (try? FileLock.isHeld(path: lockFile(in: $0))) == true
+        let folder = places(in: world).first { folder in
+            ifSuccessful { try FileLock.isHeld(path: lockFile(in: folder)) } == true
         }
-        guard let folder, let bytes = try? FileStore.read(contextFile(in: folder)) else {
+        guard let folder, let bytes = ifAvailable({ try FileStore.read(contextFile(in: folder)) })
+        else {
             return nil
         }
         return ContextFile(bytes)?.contexts[contextName]

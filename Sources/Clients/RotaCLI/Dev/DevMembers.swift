@@ -110,7 +110,7 @@ actor DevMembers {
     private func note(_ exit: ChildExit, of member: DevPlan.Member) {
         children.removeValue(forKey: member.name)?.release()
         // The number may go to another process.
-        try? FileStore.remove(plan.processFile(of: member))
+        FileStore.discard(plan.processFile(of: member))
         guard !ending.contains(member.name) else { return }
         dead.append(member)
         deaths.post(Death(member: member, exit: exit))
@@ -124,12 +124,14 @@ actor DevMembers {
             body: [],
             timeout: .seconds(2)
         )
-        return (try? await world.transport.send(call))?.status == 200
+        return await ifSuccessful { try await world.transport.send(call) }?.status == 200
     }
 
     private func failure(of member: DevPlan.Member) -> Failure {
         let path = plan.logFile(of: member)
-        let lines = ((try? FileStore.read(path)) ?? []).split(separator: UInt8(ascii: "\n"))
+        let lines = (ifAvailable { try FileStore.read(path) } ?? []).split(
+            separator: UInt8(ascii: "\n")
+        )
         return Failure(
             .failed,
             "\(member.name) has not become ready",

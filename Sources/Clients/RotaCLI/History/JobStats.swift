@@ -21,7 +21,9 @@ enum JobStats {
         var facts = facts(stats.content)
         // A deleted job has no audience, and the token of an app is not told it.
         if session.settings.format.isForPeople,
-            let audience = try? await session.api.get(Endpoints.audience(name))
+            let audience = await ifAvailable({
+                try await session.api.get(Endpoints.audience(name))
+            })
         {
             facts.add("if it fails", words(for: audience.items))
         }

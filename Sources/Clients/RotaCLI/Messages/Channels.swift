@@ -94,7 +94,8 @@ enum Channels {
     /// Names the channels that do not take messages; the list is of use without that.
     fileprivate static func warnOfTroubles(_ session: Session) async {
         guard session.settings.format == .table else { return }
-        let incidents = (try? await session.api.list(Endpoints.incidents())) ?? []
+        let incidents =
+            await ifAvailable { try await session.api.list(Endpoints.incidents()) } ?? []
         for incident in incidents where incident.kind == Word(.channelTrouble) {
             session.warn(
                 "\(incident.reason.plain). Try: rota channel test \(incident.subject.plain)"
@@ -114,7 +115,7 @@ enum Channels {
         }
         guard try await session.api.objects(of: .policy).isEmpty else { return nil }
         let offer = "Tell \(name) whenever work is not done"
-        guard (try? session.confirm(offer)) != nil else {
+        guard ifSuccessful({ try session.confirm(offer) }) != nil else {
             session.note("No policy sends alerts there. For one: the same with --yes")
             return nil
         }

@@ -103,7 +103,9 @@ enum Silences {
         )
         guard jobs.isEmpty else { return true }
         // Not every token sees the nodes, and an incident may outlast what it is of.
-        let nodes = (try? await session.api.list(Endpoints.nodes()).map(\.name.text)) ?? []
+        let nodes =
+            await ifAvailable { try await session.api.list(Endpoints.nodes()).map(\.name.text) }
+            ?? []
         let troubled = try await session.api.list(Endpoints.incidents()).map(\.subject)
         return (nodes + troubled).contains { $0.fits(subject) }
     }

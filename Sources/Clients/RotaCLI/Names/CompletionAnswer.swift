@@ -18,7 +18,9 @@ enum CompletionAnswer {
             return []
         }
         var found: [CompletionWord] = []
-        if let wanted { found = (try? await names(of: wanted, after: words, world)) ?? [] }
+        if let wanted {
+            found = await ifAvailable { try await names(of: wanted, after: words, world) } ?? []
+        }
         var seen: Set<String> = [""]
         found.removeAll { !seen.insert($0.word).inserted }
         let completion = RotaTable.table.complete(words) { _ in found }
@@ -38,7 +40,9 @@ enum CompletionAnswer {
             return words.dropLast().last == "=" ? [] : patch.keys
         }
         guard let noun = Noun(.names(of: kind)),
-            case .run(let plain)? = try? RotaTable.table.parse(["status"] + place(in: words))
+            case .run(let plain)? = ifValid({
+                try RotaTable.table.parse(["status"] + place(in: words))
+            })
         else { return [] }
         // Whoever has a context that is wrong, and so no session, needs another one.
         guard noun != .context else { return try Contexts.names(in: world) }

@@ -34,7 +34,7 @@ package enum RunChoice: CaseIterable, Sendable {
             runs = [failure]
         }
         guard let run = runs.first else {
-            if (try? await session.job(word))?.spec.read().timers != nil {
+            if await ifAvailable({ try await session.job(word) })?.spec.read().timers != nil {
                 throw Failure(
                     .notFound,
                     "The runs of job/\(word.plain) belong to its timers. Give the id of one",

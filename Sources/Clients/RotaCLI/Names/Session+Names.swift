@@ -60,7 +60,10 @@ extension Session {
             let name = Self.withoutPrefix(given.word, of: noun) ?? given.word
             guard words.count == 1 || said.contains(name.lowercased()) else { continue }
             let alike = String(name.prefix(3))
-            guard let names = try? await noun.names(with: alike, limit: PageLimits.items, self),
+            guard
+                let names = await ifAvailable({
+                    try await noun.names(with: alike, limit: PageLimits.items, self)
+                }),
                 !names.contains(where: { $0.word == name })
             else { continue }
             if let near = name.nearest(among: names.map(\.word)) {

@@ -36,7 +36,9 @@ struct ObjectDraft {
     init(keptFor name: String, of kind: ManifestKind, _ session: Session) throws(Failure) {
         self.init(kind, name, base: .null, session)
         guard session.world.files.mode(of: path) != nil,
-            let kept = (try? session.world.files.read(basePath)).flatMap({ Wire.value($0) }),
+            let kept = ifSuccessful({ try session.world.files.read(basePath) }).flatMap({
+                Wire.value($0)
+            }),
             kept["name"]?.string == name, kept["cluster"]?.string == session.settings.cluster.key,
             let base = kept["base"]
         else {
@@ -92,7 +94,7 @@ struct ObjectDraft {
     /// ``checkDecided()``. A text that cannot be read is left for the editor.
     mutating func takeOver(_ object: AnyObjectView) throws(Failure) {
         let theirs = object.spec
-        guard theirs != base, let mine = try? spec() else { return }
+        guard theirs != base, let mine = ifSuccessful({ try spec() }) else { return }
         var merge = SpecMerge()
         let merged = merge.merge(base: base, mine: mine, theirs: theirs) ?? .null
         let author = object.head.author.isEmpty ? "somebody" : object.head.author.plain
@@ -123,14 +125,14 @@ struct ObjectDraft {
     }
 
     func remove() {
-        try? session.world.files.remove(path)
-        try? session.world.files.remove(basePath)
+        bestEffort { try session.world.files.remove(path) }
+        bestEffort { try session.world.files.remove(basePath) }
     }
 
     private var undecided: [String] {
         let bytes = (try? session.world.files.read(path)) ?? []
         // What is no text has been refused by `spec()` before anybody asks.
-        let lines = (try? SavedText.lines(of: bytes)) ?? []
+        let lines = ifValid { try SavedText.lines(of: bytes) } ?? []
         // An indented line below the opening comments is part of a script.
         let opening = lines.prefix { $0.trimmed.isEmpty || $0.trimmed.hasPrefix("#") }
         return (opening.map { String($0.trimmed) } + lines[opening.endIndex...].map { String($0) })

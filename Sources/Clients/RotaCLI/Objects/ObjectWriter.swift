@@ -96,7 +96,8 @@ struct ManifestWriter: ObjectWriter {
         change.answer.content.noteWarnings(session)
         // The change is made, also if it cannot be shown.
         let saved =
-            session.settings.format.isForPeople ? nil : try? await session.object(kind, name)
+            await session.settings.format.isForPeople
+            ? nil : ifAvailable { try await session.object(kind, name) }
         return Changed(answer: saved ?? Written(reading: .null), revision: change.revision)
     }
 }

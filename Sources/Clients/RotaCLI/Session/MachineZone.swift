@@ -46,8 +46,8 @@ package enum MachineZone: Equatable, Sendable {
 
     private static func systemSetting(_ world: World) -> String? {
         if let target = world.files.link(at: link) { return target }
-        guard let bytes = try? world.files.read("/etc/timezone") else { return nil }
-        return try? SavedText.oneLine(bytes)
+        guard let bytes = ifAvailable({ try world.files.read("/etc/timezone") }) else { return nil }
+        return ifValid { try SavedText.oneLine(bytes) }
     }
 
     /// What stands behind the database's folder in a path; other texts as they are.

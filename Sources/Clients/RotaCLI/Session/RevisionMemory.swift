@@ -21,7 +21,7 @@ package struct RevisionMemory: Sendable {
         self.world = world
         path = world.folders.state + "/revisions.json"
         key = settings.cluster.key
-        let token = (try? settings.token.get()) ?? ""
+        let token = ifAvailable { try settings.token.get() } ?? ""
         mark = .integer(Int64(StableHash.of(token) % 65_536))
     }
 
@@ -38,18 +38,18 @@ package struct RevisionMemory: Sendable {
             "revision": .string(revision), "at": .string(world.clock.now.description),
             "token": mark,
         ]
-        try? world.files.write(path, Wire.bytes(.object(entries)), mode: 0o600)
+        bestEffort { try world.files.write(path, Wire.bytes(.object(entries)), mode: 0o600) }
     }
 
     /// Forgets those of all tenants at `url`, where another cluster may answer from now on.
     func forget(at url: String) {
         let kept = entries().filter { !$0.key.hasSuffix("@" + url) }
-        try? world.files.write(path, Wire.bytes(.object(kept)), mode: 0o600)
+        bestEffort { try world.files.write(path, Wire.bytes(.object(kept)), mode: 0o600) }
     }
 
     /// What is young enough to matter.
     private func entries() -> [String: Value] {
-        guard let bytes = try? world.files.read(path),
+        guard let bytes = ifAvailable({ try world.files.read(path) }),
             let members = Wire.value(bytes)?.object
         else { return [:] }
         let now = world.clock.now

@@ -10,7 +10,7 @@ extension Session {
     /// With `--yes`, and for whoever may not list them, the request itself finds that out.
     func demand(_ noun: Noun, called name: String) async throws(Failure) {
         guard !invocation.has(RotaTable.confirmed),
-            let names = try? await noun.names(with: name, self),
+            let names = await ifSuccessful({ try await noun.names(with: name, self) }),
             !names.contains(where: { $0.word == name })
         else { return }
         throw noun.missing(name)

@@ -204,7 +204,9 @@ extension World {
             if part.isEmpty { break }
             line += part
         }
-        let answer = ((try? SavedText.read(line)) ?? "").lowercased().filter { $0.isLetter }
+        let answer = (ifValid { try SavedText.read(line) } ?? "").lowercased().filter {
+            $0.isLetter
+        }
         guard answer == "y" || answer == "yes" else {
             throw Failure(.refused, "Nothing was done")
         }

@@ -65,7 +65,7 @@ package struct Settings: Sendable {
     func otherCluster(than context: ClusterContext, in world: World) -> String? {
         guard world.variable("ROTA_CONTEXT") != DevMark.contextName else { return nil }
         if let url = world.variable("ROTA_URL") { return url.withoutCredentials }
-        let file = (try? ContextFile.usable(in: world)) ?? ContextFile()
+        let file = ifAvailable { try ContextFile.usable(in: world) } ?? ContextFile()
         let name = world.variable("ROTA_CONTEXT") ?? file.current
         guard name.flatMap({ file.contexts[$0] }) != context else { return nil }
         return name.map { "context \($0)" } ?? ClusterContext.standard.urls[0]
@@ -127,7 +127,8 @@ package struct Settings: Sendable {
 
     private static func authority(in path: String, _ world: World) throws(Failure) -> String {
         let bytes = try world.input(path)
-        guard let text = try? SavedText.read(bytes), text.contains("-BEGIN CERTIFICATE-"),
+        guard let text = ifValid({ try SavedText.read(bytes) }),
+            text.contains("-BEGIN CERTIFICATE-"),
             !text.contains("PRIVATE KEY-")
         else {
             throw Failure(

@@ -19,7 +19,7 @@ extension World {
             // The one beside this program is of the same release.
             let path = OwnProgram.sibling(program) ?? program
             let line = ([path] + words).map(\.shellQuoted).joined(separator: " ")
-            return (try? Terminal.output(of: line + " 2>/dev/null")) ?? []
+            return ifAvailable { try Terminal.output(of: line + " 2>/dev/null") } ?? []
         }
         world.devCluster = { [world] in DevMark.context(in: world) }
         return world
@@ -54,7 +54,9 @@ private struct DiskFiles: CommandFiles {
 
     func realFolder(ofRegular path: String) -> String? {
         guard let real = FileStore.realPath(path),
-            let attributes = try? FileManager.default.attributesOfItem(atPath: real),
+            let attributes = ifSuccessful({
+                try FileManager.default.attributesOfItem(atPath: real)
+            }),
             attributes[.type] as? FileAttributeType == .typeRegular
         else { return nil }
         return FileStore.realPath(
@@ -79,7 +81,7 @@ private struct DiskFiles: CommandFiles {
     }
 
     func link(at path: String) -> String? {
-        try? FileManager.default.destinationOfSymbolicLink(atPath: path)
+        ifSuccessful { try FileManager.default.destinationOfSymbolicLink(atPath: path) }
     }
 
     func zone(named name: String) -> [UInt8]? { ZoneInfoFiles.bytes(named: name) }
@@ -91,7 +93,7 @@ private struct MachineUsers: CommandUsers {
 
     func isUser(_ name: String) -> Bool {
         // A name service that does not answer knows nobody.
-        ((try? HostUser.named(name)) ?? nil) != nil
+        ifSuccessful { try HostUser.named(name) } != nil
     }
 }
 

@@ -12,7 +12,7 @@ package enum Wire {
     /// The JSON value of `bytes`, or `nil` if they are none.
     package static func value(_ bytes: [UInt8]) -> Value? {
         // A page has one item at least, and a job with its changes can be larger than a request.
-        try? JSON.parse(bytes, limit: byteLimit)
+        JSON.parseIfValid(bytes, limit: byteLimit)
     }
 
     package static func bytes(_ value: Value) -> [UInt8] {
@@ -37,7 +37,7 @@ package enum Wire {
 
     /// The JSON value of text that stands for a member's value; `nil` if it is none.
     package static func value(_ text: String, as place: TextFields.Place) -> Value? {
-        try? JSON.parse(Array(text.utf8), texts: .ofManifests, as: place)
+        ifValid { try JSON.parse(Array(text.utf8), texts: .ofManifests, as: place) }
     }
 
     /// The documents of a manifest: JSON if it begins like it, YAML otherwise.
@@ -84,7 +84,7 @@ package enum Wire {
         do throws(DocumentError) {
             return [try JSON.parse(text, limit: byteLimit, texts: .ofManifests)]
         } catch {
-            if let documents = try? yamlDocuments(text) { return documents }
+            if let documents = ifValid({ try yamlDocuments(text) }) { return documents }
             throw error
         }
     }

@@ -49,7 +49,7 @@ enum Timers {
             throw .usage("Give either --in, as in --in 30m, or --at")
         }
         if let text = given.text(payload) {
-            guard let value = try? JSON.parse(Array(text.utf8)) else {
+            guard let value = JSON.parseIfValid(Array(text.utf8)) else {
                 throw .usage("--payload is \(text.quoted). Write JSON, as in '{\"order\": 4711}'")
             }
             body.payload = value

@@ -2,6 +2,7 @@
 
 internal import LockLease
 internal import Vocabulary
+internal import Platform
 
 /// Reads the store's feed of events while anybody waits for them, and keeps the newest at hand.
 ///
@@ -60,7 +61,7 @@ actor RunEventFeed {
     private func read() async {
         if let reading { return await reading.value }
         let task = Task {
-            try? await Task.sleep(for: Self.interval)
+            await Task.pause(for: Self.interval)
             await self.readOn()
         }
         reading = task
@@ -71,7 +72,11 @@ actor RunEventFeed {
     private func readOn() async {
         guard let head else { return }
         // A store that is away: those who wait ask again.
-        guard let found = try? await store.events(after: head, limit: Self.keptCommits) else {
+        guard
+            let found = await ifSuccessful({
+                try await store.events(after: head, limit: Self.keptCommits)
+            })
+        else {
             (start, recent) = (nil, [])
             return
         }

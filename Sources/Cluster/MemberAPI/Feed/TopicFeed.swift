@@ -8,6 +8,7 @@ package import LockLease
 internal import Manifests
 internal import Synchronization
 internal import Vocabulary
+internal import Platform
 
 /// What a member's events are read from.
 package struct TopicFeed: Sendable {
@@ -122,7 +123,7 @@ package struct TopicFeed: Sendable {
                     found = try await runs.next(after: behind)
                 } catch {
                     // The store is away; nothing is lost by waiting.
-                    try? await Task.sleep(for: Self.nodeInterval)
+                    await Task.pause(for: Self.nodeInterval)
                     continue
                 }
                 guard let batches = found else {

@@ -138,7 +138,8 @@ package actor LogBody: HTTPBodyStream {
     }
 
     private func isQuiet() async -> Bool {
-        guard let page = try? await reader.read(run, from: offset, limit: 1) else { return false }
+        guard let page = await ifSuccessful({ try await reader.read(run, from: offset, limit: 1) })
+        else { return false }
         return page.end == offset && !page.isComplete
     }
 

@@ -61,7 +61,7 @@ struct LogFinding {
             }
         }
         guard let copy = await copy(of: run) else { return nil }
-        return try? await read(copy.log)
+        return await ifSuccessful { try await read(copy.log) }
     }
 
     /// The node that ran `run`, by gossip, or by the sessions in the store.
@@ -115,12 +115,14 @@ struct LogFinding {
                 origin,
                 tenant: run.name.tenant
             )
-            let page = try? await log.stored(
-                run.id,
-                from: 0,
-                limit: 1,
-                patience: Self.copyPatience
-            )
+            let page = await ifSuccessful {
+                try await log.stored(
+                    run.id,
+                    from: 0,
+                    limit: 1,
+                    patience: Self.copyPatience
+                )
+            }
             guard let page else { continue }
             if page.end > longest?.page.end ?? -1
                 || page.isComplete && page.end == longest?.page.end
@@ -134,18 +136,24 @@ struct LogFinding {
 
     /// What `run` has said of itself; `nil` if its node does not say so within a second.
     func facts(of run: RunRecord) async -> RunFacts? {
-        if let log = try? await holder(of: run) { return try? await log.facts(of: run.id) }
+        if let log = await ifSuccessful({ try await holder(of: run) }) {
+            return await ifAvailable { try await log.facts(of: run.id) }
+        }
         // The node of a restored run may never have been in this cluster.
-        return try? await copy(of: run)?.log.facts(of: run.id)
+        return await ifAvailable { try await copy(of: run)?.log.facts(of: run.id) }
     }
 
     /// What the log of the lost `run` leaves in doubt, by the word of the node that ran it.
     ///
     /// Copies are not asked: they are closed when they are old, too.
     func doubtInLog(of run: RunRecord) async -> UnconfirmedEnd? {
-        guard let log = try? await holder(of: run) else { return .nodeSilent }
+        guard let log = await ifSuccessful({ try await holder(of: run) }) else {
+            return .nodeSilent
+        }
         return await LogClosing.doubt { offset, limit in
-            try? await log.stored(run.id, from: offset, limit: limit, patience: .seconds(1))
+            await ifSuccessful {
+                try await log.stored(run.id, from: offset, limit: limit, patience: .seconds(1))
+            }
         }
     }
 

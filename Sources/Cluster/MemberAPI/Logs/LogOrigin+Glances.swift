@@ -4,6 +4,7 @@ package import API
 internal import Fields
 package import LogSink
 package import Vocabulary
+internal import Platform
 
 /// The last lines of a log.
 package struct LogTail: Sendable {
@@ -53,7 +54,7 @@ extension LogOrigin {
         await withTaskGroup(of: Answer?.self) { group in
             group.addTask { await read() }
             group.addTask {
-                try? await Task.sleep(for: patience)
+                await Task.pause(for: patience)
                 return nil
             }
             defer { group.cancelAll() }

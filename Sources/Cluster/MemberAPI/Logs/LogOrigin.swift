@@ -7,6 +7,7 @@ package import LogSink
 internal import Manifests
 internal import Operations
 package import Vocabulary
+internal import Platform
 
 /// One member as the place where any run's log can be read; masters and nodes are alike.
 package struct LogOrigin: Sendable {
@@ -56,19 +57,24 @@ package struct LogOrigin: Sendable {
     /// closed.
     package func output(of run: RunRecord, limit: Int) async -> String {
         for round in 0...10 {
-            guard let (log, first) = try? await LogFinding(origin: self).find(run),
+            guard
+                let (log, first) = await ifSuccessful({
+                    try await LogFinding(origin: self).find(run)
+                }),
                 first.isComplete || round == 10
             else {
                 guard members().contains(where: { $0.name == run.node && $0.state == .alive })
                 else { break }
-                try? await Task.sleep(for: .milliseconds(50 * round))
+                await Task.pause(for: .milliseconds(50 * round))
                 continue
             }
-            let page = try? await log.read(
-                run.id,
-                from: max(0, first.end - Int64(limit)),
-                limit: 2 * limit
-            )
+            let page = await ifAvailable {
+                try await log.read(
+                    run.id,
+                    from: max(0, first.end - Int64(limit)),
+                    limit: 2 * limit
+                )
+            }
             let bytes = (page?.lines ?? []).filter { $0.line.stream != .note }.flatMap(
                 \.line.printed
             )
@@ -81,8 +87,10 @@ package struct LogOrigin: Sendable {
     /// The last line that `run` has printed; `nil` if there is none, or its node is not there.
     package func lastLine(of run: RunRecord) async -> String? {
         guard members().contains(where: { $0.name == run.node && $0.state == .alive }),
-            let (log, first) = try? await LogFinding(origin: self).find(run),
-            let page = try? await log.read(run.id, from: max(0, first.end - 1_024), limit: 2_048)
+            let (log, first) = await ifAvailable({ try await LogFinding(origin: self).find(run) }),
+            let page = await ifAvailable({
+                try await log.read(run.id, from: max(0, first.end - 1_024), limit: 2_048)
+            })
         else { return nil }
         return page.lines.last { !$0.line.text.isEmpty }.map {
             String(decoding: $0.line.text.prefix(300), as: UTF8.self)

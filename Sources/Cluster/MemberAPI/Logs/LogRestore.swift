@@ -57,7 +57,7 @@ package struct LogRestore: Sendable {
             )
             if answer.status == 200 { return nil }
             if answer.status == 404 { return "release \(node.release) cannot. Update it first" }
-            return (try? JSON.parse(answer.body))?["detail"]?.string ?? "HTTP \(answer.status)"
+            return JSON.parseIfValid(answer.body)?["detail"]?.string ?? "HTTP \(answer.status)"
         } catch {
             return "\(error)"
         }

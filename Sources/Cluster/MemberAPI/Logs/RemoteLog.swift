@@ -76,7 +76,7 @@ struct RemoteLog: LogReader {
         let isPacked = answer.headers.contains { $0.value == LogPage.packedType }
         let page =
             isPacked
-            ? LogPage(packed: answer.body) : (try? JSON.parse(answer.body)).flatMap(LogPage.init)
+            ? LogPage(packed: answer.body) : JSON.parseIfValid(answer.body).flatMap(LogPage.init)
         guard let page, Self.isAnswer(page, from: offset) else {
             throw .unavailable("\(address) answered no page of a log")
         }
@@ -142,7 +142,7 @@ struct RemoteLog: LogReader {
         if let tenant {
             query += "&\(ConnectionShares.relayedTenant)=\(PercentCoding.encode(tenant))"
         }
-        let status = try? await ask(run, query, .seconds(30)).status
+        let status = await ifSuccessful { try await ask(run, query, .seconds(30)).status }
         // Nobody is to ask in a tight loop: the node is away, or the run has printed nothing yet.
         if status != 200 {
             await Task.pause(for: .milliseconds(status == 404 ? 50 : 500))
@@ -155,7 +155,7 @@ struct RemoteLog: LogReader {
         _ patience: Duration
     ) async throws(LogError) -> Value {
         let body = try await answer(of: run, query, patience).body
-        guard let value = try? JSON.parse(body) else {
+        guard let value = JSON.parseIfValid(body) else {
             throw .unavailable("\(address) answered no JSON")
         }
         return value

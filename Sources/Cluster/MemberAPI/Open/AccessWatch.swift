@@ -1,6 +1,7 @@
 // Looks after all open answers of one member.
 
 internal import Synchronization
+internal import Platform
 
 /// Asks once a second whether each token or session that has an open answer still holds.
 ///
@@ -26,7 +27,7 @@ final class AccessWatch: Sendable {
 
     private func watch(_ credential: String) async {
         while true {
-            try? await Task.sleep(for: Self.interval)
+            await Task.pause(for: Self.interval)
             let open = answers.withLock { answers in
                 let open = Array(answers[credential, default: [:]].values)
                 if open.isEmpty { answers[credential] = nil }

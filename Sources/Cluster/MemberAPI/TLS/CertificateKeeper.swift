@@ -42,8 +42,10 @@ package final class CertificateKeeper: CertificateSource {
         self.hosts = hosts
         self.log = log
         keptPath = folder + "/certificate.pem"
-        if let kept = try? Self.text(at: keptPath) {
-            credentials.withLock { $0 = try? Credentials(chain: kept, key: PrivateKey(pem: kept)) }
+        if let kept = ifSuccessful({ try Self.text(at: keptPath) }) {
+            credentials.withLock {
+                $0 = ifValid { try Credentials(chain: kept, key: PrivateKey(pem: kept)) }
+            }
         }
         try readFiles()
         _ = try authority()

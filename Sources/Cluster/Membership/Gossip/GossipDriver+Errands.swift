@@ -9,10 +9,13 @@ extension GossipDriver {
     func perform(_ errand: Errand) async {
         switch errand {
         case .passOn(let position):
-            let new = try? await list.changes(
-                after: machine.position.revision,
-                limit: Self.passedOnCount + 1
-            )
+            // Without the changes, the others hear of the position and pull them.
+            let new = await ifAvailable {
+                try await list.changes(
+                    after: machine.position.revision,
+                    limit: Self.passedOnCount + 1
+                )
+            }
             passOn(new ?? [], to: position)
         case .exchange(let number, let request, let peer):
             if case .pull = request, await list.isInstalling {

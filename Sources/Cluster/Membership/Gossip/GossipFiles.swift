@@ -23,7 +23,9 @@ enum GossipFiles {
 
     /// Addresses of the last members; whatever cannot be read is no address.
     static func members(_ path: String) -> [String] {
-        guard let bytes = try? FileStore.read(path, limit: 1 << 20) else { return [] }
+        guard let bytes = ifAvailable({ try FileStore.read(path, limit: 1 << 20) }) else {
+            return []
+        }
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
             .filter { SocketAddress($0) != nil }
     }

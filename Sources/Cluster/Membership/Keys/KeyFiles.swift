@@ -39,7 +39,7 @@ package enum KeyFiles {
     package static func identity(in folder: String) throws(SystemError) -> Identity {
         let path = "\(folder)/identity"
         if let bytes = try? FileStore.read(path, limit: 256),
-            let secret = try? SecretKey(base64: String(decoding: bytes, as: UTF8.self))
+            let secret = ifValid({ try SecretKey(base64: String(decoding: bytes, as: UTF8.self)) })
         {
             return Identity(secret: secret)
         }

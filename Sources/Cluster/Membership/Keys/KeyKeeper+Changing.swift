@@ -85,7 +85,7 @@ extension KeyKeeper {
     ) async throws(KeyChangeError) -> KeyRing {
         for _ in 0..<Self.attemptLimit {
             let (ring, record) = try await storeRing()
-            let sealed = record.flatMap { try? SealedRing(body: $0.body) }
+            let sealed = record.flatMap { record in ifValid { try SealedRing(body: record.body) } }
             let given = Set(sealed?.recipients.keys.map { $0 } ?? [])
             let next: KeyRing
             do throws(KeyRingError) { next = try change(ring, given) } catch { throw .ring(error) }
@@ -113,7 +113,7 @@ extension KeyKeeper {
             try await fetch()
             let record = try await store.object(SealedRing.key)
             guard let record, !record.isDeleted else { return (keys.ring, nil) }
-            let sealed = try? SealedRing(body: record.body)
+            let sealed = ifValid { try SealedRing(body: record.body) }
             // One that is behind us is that of a restored store: ours goes over it.
             if let sealed, sealed.version <= keys.ring.version,
                 sealed.cluster == keys.ring.clusterFingerprint

@@ -211,7 +211,8 @@ package final class KeyKeeper: Sendable {
             posting: audit.map { [.audit($0)] } ?? []
         )
         // A copy that is behind gets it with what it lacks: everybody follows the store's log.
-        guard case .applied(batch.position)? = try? await replica.apply([batch]) else { return }
+        let outcome = await ifSuccessful { try await replica.apply([batch]) }
+        guard case .applied(batch.position)? = outcome else { return }
         gossip.publish(batch)
     }
 
@@ -284,7 +285,8 @@ package final class KeyKeeper: Sendable {
     /// Seals the ring as it is to members that have come, or come with another identity, since.
     private func sealToNewcomers() async throws(StoreError) {
         guard let record = try await store.object(SealedRing.key), !record.isDeleted,
-            let sealed = try? SealedRing(body: record.body), sealed.version == keys.ring.version,
+            let sealed = ifValid({ try SealedRing(body: record.body) }),
+            sealed.version == keys.ring.version,
             sealed.cluster == keys.ring.clusterFingerprint
         else { return }
         let wanted = try await registered().mapValues(\.identity)

@@ -77,7 +77,8 @@ extension KeyRing {
     }
 
     private static func entry(_ line: [Substring]) throws(KeyRingError) -> Entry {
-        guard let id = UInt8(line[1]), id > 0, let key = try? SecretKey(base64: String(line[2]))
+        guard let id = UInt8(line[1]), id > 0,
+            let key = ifValid({ try SecretKey(base64: String(line[2])) })
         else { throw .unreadable("a key wants a number from 1 to 255 and 44 characters") }
         let added = line.count > 3 ? Int64(line[3]) ?? 0 : 0
         return Entry(

@@ -35,7 +35,7 @@ package struct MemberDocument: Equatable, Sendable {
 
     /// - Returns: `nil` for a body that is none.
     package init?(_ body: [UInt8]) {
-        guard let value = try? JSON.parse(body), let word = value["role"]?.string,
+        guard let value = JSON.parseIfValid(body), let word = value["role"]?.string,
             let role = MemberRole.allCases.first(where: { "\($0)" == word }),
             let gossip = value["gossip"]?.string,
             let identity = value["identity"]?.string.flatMap(PublicIdentity.init(base64:)),

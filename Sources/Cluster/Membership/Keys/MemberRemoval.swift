@@ -28,7 +28,7 @@ package struct MemberRemoval: Equatable, Sendable {
 extension MemberRemoval {
     /// The removal in the record of a member; `nil` if it was not removed.
     package init?(_ record: ObjectRecord?) {
-        guard let record, let version = (try? JSON.parse(record.body))?["removed_at_ring"]?.integer
+        guard let record, let version = JSON.parseIfValid(record.body)?["removed_at_ring"]?.integer
         else { return nil }
         ringVersion = version
     }

@@ -71,7 +71,7 @@ package struct SealedRing: Equatable, Sendable {
     ) throws(KeyRingError) -> KeyRing? {
         guard let letter = letters[name], letter.identity == identity.publicHalf else { return nil }
         guard let text = identity.open(letter.box),
-            let once = try? SecretKey(base64: String(decoding: text, as: UTF8.self)),
+            let once = ifValid({ try SecretKey(base64: String(decoding: text, as: UTF8.self)) }),
             sealed.count > Sealer.nonceLength,
             let plain = Sealer.open(
                 sealed[Sealer.nonceLength...],
@@ -107,7 +107,7 @@ package struct SealedRing: Equatable, Sendable {
     }
 
     package init(body: [UInt8]) throws(KeyRingError) {
-        let body = KeyedMapping<Key>((try? JSON.parse(body)) ?? .null)
+        let body = KeyedMapping<Key>(JSON.parseIfValid(body) ?? .null)
         guard let version = body[.version]?.integer,
             let used = body[.use]?.integer.flatMap(UInt8.init(exactly:)),
             let cluster = body[.cluster]?.string,

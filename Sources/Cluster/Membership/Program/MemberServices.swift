@@ -83,7 +83,10 @@ package struct MemberServices: Sendable {
         let feed = ChangeFeed(replica)
         let tailer = StoreTailer(store: store, list: replica, log: log)
         let keys = GossipKeys(try KeyFiles.ring(given: plan.member.keyRing, folder: folder))
-        let record = try? await store.object(MemberDocument.key(of: plan.member.name))
+        // A member starts while the store is away; the key keeper asks again when it registers.
+        let record = await ifSuccessful {
+            try await store.object(MemberDocument.key(of: plan.member.name))
+        }
         if MemberRemoval(record)?.bars(keys.ring) == true {
             throw MemberRemoval.refusal(of: plan.member.name)
         }

@@ -33,7 +33,7 @@ extension HostRule {
 
     /// Whether `tenant` may have Pods at `site`.
     package func allows(_ site: PodSite, to tenant: String) -> Bool {
-        (try? narrowed(to: tenant).permit(site)) != nil
+        ifValid { try narrowed(to: tenant).permit(site) } != nil
     }
 
     func cluster(named name: String) -> KubernetesCluster? {

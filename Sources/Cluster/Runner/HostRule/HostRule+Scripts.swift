@@ -13,7 +13,8 @@ extension HostRule {
     func interpreter(of script: TaskFile, in environment: [String: String]) -> [String] {
         let words = script.interpreter
         guard words.count == 2, Self.finders.contains(words[0]),
-            (try? check(program: words[0])) == nil, !words[1].utf8.contains(UInt8(ascii: "/"))
+            ifValid({ try check(program: words[0]) }) == nil,
+            !words[1].utf8.contains(UInt8(ascii: "/"))
         else { return words }
         let folders = Self.searchPath(in: environment).split(separator: ":")
         let found = folders.map { "\($0)/\(words[1])" }.first { path in

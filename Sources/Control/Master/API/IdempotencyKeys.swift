@@ -31,7 +31,8 @@ struct IdempotencyKeys {
         // Nothing that is made of a password may be kept but its slow hash.
         guard !["GET", "HEAD"].contains(call.request.method), !call.isTrial,
             call.request.header("idempotency-key") != nil,
-            (try? call.document())?["password"] == nil, let scope = try call.idempotencyScope()
+            ifValid({ try call.document() })?["password"] == nil,
+            let scope = try call.idempotencyScope()
         else { return try await route.answer(call) }
         let (ledger, period) = (
             Ledger(master.store), master.clock.now.unixSeconds / Self.periodSeconds
@@ -61,7 +62,9 @@ struct IdempotencyKeys {
             return try await answerOnce(call, by: route, under: keys, isFirst: isFirst)
         } catch {
             // A refused request has done nothing, so its key is free for the corrected one.
-            if isFirst, error.kind.status < 500 { try? await ledger.post([.remove(keys[0])]) }
+            if isFirst, error.kind.status < 500 {
+                await bestEffort { try await ledger.post([.remove(keys[0])]) }
+            }
             throw error
         }
     }

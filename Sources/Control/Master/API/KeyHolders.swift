@@ -19,7 +19,9 @@ struct KeyHolders: Sendable {
         var answers: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: master.keys.keys.ring)]
         let others = master.gossip.members.filter { $0.isPresent && $0.name != me }
         for (name, answer) in await master.client.ask(others, MemberRoute.path, within: patience) {
-            let held = (try? answer.get()).flatMap { $0.status == 200 ? HeldKeys($0.body) : nil }
+            let held = ifSuccessful { try answer.get() }.flatMap {
+                $0.status == 200 ? HeldKeys($0.body) : nil
+            }
             answers[name] = .some(held?.name == name ? held : nil)
         }
         return KeyHolders(answers: answers)

@@ -37,7 +37,7 @@ struct MemberRoutes: Sendable {
         let replies = await master.client.ask(asked.items, MemberRoute.path, within: .seconds(2))
         return asked.listing(
             of: asked.items.map { member in
-                let answer = try? JSON.parse(replies[member.name]?.get().body ?? [])
+                let answer = ifSuccessful { try JSON.parse(replies[member.name]?.get().body ?? []) }
                 var view = ViewpointView(lenient: answer ?? .null)
                 view.name = member.name
                 return view
@@ -51,7 +51,8 @@ struct MemberRoutes: Sendable {
         let sight = await MemberSight(master)
         let members = sight.views(
             of: await master.listedMembers(),
-            sessions: (try? await master.store.sessionsCountingTimers()) ?? [],
+            // What gossip knows is needed most while the store is away.
+            sessions: await ifAvailable { try await master.store.sessionsCountingTimers() } ?? [],
             showing: TagFilter(for: request.call.principal)
         )
         var observer = ObserverView()

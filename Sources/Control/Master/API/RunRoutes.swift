@@ -55,7 +55,7 @@ struct RunRoutes: Sendable {
 
     /// The setting by which older runs of the job are gone, as in `keep.runs=100`; `nil`: none are.
     private func trimming(_ record: ObjectRecord) async throws(Problem) -> String? {
-        guard !record.isDeleted, let keep = (try? Editor.decode(record))?.spec.keep else {
+        guard !record.isDeleted, let keep = ifValid({ try Editor.decode(record) })?.spec.keep else {
             return nil
         }
         var filter = RunFilter()

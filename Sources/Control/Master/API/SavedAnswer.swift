@@ -26,7 +26,7 @@ enum SavedAnswer {
 
     static func open(_ saved: Value, for place: String, in vault: Vault) -> HTTPResponse? {
         guard let text = saved.string, let bytes = vault.open(text, for: place),
-            let end = bytes.firstIndex(of: 0), let head = try? JSON.parse(Array(bytes[..<end])),
+            let end = bytes.firstIndex(of: 0), let head = JSON.parseIfValid(Array(bytes[..<end])),
             let status = head["status"]?.integer
         else { return nil }
         var answer = HTTPResponse(status: Int(status), body: .bytes(Array(bytes[(end + 1)...])))

@@ -43,7 +43,7 @@ struct StatsRoutes: Sendable {
         var view = JobStatsView()
         let days = try await totals(ofLast: request.query.days, of: request.path, in: tenant)
         view.days = days.reversed().map { TotalsView($0.totals, on: $0.day, of: request.path) }
-        view.omitsTimers = (try? Editor.decode(record))?.spec.timers != nil
+        view.omitsTimers = ifValid { try Editor.decode(record) }?.spec.timers != nil
         let start = Instant(unixSeconds: view.days[0].day.daysSinceEpoch * 86_400)
         view.edits = try await master.operations.specEdits(of: record).filter {
             $0.updated >= start

@@ -98,7 +98,9 @@ struct WorkerRoutes: Sendable {
             within: .seconds(2)
         )
         let told = replies.flatMap { node, reply in
-            let page = WorkerListing(lenient: (try? JSON.parse(reply.get().body)) ?? .null)
+            let page = WorkerListing(
+                lenient: ifAvailable { try JSON.parse(reply.get().body) } ?? .null
+            )
             return page.items.map { item in
                 var worker = item.content
                 worker.node = node

@@ -62,7 +62,11 @@ struct ConsoleFiles: Sendable {
         return Self(
             Dictionary(
                 uniqueKeysWithValues: builtIn.contents.map { path, bytes in
-                    (path, (try? FileStore.read("\(folder)/\(path)", limit: 1 << 20)) ?? bytes)
+                    (
+                        path,
+                        ifAvailable { try FileStore.read("\(folder)/\(path)", limit: 1 << 20) }
+                            ?? bytes
+                    )
                 }
             )
         )

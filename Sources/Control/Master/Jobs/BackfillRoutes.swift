@@ -69,7 +69,7 @@ struct BackfillRoutes: Sendable {
         )
         var view = BackfillView(backfill, of: wish)
         view.isPlan = isPlan
-        if let job = try? await master.replica.record(backfill.job) {
+        if let job = await ifAvailable({ try await master.replica.record(backfill.job) }) {
             view.warnings = await master.overlapWarnings(of: job.uid)
         }
         return .json(view, status: isPlan ? 200 : 201)

@@ -34,7 +34,9 @@ struct PauseRoutes: Sendable {
         )
         return try await master.reply(withJob: record, to: request) { job in
             guard !job.status.followers.isEmpty else { return }
-            let graph = try? await master.operations.graph(around: name, as: master.caller(call))
+            let graph = await ifAvailable {
+                try await master.operations.graph(around: name, as: master.caller(call))
+            }
             job.status.holdsUp = graph?.followers(of: name)
         }
     }

@@ -79,7 +79,9 @@ extension MasterParts {
             await Task.pause(for: pause)
         {
             // The start is made, whatever becomes of this question.
-            start.run = try? await runs(filter).last { $0.key.attempt >= trigger.key.attempt }?.id
+            start.run = await ifSuccessful {
+                try await runs(filter).last { $0.key.attempt >= trigger.key.attempt }?.id
+            }
             pause = min(pause * 2, .milliseconds(250))
         }
         return start

@@ -43,7 +43,7 @@ struct AgendaRoutes: Sendable {
                 break
             }
             guard let record = try? await master.replica.record(summary.key),
-                let job = try? Editor.decode(record),
+                let job = ifValid({ try Editor.decode(record) }),
                 let schedule = await master.schedule(of: record, job)
             else { continue }
             table.add(record.key.name, job, schedule)
@@ -100,7 +100,9 @@ struct AgendaRoutes: Sendable {
             }
             view.items[index].usualMilliseconds = DurationHistory(runs: recent[job.uid] ?? []).usual
             guard job.hasFollowers,
-                let graph = try? await master.editor.graph(around: item.job, tenant: tenant)
+                let graph = await ifAvailable({
+                    try await master.editor.graph(around: item.job, tenant: tenant)
+                })
             else { continue }
             view.items[index].followers = graph.followers(
                 onSuccessOf: item.job,

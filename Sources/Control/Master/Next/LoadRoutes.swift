@@ -39,7 +39,7 @@ struct LoadRoutes: Sendable {
         while isComplete, let turn = order.next(), turn.due < table.end {
             let key = ObjectKey(tenant: call.tenant, kind: .job, name: turn.name)
             if let record = try? await master.replica.record(key),
-                let job = try? Editor.decode(record),
+                let job = ifValid({ try Editor.decode(record) }),
                 let schedule = await master.schedule(of: record, job)
             {
                 table.add(turn.name, schedule, from: turn.due, besides: job.plannedPauses)

@@ -129,7 +129,7 @@ struct NextRoutes: Sendable {
         guard filter.text.isIn(turn.name.utf8) else { return nil }
         let key = ObjectKey(tenant: tenant, kind: .job, name: turn.name)
         guard let record = try? await master.replica.record(key),
-            let job = try? Editor.decode(record), filter.wants(record, job),
+            let job = ifValid({ try Editor.decode(record) }), filter.wants(record, job),
             let schedule = await master.schedules.schedule(of: record, job)
         else { return nil }
         return Row(due: turn.due, record: record, job: job, schedule: schedule)

@@ -30,7 +30,7 @@ package actor CalendarCache {
                 known.calendar.since == record.createdAt
             {
                 found[name] = known.calendar
-            } else if let calendar = try? CalendarDocument.decode(record) {
+            } else if let calendar = ifValid({ try CalendarDocument.decode(record) }) {
                 if kept.count >= Self.limit { kept.removeAll() }
                 kept[key] = (record.digest, calendar)
                 found[name] = calendar

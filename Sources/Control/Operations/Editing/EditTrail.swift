@@ -27,15 +27,15 @@ package struct EditTrail {
     /// A job as its versions are kept: as it is shown, and with its planned pauses.
     static func version(of job: ObjectRecord) -> Value {
         let name = Job.name(of: \.plannedPauses)
-        let planned = (try? JSON.parse(job.body))?[name]
+        let planned = JSON.parseIfValid(job.body)?[name]
         return ObjectDocument.value(of: job).with(planned.map { [name: $0] } ?? [:])
     }
 
     /// The writes for `edit`, which replaces `old`.
     package func writes(for edit: ObjectEdit, replacing old: ObjectRecord?) -> [LedgerWrite] {
         let key = edit.key
-        let before = old.flatMap { try? JSON.parse($0.body) } ?? [:]
-        let after = edit.body.flatMap { try? JSON.parse($0) } ?? [:]
+        let before = old.flatMap { JSON.parseIfValid($0.body) } ?? [:]
+        let after = edit.body.flatMap { JSON.parseIfValid($0) } ?? [:]
         var verb = edit.body == nil ? "delete" : old == nil ? "create" : "update"
         var (subject, tenant) = (key.name, key.tenant)
         var writes: [LedgerWrite] = []

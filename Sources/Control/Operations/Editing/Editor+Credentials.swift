@@ -21,7 +21,7 @@ extension Editor {
     }
 
     private static func credentialsInClear(_ body: [UInt8]?) -> [(name: String, value: String)] {
-        guard let body, let spec = (try? JSON.parse(body))?["spec"] else { return [] }
+        guard let body, let spec = JSON.parseIfValid(body)?["spec"] else { return [] }
         return CredentialHeader.inClear(in: spec)
     }
 }

@@ -19,13 +19,15 @@ extension Editor {
                 former.jobSpec?.rules.jitter != job.spec.rules.jitter
             else { continue }
             let longest = pending.map { max($0.former.rules.jitter, $0.newJitter) }.max() ?? .zero
-            let times = job.spec.schedule.flatMap {
-                try? Schedule(
-                    parsing: $0,
-                    zone: job.spec.timeZone,
-                    in: zones,
-                    seed: former.uid.text
-                )
+            let times = job.spec.schedule.flatMap { text in
+                ifValid {
+                    try Schedule(
+                        parsing: text,
+                        zone: job.spec.timeZone,
+                        in: zones,
+                        seed: former.uid.text
+                    )
+                }
             }
             guard let time = times?.next(after: now.advanced(by: .zero - longest)),
                 time <= now.advanced(by: JitterChange.notice)

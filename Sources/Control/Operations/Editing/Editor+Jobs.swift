@@ -126,7 +126,7 @@ extension Editor {
         guard !fleet.lacking(.pauseOwners).isEmpty else { return edits }
         return edits.map { edit in
             guard edit.key.kind == .job, case .put(let body, let gate) = edit.change,
-                let job = try? JSON.parse(body)
+                let job = JSON.parseIfValid(body)
             else { return edit }
             let legacy = JSON.bytes(JobDocument.removingLaterFacts(from: job))
             return ObjectEdit(
@@ -162,7 +162,7 @@ extension Editor {
     /// A channel that has such a field already may keep it.
     private func holdBackChannelFields(in steps: [Replacement]) throws(Problem) {
         func isNew(_ body: [UInt8]?) -> Bool {
-            body.flatMap { try? JSON.parse($0)["spec"] }.flatMap { Channel($0) }?.needsRelease3
+            body.flatMap { JSON.parseIfValid($0)?["spec"] }.flatMap { Channel($0) }?.needsRelease3
                 == true
         }
         let outdated = fleet.lacking(.channelFields)

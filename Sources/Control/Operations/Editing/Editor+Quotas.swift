@@ -23,7 +23,7 @@ extension Editor {
         }
         let isToken = first.key.kind == .token
         let name =
-            isToken ? (try? JSON.parse(first.body ?? []))?.text("tenant") ?? "" : first.key.tenant
+            isToken ? JSON.parseIfValid(first.body ?? [])?.text("tenant") ?? "" : first.key.tenant
         let turn = LedgerKind.editTurn.key(name)
         let found = try await Ledger(store).values(StoredTenant.keys(of: name) + [turn])
         let limits = try StoredTenant(name, among: found).spec.quotas

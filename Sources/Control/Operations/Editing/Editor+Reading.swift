@@ -148,12 +148,14 @@ extension Editor {
 
     /// The first names of a kind, to find the one that was meant.
     private func names(of kind: ObjectKind, tenant: String) async -> [String] {
-        let records = try? await replica.records(
-            kind: kind,
-            tenant: tenant,
-            after: nil,
-            limit: 1_000
-        )
+        let records = await ifAvailable {
+            try await replica.records(
+                kind: kind,
+                tenant: tenant,
+                after: nil,
+                limit: 1_000
+            )
+        }
         return (records ?? []).map(\.key.name)
     }
 }

@@ -16,7 +16,7 @@ extension Editor {
         for (edit, _) in steps where edit.body != nil { bodies[edit.key] = edit.body }
         for (edit, former) in steps {
             guard let kind = edit.key.kind.manifestKind, let body = edit.body,
-                let spec = (try? JSON.parse(body))?["spec"]
+                let spec = JSON.parseIfValid(body)?["spec"]
             else { continue }
             if kind.isMessageRule || spec["mailto"] != nil || spec["worker"] != nil {
                 try demandUpdatedFleet()
@@ -49,7 +49,7 @@ extension Editor {
                 missing.append(reference)
                 continue
             }
-            if reference.kind == .channel, let spec = (try? JSON.parse(body))?["spec"],
+            if reference.kind == .channel, let spec = JSON.parseIfValid(body)?["spec"],
                 let flaw = reference.flawOfRecipients(byChannel: spec)
             {
                 throw Problem(

@@ -88,7 +88,7 @@ extension Editor {
 extension PoolSpec {
     /// What can be read of a pool's document; `nil` if it is deleted.
     package init?(body: [UInt8]?) {
-        guard let spec = (try? JSON.parse(body ?? []))?["spec"] else { return nil }
+        guard let spec = JSON.parseIfValid(body ?? [])?["spec"] else { return nil }
         self.init(lenient: spec)
     }
 }

@@ -107,7 +107,7 @@ package struct Editor: Sendable {
     /// What `edit` takes the place of; this member's copy mostly has it.
     private func replaced(by edit: ObjectEdit) async throws(Problem) -> ObjectRecord? {
         if edit.expecting == .absent { return nil }
-        if let record = try? await replica.record(edit.key),
+        if let record = await ifSuccessful({ try await replica.record(edit.key) }),
             edit.expecting == .version(record.version)
         {
             return record
@@ -189,7 +189,7 @@ package struct Editor: Sendable {
     ///
     /// A failure here costs speed only: the store's log is the outbox, and the nodes tail it.
     private func spread(_ batch: ChangeBatch) async {
-        _ = try? await replica.apply([batch])
+        await bestEffort { try await replica.apply([batch]) }
         fleet.tell(batch)
     }
 }

@@ -85,6 +85,6 @@ struct FormerVersions {
     }
 
     private static func document(_ entry: LedgerEntry) -> Value? {
-        try? JSON.parse(entry.value, limit: Limits.storedBodyBytes)
+        JSON.parseIfValid(entry.value, limit: Limits.storedBodyBytes)
     }
 }

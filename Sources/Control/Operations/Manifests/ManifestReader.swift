@@ -147,7 +147,7 @@ struct ManifestReader {
             cache: &calendars,
             at: "\(pointer)/spec"
         )
-        let old = present.flatMap { try? JobDocument.decodeBody($0.body) }
+        let old = present.flatMap { record in ifValid { try JobDocument.decodeBody(record.body) } }
         // Whoever has paused it since said more than a file does.
         let pause = old?.pause(at: moment) == nil ? pause : nil
         if old?.spec == spec, pause == nil {
@@ -188,7 +188,9 @@ struct ManifestReader {
             throw Problem(error, pointer: "\(pointer)/spec")
         }
         calendars.given[key.name] = spec
-        let old = present.flatMap { try? CalendarDocument.decodeBody($0.body) }
+        let old = present.flatMap { record in
+            ifValid { try CalendarDocument.decodeBody(record.body) }
+        }
         if old?.spec == spec { return ManifestStep(.calendar, key.name, .unchanged, edit: nil) }
         guard let present else {
             let edit = Editor.put(CalendarBody(spec: spec), as: key, expecting: .absent)

@@ -22,7 +22,7 @@ extension PartedSpec {
         self.init(spec: written)
         var missing: [String] = []
         var rules = MessageRules()
-        let body = (try? JSON.parse(present?.body ?? [])) ?? .null
+        let body = JSON.parseIfValid(present?.body ?? []) ?? .null
         rules.add(key, body: body)
         let channel = Channel(written)
         let old = rules.opened(key, by: vault)?.spec.written

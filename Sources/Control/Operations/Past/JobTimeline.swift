@@ -54,16 +54,18 @@ package struct JobTimeline: Sendable {
             for piece in pieces {
                 let states = piece.places.map { zip(known, $0).map { $0[$1] } }
                 func compile(_ rule: CalendarRule?) -> Schedule? {
-                    stretch.schedule.flatMap {
-                        try? Schedule(
-                            parsing: $0,
-                            zone: stretch.timeZone,
-                            in: zones,
-                            seed: record.uid.text,
-                            rules: stretch.rules,
-                            calendar: rule
-                        )
-                        .following(jitterChanges, seed: record.uid.text, in: zones)
+                    stretch.schedule.flatMap { text in
+                        ifValid {
+                            try Schedule(
+                                parsing: text,
+                                zone: stretch.timeZone,
+                                in: zones,
+                                seed: record.uid.text,
+                                rules: stretch.rules,
+                                calendar: rule
+                            )
+                            .following(jitterChanges, seed: record.uid.text, in: zones)
+                        }
                     }
                 }
                 let bare = compile(nil)

@@ -16,9 +16,14 @@ extension Operations {
     /// - Complexity: No read of the store for a tenant that has a job.
     package func missingTenant(_ name: String) async -> MissingTenant? {
         guard name != Tenancy.standard else { return nil }
-        let jobs = try? await editor.replica.page(of: .job, in: name, after: nil, limit: 1)
-        guard jobs?.isEmpty == true, (try? await tenancy.exists(name)) == false else { return nil }
-        let known = ((try? await tenants()) ?? []).filter { ObjectKey.isValid(name: $0) }
+        let jobs = await ifSuccessful {
+            try await editor.replica.page(of: .job, in: name, after: nil, limit: 1)
+        }
+        guard jobs?.isEmpty == true, await ifSuccessful({ try await tenancy.exists(name) }) == false
+        else { return nil }
+        let known = (await ifAvailable { try await tenants() } ?? []).filter {
+            ObjectKey.isValid(name: $0)
+        }
         return MissingTenant(nearest: name.nearest(among: known))
     }
 }

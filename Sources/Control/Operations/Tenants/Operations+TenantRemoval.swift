@@ -23,7 +23,7 @@ extension Operations {
         }
         try await beginRemovingTenant(as: caller)
         // The tenant is gone. If the rest fails, upkeep does it, or whoever uses the name again.
-        try? await tenancy.finishRemoval(of: caller.tenant)
+        await bestEffort { try await tenancy.finishRemoval(of: caller.tenant) }
     }
 
     /// The one commit that ends the tenant: its objects and settings go, and the rest is due.

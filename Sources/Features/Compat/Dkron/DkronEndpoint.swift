@@ -166,7 +166,7 @@ struct DkronEndpoint: Endpoint {
     ) async throws(Problem) -> HTTPResponse {
         try caller.demand(.editJob)
         let file = call.request.formFields.first { $0.name == "file" }?.value ?? ""
-        guard let documents = (try? JSON.parse(Array(file.utf8)))?.array, documents.count <= 1_000
+        guard let documents = JSON.parseIfValid(Array(file.utf8))?.array, documents.count <= 1_000
         else { throw Refusals.compat.dkronBackupMalformed() }
         let jobs = documents.map(DkronJob.translate(_:))
         let order = jobs.parentsFirst

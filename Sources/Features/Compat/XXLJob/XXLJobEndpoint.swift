@@ -98,13 +98,15 @@ struct XXLJobEndpoint: Endpoint {
                 ),
             ]
             guard let node = member.services.gossip.members.first(where: { $0.name == run.node }),
-                (try? await member.client.send(
-                    "POST",
-                    "/v1/member/runs/\(run.id)/end",
-                    to: node.httpAddress,
-                    body: outcome,
-                    within: .seconds(2)
-                ))?.status == 200
+                await ifSuccessful({
+                    try await member.client.send(
+                        "POST",
+                        "/v1/member/runs/\(run.id)/end",
+                        to: node.httpAddress,
+                        body: outcome,
+                        within: .seconds(2)
+                    )
+                })?.status == 200
             else {
                 unreached = run.node
                 continue

@@ -102,12 +102,14 @@ extension XXLJobForms {
         job.check(zones)
         if let refusal = job.refusal { throw Problem(.badRequest, .relaying(refusal)) }
         let zone = try await zone(of: caller)
-        let schedule = try? Schedule(
-            parsing: job.spec.text("schedule"),
-            zone: zone,
-            in: zones,
-            seed: ""
-        )
+        let schedule = ifValid {
+            try Schedule(
+                parsing: job.spec.text("schedule"),
+                zone: zone,
+                in: zones,
+                seed: ""
+            )
+        }
         let times = sequence(first: SystemClock.wall) { schedule?.next(after: $0) }.dropFirst()
             .prefix(5).map { time in
                 let wall = time.advanced(by: .seconds(zones.offset(at: time, in: zone) ?? 0))
@@ -160,8 +162,10 @@ extension XXLJobForms {
         let zone = try await zone(of: caller)
         let ends = text.prefix(100).split(separator: " - ").compactMap { wall in
             let text = "@at " + wall.replacing(" ", with: "T")
-            return (try? Schedule(parsing: text, zone: zone, in: member.operations.editor.zones))?
-                .previous(before: .endOfTime)
+            return ifValid {
+                try Schedule(parsing: text, zone: zone, in: member.operations.editor.zones)
+            }?
+            .previous(before: .endOfTime)
         }
         guard ends.count == 2 else {
             throw .field("filterTime", Refusals.compat.filterTimeInvalid())

@@ -46,7 +46,7 @@ struct ServiceCommands {
         }
         var lines = service.commands.map(service.line)
         if let written = it[section + "WorkingDirectory"]?.string, written.hasPrefix("-"),
-            let folder = try? unit.filling(String(written.dropFirst()))
+            let folder = ifValid({ try unit.filling(String(written.dropFirst())) })
         {
             lines.insert(
                 "{ cd \(folder == "~" ? folder : folder.shellQuoted) 2>/dev/null || true; }",

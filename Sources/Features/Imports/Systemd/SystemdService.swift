@@ -38,7 +38,9 @@ enum SystemdService {
                 it.change(path, .user, "it runs as root, but looks like a user's unit; write User=")
             }
         }
-        let group = it[section + "Group"]?.string.flatMap { try? unit.filling($0) }
+        let group = it[section + "Group"]?.string.flatMap { text in
+            ifValid { try unit.filling(text) }
+        }
         if group == it.job.spec.text(at: "shell.user") {
             it.leave([section + "Group"], "it has the groups of its user")
         }
@@ -72,10 +74,14 @@ enum SystemdService {
     /// Shares, and pairs of a soft and a hard limit, stay losses.
     private static func readLimits(_ it: inout Translation) {
         for (key, target) in [("LimitNOFILE", "files"), ("TasksMax", "processes")] {
-            guard let count = try? it[section + key]?.whole(in: 16...1 << 20) else { continue }
+            guard let count = ifValid({ try it[section + key]?.whole(in: 16...1 << 20) }) else {
+                continue
+            }
             it.take(section + key, as: "shell.limits." + target) { _ in .of(count) }
         }
-        guard let size = try? it[section + "MemoryMax"].map(Quantity.size) else { return }
+        guard let size = ifValid({ try it[section + "MemoryMax"].map(Quantity.size) }) else {
+            return
+        }
         it.take(section + "MemoryMax", as: "shell.limits.memory") { _ in size }
     }
 

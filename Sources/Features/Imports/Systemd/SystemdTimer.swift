@@ -10,12 +10,13 @@ enum SystemdTimer {
         named name: UnitName,
         starting service: UnitName
     ) -> ImportedJob {
-        let spelled = name.instance.isEmpty ? name.base : (try? name.filling("%p@%I")) ?? name.base
+        let spelled =
+            name.instance.isEmpty ? name.base : ifValid { try name.filling("%p@%I") } ?? name.base
         var it = Translation(source, title: name.text, name: ForeignName.like(spelled))
         UnitLosses.account(&it)
         for (section, unit) in [("", name), ("service.", service)] {
-            it.take(section + "Unit.Description", as: "description") {
-                .of((try? unit.filling($0.scalar ?? "")) ?? $0.scalar)
+            it.take(section + "Unit.Description", as: "description") { text in
+                .of(ifValid { try unit.filling(text.scalar ?? "") } ?? text.scalar)
             }
             it.leave([section + "Install"], "a job is on unless it is paused")
         }

@@ -111,7 +111,8 @@ struct UnitSearch {
             let serviceName = UnitName(text: service, isOfUser: isOfUser)
             var source = timer.value.object ?? [:]
             // Both units may have been written into one file.
-            if let section = source.removeValue(forKey: "Service"), (try? unit(serviceName)) == nil
+            if let section = source.removeValue(forKey: "Service"),
+                ifSuccessful({ try unit(serviceName) }) == nil
             {
                 source["service"] = ["Service": section]
             } else {

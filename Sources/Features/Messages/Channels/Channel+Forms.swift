@@ -30,9 +30,10 @@ extension Channel {
             "tenant": message.tenant,
         ]
         for field in message.document.fields { values["field." + field.name] = field.value }
-        guard let template = try? Self.parse(form) else { return form }
+        guard let template = ifValid({ try Self.parse(form) }) else { return form }
         values = values.completed(template.names)
-        if let whole = try? template.filled(with: values, limit: limit, escape: escape) {
+        if let whole = ifValid({ try template.filled(with: values, limit: limit, escape: escape) })
+        {
             return whole
         }
         // No escape makes more than six bytes of one.
@@ -41,7 +42,7 @@ extension Channel {
         where ["title", "text"].contains(name) || name.hasPrefix("field.") {
             values[name] = value.cut(to: share)
         }
-        return (try? template.filled(with: values, limit: limit, escape: escape)) ?? form
+        return ifValid { try template.filled(with: values, limit: limit, escape: escape) } ?? form
     }
 
     func generic(_ message: Message) -> ChannelRequest {
@@ -51,7 +52,7 @@ extension Channel {
         let request = filledRequest(message)
         do throws(TaskTemplate.Flaw) {
             // A field that the message lacks is empty.
-            try (try? Self.parse(url))?.checkSegments(of: request.url) { _ in true }
+            try ifValid { try Self.parse(url) }?.checkSegments(of: request.url) { _ in true }
             return request
         } catch {
             return ChannelRequest(url: "", refusal: error.detail)

@@ -22,13 +22,13 @@ extension Channel {
 
     /// Whether two messages can differ in that `part` of the filled `form`.
     private func variesByMessage(_ form: String, in part: (String) -> String) -> Bool {
-        guard let template = try? Self.parse(form) else { return false }
+        guard let template = ifValid({ try Self.parse(form) }) else { return false }
         // Values are percent-encoded, so none moves a border between the parts of a URL.
         let parts = ["a", "b"].map { sample in
             var values = Dictionary(template.names.map { ($0, sample) }) { first, _ in first }
             values["secret"] = secret.inURL
             values["tenant"] = "tenant"
-            return (try? template.filled(with: values, limit: .max)).map(part)
+            return ifValid { try template.filled(with: values, limit: .max) }.map(part)
         }
         return parts[0] != parts[1]
     }

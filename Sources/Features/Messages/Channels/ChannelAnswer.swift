@@ -23,7 +23,7 @@ package struct ChannelAnswer: Sendable {
     }
 
     /// `null` unless the body is JSON.
-    var json: Value { (try? JSON.parse(body.utf8Bytes)) ?? .null }
+    var json: Value { JSON.parseIfValid(body.utf8Bytes) ?? .null }
 
     /// Whether the body is HTML, as that of a proxy or of a page for signing in.
     var isPage: Bool { body.first { !$0.isWhitespace && $0 != "\u{FEFF}" } == "<" }

@@ -118,7 +118,10 @@ package struct Mailing {
     private func namedColumns(of header: [String]) throws(TaskTemplate.Flaw) -> [Int] {
         let names = header.map { MessageTask.rowPrefix + $0 }
         let named = Set(
-            template.names + task.texts.flatMap { (try? MessageTemplate.parse($0))?.names ?? [] }
+            template.names
+                + task.texts.flatMap { text in
+                    ifValid { try MessageTemplate.parse(text) }?.names ?? []
+                }
         ).filter { $0.hasPrefix(MessageTask.rowPrefix) }
         if let unknown = named.subtracting(names).min() {
             throw .init(

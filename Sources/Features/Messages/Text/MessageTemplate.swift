@@ -29,7 +29,9 @@ package struct MessageTemplate: Sendable {
 
     /// The names of the values that it asks for.
     package var names: [String] {
-        parts.written.allTexts.sorted().flatMap { (try? Self.parse($0))?.names ?? [] }
+        parts.written.allTexts.sorted().flatMap { text in
+            ifValid { try Self.parse(text) }?.names ?? []
+        }
     }
 
     /// The document for `values`; a field whose text comes out empty is left out.

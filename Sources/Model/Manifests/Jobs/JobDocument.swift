@@ -66,7 +66,7 @@ package enum JobDocument {
     ///
     /// - Returns: `nil` if it does not even say what it runs.
     package static func salvage(_ bytes: [UInt8]) -> (job: Job, faults: [DocumentFault])? {
-        guard let value = try? Value(stored: bytes) else { return nil }
+        guard let value = ifValid({ try Value(stored: bytes) }) else { return nil }
         let reading = Reading()
         return Job.format.read(value, Place("#", in: reading)).map { ($0, reading.faults) }
     }
@@ -74,7 +74,9 @@ package enum JobDocument {
     /// `bytes` with the pause and the past of `job`; all else stays, read or not.
     package static func encodeBody(_ job: Job, over bytes: [UInt8]) -> [UInt8] {
         let fresh = job.written
-        guard var members = (try? Value(stored: bytes))?.object else { return JSON.bytes(fresh) }
+        guard var members = ifValid({ try Value(stored: bytes) })?.object else {
+            return JSON.bytes(fresh)
+        }
         for name in [\Job.pause, \Job.plannedPauses, \Job.eras].map(Job.name) {
             members[name] = fresh[name]
         }

@@ -59,7 +59,7 @@ extension JobParameter: Document {
     }
 
     private static func checkPattern(_ pattern: String, at place: Place) {
-        guard (try? BytePattern("^(\(pattern))$")) == nil else { return }
+        guard ifValid({ try BytePattern("^(\(pattern))$") }) == nil else { return }
         place.wrong(.string(pattern), write: "a regular expression such as [a-z]+")
     }
 }

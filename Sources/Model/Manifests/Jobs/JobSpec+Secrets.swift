@@ -65,7 +65,7 @@ extension TaskSpec {
         case .sql(let task): texts = [task.connection, task.password] + task.parameters
         }
         return texts.reduce(into: []) { names, text in
-            names.formUnion((try? TaskTemplate(text ?? ""))?.secrets ?? [])
+            names.formUnion(ifValid { try TaskTemplate(text ?? "") }?.secrets ?? [])
         }
     }
 }

@@ -46,7 +46,8 @@ extension TaskTemplate {
         guard !inputs.isEmpty else { return false }
         let all = names + secrets.map { Self.secretPrefix + $0 }
         let numbers = Dictionary(all.enumerated().map { ($1, "\($0 + 1)") }) { first, _ in first }
-        guard let text = try? filled(with: numbers), let value = try? JSON.parse(Array(text.utf8))
+        guard let text = ifValid({ try filled(with: numbers) }),
+            let value = JSON.parseIfValid(Array(text.utf8))
         else { return false }
         return value.object != nil || value.array != nil
     }

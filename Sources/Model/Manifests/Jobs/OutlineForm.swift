@@ -78,7 +78,7 @@ package enum OutlineForm {
                 return scanner.forEachField { key, scanner in
                     guard let value = scanner.value() else { return false }
                     guard key == clusterName else { return true }
-                    cluster = (try? JSON.parse(Array(body[value])))?.string ?? ""
+                    cluster = JSON.parseIfValid(Array(body[value]))?.string ?? ""
                     return true
                 }
             }

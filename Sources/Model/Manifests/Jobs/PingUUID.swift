@@ -25,7 +25,7 @@ package enum PingUUID {
     /// The same for a record that is to be shown, and never to be stored or run.
     package static func hidden(in record: ObjectRecord) -> ObjectRecord {
         guard record.key.kind == .job, mentionsUUID(record.body),
-            let body = try? JSON.parse(record.body, limit: Limits.storedBodyBytes)
+            let body = JSON.parseIfValid(record.body, limit: Limits.storedBodyBytes)
         else { return record }
         var shown = record
         shown.body = JSON.bytes(hidden(in: body))

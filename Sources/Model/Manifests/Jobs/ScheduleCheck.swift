@@ -70,8 +70,8 @@ struct ScheduleCheck {
         guard let text = spec.schedule else { return place.fault(Reasons.jobs.needsSchedule()) }
         // Where `H` and a calendar's shift put its instants is not known here.
         let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
-        let schedule = texts.compactMap {
-            try? Schedule(parsing: $0, zone: spec.timeZone, in: zones)
+        let schedule = texts.compactMap { text in
+            ifValid { try Schedule(parsing: text, zone: spec.timeZone, in: zones) }
         }.first
         if let schedule, schedule.within(bounds).next(after: .epoch) == nil {
             place.fault(Reasons.jobs.boundsEmpty())

@@ -30,7 +30,7 @@ package struct FileReference: Document, Equatable {
     /// answers `nil`, one without a fault stands in: the rest can be checked then, but not applied.
     package static func resolving(in spec: Value, by text: (Self) -> String?) -> Value {
         func resolved(_ value: Value, standIn: String) -> Value {
-            guard value.object != nil, let reference = try? Self(checking: value) else {
+            guard value.object != nil, let reference = ifValid({ try Self(checking: value) }) else {
                 return value
             }
             return .string(text(reference) ?? standIn)

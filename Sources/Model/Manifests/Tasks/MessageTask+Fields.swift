@@ -70,8 +70,8 @@ extension MessageTask: Document {
 
     /// The names of the values that it asks for.
     private var names: [String] {
-        (texts + template.allTexts.sorted()).flatMap {
-            (try? MessageTemplate.parse($0))?.names ?? []
+        (texts + template.allTexts.sorted()).flatMap { text in
+            ifValid { try MessageTemplate.parse(text) }?.names ?? []
         }
     }
 

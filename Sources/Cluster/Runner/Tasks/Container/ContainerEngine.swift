@@ -93,7 +93,7 @@ final class ContainerEngine: Sendable {
     }
 
     /// A note that stays costs the next life one call.
-    func forget(_ name: String) { try? FileStore.remove("\(notes)/\(name)") }
+    func forget(_ name: String) { FileStore.discard("\(notes)/\(name)") }
 
     /// Removes a container; one that stays keeps its note, and is tried again every minute.
     func remove(

@@ -1,6 +1,7 @@
 // The user ids that a user's containers have for the users inside them.
 
 package import Platform
+internal import Vocabulary
 
 /// Reads `/etc/subuid` and `/etc/subgid`.
 ///
@@ -10,14 +11,14 @@ package enum SubordinateIDs {
 
     /// The texts of both files on this host.
     package static var tables: [String] {
-        ["/etc/subuid", "/etc/subgid"].map {
-            String(decoding: (try? FileStore.read($0)) ?? [], as: UTF8.self)
+        ["/etc/subuid", "/etc/subgid"].map { path in
+            String(decoding: ifAvailable { try FileStore.read(path) } ?? [], as: UTF8.self)
         }
     }
 
     /// Whether the user of this name is not root, and has its ranges.
     package static func areReady(for name: String) -> Bool {
-        guard let user = try? HostUser.named(name) else { return false }
+        guard let user = ifSuccessful({ try HostUser.named(name) }) else { return false }
         return user.userID != 0 && missing(for: user, in: tables) == nil
     }
 

@@ -12,10 +12,10 @@ struct ExecutorAnswer: Sendable {
 
     init(_ result: Result<HTTPAnswer, HTTPClientError>) {
         self.result = result
-        body = (try? JSON.parse(result.get().body, limit: .max)) ?? .null
+        body = ifSuccessful { try JSON.parse(result.get().body, limit: .max) } ?? .null
     }
 
-    var status: Int? { try? result.get().status }
+    var status: Int? { ifSuccessful { try result.get().status } }
     var isSuccess: Bool { body["code"] == 200 }
     /// Whether the executor itself has answered, and not a proxy in its place.
     var isThere: Bool { status.map { !(502...504).contains($0) } ?? false }

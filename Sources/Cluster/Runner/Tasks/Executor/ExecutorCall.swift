@@ -42,7 +42,7 @@ struct ExecutorCall: Sendable {
         let wanted = grant.inputs[ExecutorTask.addressesInput]?.split(separator: ",").map {
             $0.trimmed.split(separator: "/")
         }
-        let known = try? JSON.parse(Array((grant.inputs[ExecutorTask.executorsInput] ?? "").utf8))
+        let known = JSON.parseIfValid(Array((grant.inputs[ExecutorTask.executorsInput] ?? "").utf8))
         let all = (known?.object ?? [:]).map { Executor(address: $0, token: $1.string ?? "") }
             .filter { wanted?.contains($0.address.split(separator: "/")) ?? true }.sorted {
                 $0.address < $1.address

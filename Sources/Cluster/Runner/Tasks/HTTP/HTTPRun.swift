@@ -256,8 +256,10 @@ extension HTTPRun {
         }
         // Read when the job was edited, so it can be read.
         // A search through a megabyte is too long for the loop.
-        let isFound = await Task.detached { (try? BytePattern(text))?.isFound(in: head) ?? false }
-            .value
+        let isFound = await Task.detached {
+            ifValid { try BytePattern(text) }?.isFound(in: head) ?? false
+        }
+        .value
         guard !isFound else { return .exit(.httpStatus(status)) }
         return .judged(
             .httpStatus(status),

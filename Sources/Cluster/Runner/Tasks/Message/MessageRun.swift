@@ -120,8 +120,8 @@ final class MessageRun: RunningTask {
 extension MessageTask {
     /// Those of `values` that its statement is given, also for JSON: it can answer with them.
     fileprivate func secretsOfParameters(among values: [String: String]) -> [String] {
-        let names = (query?.parameters ?? []).flatMap {
-            (try? TaskTemplate($0 ?? ""))?.secrets ?? []
+        let names = (query?.parameters ?? []).flatMap { text in
+            ifValid { try TaskTemplate(text ?? "") }?.secrets ?? []
         }
         let wanted = TaskTemplate.secretValues(Dictionary(names.map { ($0, "") }) { $1 })
         let plain = wanted.keys.compactMap { values[$0] }

@@ -176,7 +176,7 @@ final class SQLChildren: Sendable {
             !state.isClosed && !state.spares.contains { $0.tenant == host.tenant }
         }
         // The next statement will say what is wrong.
-        guard isWanted, let child = try? start(command, at: host) else { return }
+        guard isWanted, let child = ifSuccessful({ try start(command, at: host) }) else { return }
         child.listen { [weak self] event in
             guard case .process(.exited) = event else { return }
             _ = self?.withdraw(child)

@@ -47,7 +47,7 @@ package enum SQLProcess {
             case .end, .failed: return nil
             }
         }
-        return (try? JSON.parse(line, limit: line.count)).map { SQLRequest($0) }
+        return JSON.parseIfValid(line, limit: line.count).map { SQLRequest($0) }
     }
 
     /// Passes on what the statement's thread says, and waits while the runner takes no more.

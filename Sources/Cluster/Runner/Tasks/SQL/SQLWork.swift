@@ -128,7 +128,7 @@ struct SQLWork {
     ) throws(SQLFailure) {
         func isThere() -> Bool {
             // A statement that failed spoils the transaction of some databases.
-            defer { try? session.rollBack() }
+            defer { bestEffort { try session.rollBack() } }
             do throws(ODBCError) {
                 _ = try row.find(on: session)
                 return true
@@ -143,7 +143,7 @@ struct SQLWork {
             try session.commit()
         } catch {
             // Somebody else may have been quicker; then it is there now.
-            try? session.rollBack()
+            bestEffort { try session.rollBack() }
             refusal = error
         }
         if isThere() { return }
@@ -164,9 +164,11 @@ struct SQLWork {
             try row.insert(on: session)
             return false
         } catch {
-            try? session.rollBack()
-            guard let found = try? row.find(on: session) else { throw SQLFailure(error) }
-            try? session.rollBack()
+            bestEffort { try session.rollBack() }
+            guard let found = ifSuccessful({ try row.find(on: session) }) else {
+                throw SQLFailure(error)
+            }
+            bestEffort { try session.rollBack() }
             switch found {
             case .isDone(let run):
                 watch.note("its effect is there already, by run \(run); nothing was done")
@@ -206,14 +208,14 @@ struct SQLWork {
         do throws(ODBCError) {
             try session.commit()
         } catch {
-            try? session.rollBack()
+            bestEffort { try session.rollBack() }
             guard error.isConnectionLost else { throw SQLFailure(error) }
             guard let guardRow else {
                 throw SQLFailure("\(error). Nobody knows whether it took effect")
             }
             // The guard row knows, if somebody can be asked.
-            let found = (try? Connection(to: connection, within: connectPatience))
-                .flatMap { try? guardRow.find(on: $0) }
+            let found = ifSuccessful { try Connection(to: connection, within: connectPatience) }
+                .flatMap { fresh in ifSuccessful { try guardRow.find(on: fresh) } }
             guard case .isDone(guardRow.run) = found else {
                 throw SQLFailure("\(error). Whether it took effect, the next attempt will find out")
             }

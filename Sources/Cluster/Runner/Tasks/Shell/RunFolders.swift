@@ -108,7 +108,7 @@ final class RunFolders: Sendable {
     }
 
     /// A note that stays costs the next life one look.
-    private func forget(_ name: String) { try? FileStore.remove("\(notes)/\(name)") }
+    private func forget(_ name: String) { FileStore.discard("\(notes)/\(name)") }
 
     /// The shelf is there only while something is on it, so somebody else may have taken its name.
     private func preparedShelf() throws(SystemError) -> String {
@@ -120,7 +120,7 @@ final class RunFolders: Sendable {
     }
 
     private static func isOwn(_ shelf: String) -> Bool {
-        (try? OpenFolder(shelf))?.ownerID == HostUser.ownID
+        ifSuccessful { try OpenFolder(shelf) }?.ownerID == HostUser.ownID
     }
 
     /// Whether a folder is at `path`; not if a file or a link has taken its name.
