@@ -18,9 +18,12 @@ package struct HoldTerm {
     }
 
     /// Whether the time that was written down has come; so it has if there is none.
+    ///
+    /// A time that cannot be read may still lie ahead, so the session is left to expire.
     package func isOver(at now: MonotonicInstant) -> Bool {
-        guard let bytes = try? FileStore.read(path),
-            let milliseconds = Int64(String(decoding: bytes, as: UTF8.self))
+        let bytes: [UInt8]?
+        do { bytes = try FileStore.readIfPresent(path) } catch { return false }
+        guard let bytes, let milliseconds = Int64(String(decoding: bytes, as: UTF8.self))
         else { return true }
         return MonotonicInstant(sinceBoot: .milliseconds(milliseconds)) <= now
     }

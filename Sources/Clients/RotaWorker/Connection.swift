@@ -7,6 +7,8 @@ internal import HTTPClient
 public struct Connection: Sendable {
     let urls: [String]
     let token: String
+    /// Why `ROTA_TOKEN_FILE` could not be read.
+    let tokenFault: String?
     private let authorityFile: String?
     private let client = HTTPClient()
 
@@ -20,9 +22,14 @@ public struct Connection: Sendable {
         let environment = ProcessInfo.processInfo.environment
         urls = (url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471").split(separator: ",").map
         { $0.trimmingCharacters(in: ["/", " "]) }
-        let saved = environment["ROTA_TOKEN_FILE"].flatMap {
-            try? String(contentsOfFile: $0, encoding: .utf8)
+        var saved: String?
+        var fault: String?
+        if let path = environment["ROTA_TOKEN_FILE"] {
+            do { saved = try String(contentsOfFile: path, encoding: .utf8) } catch {
+                fault = "cannot read ROTA_TOKEN_FILE \(path): \(error.localizedDescription)"
+            }
         }
+        tokenFault = fault
         self.token = (token ?? environment["ROTA_TOKEN"] ?? saved ?? "").trimmingCharacters(
             in: .whitespacesAndNewlines
         )

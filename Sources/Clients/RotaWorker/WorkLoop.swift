@@ -51,6 +51,7 @@ actor WorkLoop {
         grace: Duration,
         threads: HandlerThreads
     ) throws {
+        if connection.token.isEmpty, let fault = connection.tokenFault { throw WorkerError(fault) }
         guard !connection.token.isEmpty, !connection.urls.isEmpty else {
             throw WorkerError(
                 "set ROTA_URL to a node, and ROTA_TOKEN: "

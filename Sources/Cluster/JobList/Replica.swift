@@ -347,7 +347,8 @@ extension ReplicaFile {
     }
 
     var quarantineCount: Int64 {
-        (try? connection.integer("SELECT count(*) FROM quarantine")) ?? 0
+        // In doubt there is one, so that the table is looked at again.
+        ifSuccessful { try connection.integer("SELECT count(*) FROM quarantine") } ?? 1
     }
 }
 

@@ -185,7 +185,10 @@ package actor RunnerServer {
             }
         case .settled(let run, let outcome): keeper.assumeIsolated { $0.settle(run, outcome) }
         case .work(let number, let value):
-            guard let report = try? WorkReport(passedOn: value) else { return }
+            let report: WorkReport
+            do { report = try WorkReport(passedOn: value) } catch {
+                return log.error("runner.unreadable-report", ["error": "\(error)"])
+            }
             let answer = keeper.assumeIsolated { $0.hear(report) }
             prolongHold()
             node?.send(RunnerNews.worked(number, answer.value).line)
@@ -301,10 +304,18 @@ package actor RunnerServer {
 
     /// Only when a node has come: it has just proved that the new program and settings work.
     private func checkWhetherOutdated() {
-        guard !isOutdated, settings.isOutdated else { return }
+        do throws(SystemError) {
+            guard !isOutdated, try settings.isOutdated else { return }
+        } catch {
+            return log.warning("runner.settings-unreadable", ["error": "\(error)"])
+        }
         isOutdated = true
         log.info("runner.outdated")
-        try? FileStore.rewrite(RunnerPlace.outdatedFile(in: settings.dataFolder), with: [])
+        do {
+            try FileStore.rewrite(RunnerPlace.outdatedFile(in: settings.dataFolder), with: [])
+        } catch {
+            log.warning("runner.outdated-not-noted", ["error": "\(error)"])
+        }
         leaveOnceIdle()
     }
 

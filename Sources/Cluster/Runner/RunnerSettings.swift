@@ -27,19 +27,23 @@ package struct RunnerSettings: Sendable {
         get throws(LogError) {
             if let service { return service.logStore ?? .local(in: dataFolder) }
             let path = RunnerPlace.logStoreFile(in: dataFolder)
-            guard let bytes = try? FileStore.read(path, limit: 4_096), !bytes.isEmpty else {
-                return .local(in: dataFolder)
+            let bytes: [UInt8]?
+            do { bytes = try FileStore.readIfPresent(path) } catch {
+                throw .unavailable("\(error)")
             }
+            guard let bytes, !bytes.isEmpty else { return .local(in: dataFolder) }
             return try LogStoreURL(String(decoding: bytes, as: UTF8.self))
         }
     }
 
     /// Whether a runner that started now would be another.
     var isOutdated: Bool {
-        if let service { return service.isOutdated() }
-        // Nodes of older releases write no such file.
-        let wanted = try? FileStore.read(RunnerPlace.hostFile(in: dataFolder))
-        return wanted.map { $0 != host.fileBytes } ?? false
+        get throws(SystemError) {
+            if let service { return service.isOutdated() }
+            // Nodes of older releases write no such file.
+            let wanted = try FileStore.readIfPresent(RunnerPlace.hostFile(in: dataFolder))
+            return wanted.map { $0 != host.fileBytes } ?? false
+        }
     }
 
     /// Where it is found, and what says that it is there.

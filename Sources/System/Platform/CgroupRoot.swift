@@ -31,8 +31,8 @@ package struct CgroupRoot: Equatable, Sendable {
     ///
     /// - Throws: ``SystemError`` saying what is missing; runs go without groups then.
     package init(named name: String, _ company: Company = .shared) throws(SystemError) {
-        let mounts = (try? FileStore.read("/proc/self/mountinfo", limit: 4 << 20)) ?? []
-        let groups = (try? FileStore.read("/proc/self/cgroup", limit: 1 << 20)) ?? []
+        let mounts = try FileStore.read("/proc/self/mountinfo", limit: 4 << 20)
+        let groups = try FileStore.read("/proc/self/cgroup", limit: 1 << 20)
         guard
             let own = Self.ownGroup(
                 mounts: String(decoding: mounts, as: UTF8.self),

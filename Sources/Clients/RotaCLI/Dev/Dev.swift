@@ -200,8 +200,13 @@ struct Dev: Sendable {
             }
         tell(member.name, "\(end). It starts again in \(DurationText.format(rest)).")
         await session.world.clock.wait(rest)
-        guard !Task.isCancelled, (try? await members.start([member])) != nil else { return }
-        tell(member.name, "is back.")
+        guard !Task.isCancelled else { return }
+        do throws(Failure) {
+            try await members.start([member])
+            tell(member.name, "is back.")
+        } catch {
+            if !Task.isCancelled { tell(member.name, "is not back: \(error.what)") }
+        }
     }
 
     private func stop() async {

@@ -4,6 +4,7 @@ internal import API
 internal import ClusterAccess
 internal import Manifests
 internal import Vocabulary
+internal import Platform
 
 /// The text of one object, and the spec it was made from, in two files beside one another.
 ///
@@ -27,7 +28,8 @@ struct ObjectDraft {
     ) throws(Failure) {
         self.init(kind, name, base: object.spec, session)
         // An old text must never stand beside a new base: it would seem to take back all between.
-        try? session.world.files.remove(path)
+        try Failure.reading { [path] () throws(SystemError) in try session.world.files.remove(path)
+        }
         try writeBase()
         try session.write(lead(object) + Wire.yaml(["spec": base]), to: path)
     }
@@ -100,7 +102,7 @@ struct ObjectDraft {
         let author = object.head.author.isEmpty ? "somebody" : object.head.author.plain
         var text = lead(object)
         text += "# \(author) has changed it since; what you left alone is as they made it.\n"
-        for line in undecided where !merge.conflicts.contains(where: { $0.isOld(in: line) }) {
+        for line in try undecided() where !merge.conflicts.contains(where: { $0.isOld(in: line) }) {
             text += line + "\n"
         }
         for conflict in merge.conflicts {
@@ -114,7 +116,7 @@ struct ObjectDraft {
 
     /// Refuses a text in which nobody has decided yet whose change is to stay.
     func checkDecided() throws(Failure) {
-        let undecided = undecided
+        let undecided = try undecided()
         guard let first = undecided.first else { return }
         throw Failure(
             .conflict,
@@ -129,8 +131,8 @@ struct ObjectDraft {
         bestEffort { try session.world.files.remove(basePath) }
     }
 
-    private var undecided: [String] {
-        let bytes = (try? session.world.files.read(path)) ?? []
+    private func undecided() throws(Failure) -> [String] {
+        let bytes = try session.world.input(path)
         // What is no text has been refused by `spec()` before anybody asks.
         let lines = ifValid { try SavedText.lines(of: bytes) } ?? []
         // An indented line below the opening comments is part of a script.

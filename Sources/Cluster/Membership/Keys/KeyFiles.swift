@@ -38,7 +38,7 @@ package enum KeyFiles {
     /// This member's identity; made at the first start.
     package static func identity(in folder: String) throws(SystemError) -> Identity {
         let path = "\(folder)/identity"
-        if let bytes = try? FileStore.read(path, limit: 256),
+        if let bytes = try FileStore.readIfPresent(path),
             let secret = ifValid({ try SecretKey(base64: String(decoding: bytes, as: UTF8.self)) })
         {
             return Identity(secret: secret)

@@ -3,6 +3,7 @@
 package import LockLease
 package import Sealing
 package import Vocabulary
+internal import Platform
 
 /// Why a change of keys did not happen.
 package enum KeyChangeError: Error, Equatable, Sendable {
@@ -98,7 +99,9 @@ extension KeyKeeper {
                 )
                 install(next)
                 // A master that had not heard of the key in use may have sealed more meanwhile.
-                try? await reseal(from: ring, to: next)
+                do { try await reseal(from: ring, to: next) } catch {
+                    log.warning("keys.not-resealed", ["why": "\(error)"])
+                }
                 return next
             } catch {
                 guard case .conflict = error else { throw .store(error) }

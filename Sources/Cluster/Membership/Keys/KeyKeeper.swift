@@ -265,13 +265,17 @@ package final class KeyKeeper: Sendable {
     /// The same from this member's own copy of the list, for when the store is away.
     private func findOthersInList() async {
         var found: [NodeName: MemberDocument] = [:]
-        let records = try? await replica.records(
-            kind: .member,
-            tenant: "system",
-            after: nil,
-            limit: Self.memberPage
-        )
-        for record in records ?? [] { collect(record, into: &found) }
+        do throws(ReplicaError) {
+            let records = try await replica.records(
+                kind: .member,
+                tenant: "system",
+                after: nil,
+                limit: Self.memberPage
+            )
+            for record in records { collect(record, into: &found) }
+        } catch {
+            if mayComplain("list") { log.warning("keys.list-unreadable", ["why": "\(error)"]) }
+        }
         await meet(found)
     }
 

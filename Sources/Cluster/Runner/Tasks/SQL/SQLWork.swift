@@ -184,12 +184,16 @@ struct SQLWork {
 
     /// A row that outlives a rollback would pass the next attempt off as done.
     private func takeBackGuard(on session: Connection, _ watch: some SQLWatch) {
-        guard let guardRow, case .isDone(guardRow.run)? = try? guardRow.find(on: session) else {
-            try? session.rollBack()
-            return
+        defer { bestEffort { try session.rollBack() } }
+        do throws(ODBCError) {
+            guard let guardRow, case .isDone(guardRow.run)? = try guardRow.find(on: session) else {
+                return
+            }
+            watch.note("the database had committed a part by itself: nobody knows what took effect")
+            try guardRow.remove(on: session)
+        } catch {
+            watch.note("if its row has stayed in rota_guard, a retry will do nothing: \(error)")
         }
-        watch.note("the database had committed a part by itself: nobody knows what took effect")
-        try? guardRow.remove(on: session)
     }
 
     // MARK: The end

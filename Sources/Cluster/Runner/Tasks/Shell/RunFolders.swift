@@ -72,7 +72,11 @@ final class RunFolders: Sendable {
     func removeLeftovers() {
         var left: [Folder] = []
         for name in FileStore.names(in: notes) ?? [] {
-            let note = try? FileStore.read("\(notes)/\(name)")
+            let note: [UInt8]?
+            do { note = try FileStore.readIfPresent("\(notes)/\(name)") } catch {
+                log.warning("run.folder-left", ["folder": name, "error": "\(error)"])
+                continue
+            }
             if let note, let folder = Folder(named: name, note: note) {
                 left.append(folder)
             } else {
