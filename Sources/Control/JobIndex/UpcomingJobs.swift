@@ -175,10 +175,12 @@ package actor UpcomingJobs {
         return false
     }
 
-    private func put(_ record: ObjectRecord, at now: Instant) async {
+    /// Returns `false` if the job's calendars could not be read; it then counts as passed.
+    @discardableResult
+    private func put(_ record: ObjectRecord, at now: Instant) async -> Bool {
         guard record.key.kind == .job else {
             tables[record.key.tenant]?.doubtCalendars()
-            return
+            return true
         }
         guard let job = ifValid({ try Editor.decode(record) }) else {
             unreadable[record.key.tenant, default: []].insert(record.key.name)
@@ -186,7 +188,7 @@ package actor UpcomingJobs {
             summaries[record.key.tenant, default: [:]][name] = JobSummary(record, nil, next: nil)
             tables[record.key.tenant, default: UpcomingTable()]
                 .put(name, due: nil, hasCalendar: false)
-            return
+            return true
         }
         unreadable[record.key.tenant]?.remove(record.key.name)
         if job.spec.flow.shards == nil {
@@ -195,9 +197,11 @@ package actor UpcomingJobs {
             divided[record.key.tenant, default: []].insert(record.key.name)
         }
         let known = renewals
-        let schedule = await schedules.schedule(of: record, job)
+        var schedule: Schedule?
+        var isRead = true
+        do { schedule = try await schedules.readSchedule(of: record, job) } catch { isRead = false }
         // Meanwhile the rules may have become others.
-        let due = known == renewals ? job.next(after: now, by: schedule) : .startOfTime
+        let due = isRead && known == renewals ? job.next(after: now, by: schedule) : .startOfTime
         summaries[record.key.tenant, default: [:]][record.key.name] = JobSummary(
             record,
             job,
@@ -209,6 +213,7 @@ package actor UpcomingJobs {
             hasCalendar: job.spec.rules.calendar != nil,
             terms: JobNeeds(of: job.spec, in: record.key.tenant)
         )
+        return isRead
     }
 
     private func remove(_ record: ObjectRecord) {
@@ -237,7 +242,7 @@ package actor UpcomingJobs {
                 return false
             }
             if let record {
-                await put(record, at: now)
+                guard await put(record, at: now) else { return false }
             } else {
                 tables[tenant]?.remove(name)
             }

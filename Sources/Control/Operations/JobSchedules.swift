@@ -12,11 +12,19 @@ package struct JobSchedules: Sendable {
         (self.calendars, self.zones) = (calendars, zones)
     }
 
-    /// The compiled schedule of a job, or `nil` if it has none or one of its calendars is missing.
+    /// Like ``readSchedule(of:_:)``, but also `nil` if the list cannot be read.
     package func schedule(of record: ObjectRecord, _ job: Job) async -> Schedule? {
+        try? await readSchedule(of: record, job)
+    }
+
+    /// The compiled schedule of a job, or `nil` if it has none or one of its calendars is missing.
+    package func readSchedule(
+        of record: ObjectRecord,
+        _ job: Job
+    ) async throws(Problem) -> Schedule? {
         var rule: CalendarRule?
         if let use = job.spec.rules.calendar {
-            let found = await calendars.all(of: use, in: record.key.tenant)
+            let found = try await calendars.all(of: use, in: record.key.tenant)
             guard found.count == use.names.count else { return nil }
             rule = use.rule(use.names.compactMap { found[$0]?.present })
         }

@@ -156,7 +156,9 @@ extension Operations {
         guard PingTask(record.body) == nil else { throw Refusals.starts.pingNotStarted(name) }
         let scope: FlowOrder.Rerun.Scope = isAgain ? .again : run.state.wentWell ? .alone : .failure
         let order = FlowOrder.Rerun(record.uid, instant, scope, by: caller.name)
-        if let job = try? Editor.decode(record), !job.links.isEmpty {
+        // A spec that cannot be read in full must not let anybody past an approval.
+        let job = try Editor.salvage(record).job
+        if !job.links.isEmpty {
             // Anybody may have an approval asked again: what follows it waits for the answer.
             let isApproval = if case .approval = job.spec.task { true } else { false }
             try await demandApprover(
@@ -171,8 +173,7 @@ extension Operations {
             try await demandApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
         }
         let plan = try await steer(.plan(.rerun(order)), of: name, run: run.id)
-        let job = try? Editor.decode(record)
-        if !isAgain, job?.spec.isFollower == true || plan.parts != nil,
+        if !isAgain, job.spec.isFollower || plan.parts != nil,
             let later = try await restoredOvertaker(of: name, at: instant, caller)
         {
             throw Refusals.starts.instantOvertaken(later, name)
@@ -228,7 +229,7 @@ extension Operations {
         let skips = try await ask { store async throws(StoreError) in
             try await store.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
         }
-        let timeline = await timeline(of: record, job)
+        let timeline = try await readTimeline(of: record, job)
         for skip in skips where skip.reason == .history {
             if let due = timeline.next(after: max(start, skip.from)), due <= skip.through {
                 return due

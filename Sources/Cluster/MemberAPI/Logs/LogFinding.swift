@@ -88,7 +88,10 @@ struct LogFinding {
     private func remoteLog(of run: RunRecord, at address: String) -> RemoteLog {
         let (store, id) = (origin.store, run.id)
         return RemoteLog(node: run.node, at: address, .own, origin, tenant: run.name.tenant) {
-            guard let run = try? await store.anyRun(id) else { return false }
+            () async throws(LogError) in
+            let found: RunRecord?
+            do { found = try await store.anyRun(id) } catch { throw .unavailable("\(error)") }
+            guard let run = found else { return false }
             // A run is reported before its log is closed.
             guard let end = run.finishedAt else { return true }
             return end.duration(to: SystemClock.wall) < Self.closingTime

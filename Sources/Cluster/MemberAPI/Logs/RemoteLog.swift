@@ -31,7 +31,7 @@ struct RemoteLog: LogReader {
     private let client: MemberClient
     /// Whether the log may still come, if it is not there: a run has none before it has printed
     /// something or is over.
-    private let isAwaited: @Sendable () async -> Bool
+    private let isAwaited: @Sendable () async throws(LogError) -> Bool
 
     init(
         node: NodeName,
@@ -39,7 +39,7 @@ struct RemoteLog: LogReader {
         _ place: Place,
         _ origin: LogOrigin,
         tenant: String? = nil,
-        isAwaited: @escaping @Sendable () async -> Bool = { false }
+        isAwaited: @escaping @Sendable () async throws(LogError) -> Bool = { false }
     ) {
         self.isAwaited = isAwaited
         self.node = node
@@ -70,7 +70,7 @@ struct RemoteLog: LogReader {
         do throws(LogError) {
             answer = try await self.answer(of: run, query, patience)
         } catch .noSuchLog(let run) {
-            guard await isAwaited() else { throw .noSuchLog(run) }
+            guard try await isAwaited() else { throw .noSuchLog(run) }
             return LogPage(lines: [], next: 0, end: 0, isComplete: false, missing: 0..<0)
         }
         let isPacked = answer.headers.contains { $0.value == LogPage.packedType }
@@ -131,7 +131,7 @@ struct RemoteLog: LogReader {
             let hits = try await value(of: run, "log:search?\(question.query)", .seconds(60))
             return LogHitsView(lenient: hits)
         } catch .noSuchLog(let run) {
-            guard await isAwaited() else { throw .noSuchLog(run) }
+            guard try await isAwaited() else { throw .noSuchLog(run) }
             return LogHitsView()
         }
     }

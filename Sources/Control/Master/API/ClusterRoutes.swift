@@ -10,6 +10,8 @@ internal import LockLease
 internal import MemberAPI
 internal import Platform
 internal import Vocabulary
+internal import Manifests
+internal import Operations
 
 /// `GET /v1/cluster`, `/v1/events`, health, metrics and the index.
 struct ClusterRoutes: Sendable {
@@ -63,17 +65,15 @@ struct ClusterRoutes: Sendable {
             view.nodesByState[state.word] = members.count { $0.role == .node && $0.state == state }
         }
         view.behind = members.aliveNodes.filter { $0.position != head }.map(\.name).sorted()
-        for name in try await master.tenants(tenant) { view.jobs += await count(name) }
+        for name in try await master.tenants(tenant) {
+            view.jobs += try await master.editor.use(of: .jobs, in: name)
+        }
         view.running = running.count + timers.count
         view.masters = members.count { $0.role == .master && $0.state == .alive }
         view.isReading = await master.upcoming.isCompleting
         view.attention = troubles.items.map(\.namingItsMember)
         if call.principal.clusterRole != nil { view.elsewhere = troubles.elsewhere }
         return view
-    }
-
-    private func count(_ tenant: String) async -> Int {
-        (try? await master.replica.count(kind: .job, tenant: tenant)) ?? 0
     }
 }
 

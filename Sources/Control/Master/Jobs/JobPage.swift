@@ -101,7 +101,7 @@ struct JobPage {
         }
         var page = ListPage<ObjectRecord>(next: selection.next)
         for (key, cursor) in zip(selection.keys, selection.cursors) {
-            guard let record = try? await master.replica.record(key), !record.isDeleted else {
+            guard let record = try await master.replica.object(key), !record.isDeleted else {
                 continue
             }
             guard page.add(record, bytes: record.body.count, cursor: cursor) else { break }
@@ -136,7 +136,7 @@ struct JobPage {
                 guard texts.add(known, bytes: known.count, cursor: cursor) else { break }
                 continue
             }
-            let view = await viewer.view(record, recent, at: now)
+            let view = try await viewer.view(record, recent, at: now)
             let bytes = JSON.bytes(paths.isEmpty ? view.value : view.value.keeping(paths))
             if paths.isEmpty {
                 master.jobTexts.keep(bytes, view, of: record.uid, from: source, at: now)

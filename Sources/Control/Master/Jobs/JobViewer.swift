@@ -24,17 +24,31 @@ struct JobViewer {
 
     func view(_ record: ObjectRecord) async throws(Problem) -> JobView {
         let recent = try await master.recentRuns(of: [record], count: runCount)
-        return await view(record, recent, at: master.clock.now)
+        return try await view(record, recent, at: master.clock.now)
     }
 
     /// Of a job that cannot be read, what is stored, and why not.
-    func view(_ record: ObjectRecord, _ recent: RecentRuns, at now: Instant) async -> JobView {
+    func view(
+        _ record: ObjectRecord,
+        _ recent: RecentRuns,
+        at now: Instant
+    ) async throws(Problem) -> JobView {
         var view = JobView()
         view.head = ObjectHead(record)
-        view.status = await status(ofRuns: recent.runs[record.uid] ?? [], lost: recent.lost)
+        view.status = try await status(ofRuns: recent.runs[record.uid] ?? [], lost: recent.lost)
+        var job: Job?
         do throws(DocumentFaults) {
-            let job = try JobDocument.decodeBody(record.body)
-            let schedule = await master.schedule(of: record, job)
+            job = try JobDocument.decodeBody(record.body)
+        } catch {
+            view.spec = SpecTree(ObjectDocument.spec(of: record) ?? .null)
+            view.unreadable = error.description
+            view.status.pause = ObjectDocument.pause(of: record).map(Written.init(reading:))
+            let reason = Reasons.due.specUnreadable(error.faults.first?.reason)
+            view.status.words = reason.text
+            view.status.codedWords = reason
+        }
+        if let job {
+            let schedule = try await master.schedules.readSchedule(of: record, job)
             let pause = job.pause(at: now)
             view.spec = SpecTree(job.spec.written)
             view.status.pause = pause.map { Written(PauseView($0)) }
@@ -45,21 +59,15 @@ struct JobViewer {
                 view.status.last?.approval = RunView.Approval(last, of: job.spec)
             }
             if case .ping = job.spec.task, pause == nil {
-                view.status.pingStart = try? await master.store.pingState(of: record.uid).started
+                view.status.pingStart = try await master.store.pingState(of: record.uid).started
             }
             view.status.followers = job.links.followers.keys.sorted()
-            view.status.next = pause == nil ? await next(of: record.uid, job, schedule, now) : nil
+            view.status.next =
+                try await pause == nil ? next(of: record.uid, job, schedule, now) : nil
             view.status.words = job.spec.words(for: schedule, in: detail.wording.language)
             view.status.codedWords = job.spec.reasonInPlace(of: schedule)
             view.status.codedWarnings = job.spec.warnings(ofJob: record.uid)
             view.status.warnings = view.status.codedWarnings.map(\.text)
-        } catch {
-            view.spec = SpecTree(ObjectDocument.spec(of: record) ?? .null)
-            view.unreadable = error.description
-            view.status.pause = ObjectDocument.pause(of: record).map(Written.init(reading:))
-            let reason = Reasons.due.specUnreadable(error.faults.first?.reason)
-            view.status.words = reason.text
-            view.status.codedWords = reason
         }
         if !viewer.seesPingUUIDs(in: record.key.tenant) {
             view.spec.value = PingUUID.hidden(inSpec: view.spec.value)
@@ -73,24 +81,28 @@ struct JobViewer {
         _ job: Job,
         _ schedule: Schedule?,
         _ now: Instant
-    ) async -> Instant? {
+    ) async throws(Problem) -> Instant? {
         guard let length = job.spec.flow.cooldown,
-            case .cooldown(let end)? = try? await HindranceSight(master).cooldown(of: uid, job.spec)
+            case .cooldown(let end)? = try await HindranceSight(master).cooldown(of: uid, job.spec)
         else { return job.next(after: now, by: schedule) }
         return job.next(after: end.advanced(by: .zero - length), by: schedule).map { max($0, end) }
     }
 
     /// `runs`: Newest first.
-    private func status(ofRuns runs: [RunRecord], lost: Set<RunID>) async -> JobView.Status {
+    private func status(
+        ofRuns runs: [RunRecord],
+        lost: Set<RunID>
+    ) async throws(Problem) -> JobView.Status {
         let views = runs.prefix(max(1, runCount)).map { RunView($0, isLost: lost.contains($0.id)) }
         var status = JobView.Status()
         status.openRuns = runs.count(where: \.state.isOpen)
         status.last = views.first
         if let last = runs.first, last.cause.isPart {
-            if let failed = try? await master.store.speaking(for: last), failed != last {
-                status.last = RunView(failed)
+            let speaker = try await master.ask { store async throws(StoreError) in
+                try await store.speaking(for: last)
             }
-            status.last?.parts = try? await RunViewer(master: master).parts(of: [last])[
+            if speaker != last { status.last = RunView(speaker) }
+            status.last?.parts = try await RunViewer(master: master).parts(of: [last])[
                 last.key.whole
             ]
         }
@@ -105,7 +117,7 @@ extension MasterParts {
         withJob record: ObjectRecord,
         to request: APIRequest<some PathSteps, TrialQuery, some Payload>,
         status: Int = 200,
-        complete: (inout JobView) async -> Void = { _ in }
+        complete: (inout JobView) async throws(Problem) -> Void = { _ in }
     ) async throws(Problem) -> Reply<JobView> {
         var job = try await JobViewer(master: self, viewer: request.call.principal).view(record)
         job.isTrial = request.query.isTrial
@@ -117,7 +129,7 @@ extension MasterParts {
         }
         job.status.codedWarnings += await withdrawalWarnings(of: record)
         job.status.warnings = job.status.codedWarnings.map(\.text)
-        await complete(&job)
+        try await complete(&job)
         return .changed(job, request.query, status: status, headers: record.tags)
     }
 }

@@ -71,9 +71,9 @@ struct PauseRoutes: Sendable {
                     intent
                 )
             }
-        return try await master.reply(withJob: record, to: request) { job in
+        return try await master.reply(withJob: record, to: request) { job async throws(Problem) in
             guard job.status.pause == nil, !request.body.isOfPlanned else { return }
-            job.status.cut = (try? await operations.cutInstants(of: record)) ?? []
+            job.status.cut = try await operations.cutInstants(of: record)
         }
     }
 }

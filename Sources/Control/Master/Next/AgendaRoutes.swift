@@ -42,9 +42,9 @@ struct AgendaRoutes: Sendable {
                 view.isComplete = false
                 break
             }
-            guard let record = try? await master.replica.record(summary.key),
+            guard let record = try await master.replica.object(summary.key),
                 let job = ifValid({ try Editor.decode(record) }),
-                let schedule = await master.schedule(of: record, job)
+                let schedule = try await master.schedules.readSchedule(of: record, job)
             else { continue }
             table.add(record.key.name, job, schedule)
             read[record.key.name] = (record.uid, !job.links.followers.isEmpty)

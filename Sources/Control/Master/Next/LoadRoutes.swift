@@ -38,9 +38,9 @@ struct LoadRoutes: Sendable {
         )
         while isComplete, let turn = order.next(), turn.due < table.end {
             let key = ObjectKey(tenant: call.tenant, kind: .job, name: turn.name)
-            if let record = try? await master.replica.record(key),
+            if let record = try await master.replica.object(key),
                 let job = ifValid({ try Editor.decode(record) }),
-                let schedule = await master.schedule(of: record, job)
+                let schedule = try await master.schedules.readSchedule(of: record, job)
             {
                 table.add(turn.name, schedule, from: turn.due, besides: job.plannedPauses)
             }

@@ -70,7 +70,7 @@ struct NextRoutes: Sendable {
         let now = master.clock.now
         let deadline = SystemClock.monotonic.advanced(by: Self.patience)
         let found = await master.upcoming.order(of: call.tenant, after: now, until: deadline)
-        let (items, isAll) = await items(found.order, filter, tenant: call.tenant)
+        let (items, isAll) = try await items(found.order, filter, tenant: call.tenant)
         return UpcomingView { view in
             view.items = items.map(Written.init)
             view.jobs = found.jobs
@@ -83,7 +83,7 @@ struct NextRoutes: Sendable {
         _ order: UpcomingTable.Order,
         _ filter: Filter,
         tenant: String
-    ) async -> (items: [UpcomingView.Start], isAll: Bool) {
+    ) async throws(Problem) -> (items: [UpcomingView.Start], isAll: Bool) {
         var order = order
         var looked = 0
         var items: [UpcomingView.Start] = []
@@ -101,7 +101,7 @@ struct NextRoutes: Sendable {
                 guard looked < Self.lookLimit else { return (items, false) }
                 looked += 1
                 ahead = order.next()
-                guard let found = await self.row(turn, filter, tenant: tenant) else { continue }
+                guard let found = try await self.row(turn, filter, tenant: tenant) else { continue }
                 row = found
             } else {
                 return (items, true)
@@ -124,13 +124,13 @@ struct NextRoutes: Sendable {
         _ turn: UpcomingTable.Turn,
         _ filter: Filter,
         tenant: String
-    ) async -> Row? {
+    ) async throws(Problem) -> Row? {
         // What can be told from the name alone needs no reading.
         guard filter.text.isIn(turn.name.utf8) else { return nil }
         let key = ObjectKey(tenant: tenant, kind: .job, name: turn.name)
-        guard let record = try? await master.replica.record(key),
+        guard let record = try await master.replica.object(key),
             let job = ifValid({ try Editor.decode(record) }), filter.wants(record, job),
-            let schedule = await master.schedules.schedule(of: record, job)
+            let schedule = try await master.schedules.readSchedule(of: record, job)
         else { return nil }
         return Row(due: turn.due, record: record, job: job, schedule: schedule)
     }

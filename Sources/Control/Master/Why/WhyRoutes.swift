@@ -38,7 +38,7 @@ struct WhyRoutes: Sendable {
         let timeline = JobTimeline(
             record: first.record,
             job: first.job,
-            calendars: await master.calendars.all(of: first.job, in: call.tenant),
+            calendars: try await master.calendars.all(of: first.job, in: call.tenant),
             zones: master.zones
         )
         let waiting = try await waiting(record.uid)

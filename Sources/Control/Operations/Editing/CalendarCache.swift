@@ -20,12 +20,15 @@ package actor CalendarCache {
         self.replica = replica
     }
 
-    /// The calendars of `use`, by name; one that is not there or cannot be read is left out.
-    package func all(of use: CalendarUse, in tenant: String) async -> [String: DatedCalendar] {
+    /// The calendars of `use`, by name; one that is not there or cannot be decoded is left out.
+    package func all(
+        of use: CalendarUse,
+        in tenant: String
+    ) async throws(Problem) -> [String: DatedCalendar] {
         var found: [String: DatedCalendar] = [:]
         for name in use.names {
             let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
-            guard let record = try? await replica.record(key) else { continue }
+            guard let record = try await replica.object(key) else { continue }
             if let known = kept[key], known.digest == record.digest,
                 known.calendar.since == record.createdAt
             {
@@ -40,10 +43,13 @@ package actor CalendarCache {
     }
 
     /// The calendars of a job's present and past schedules, by name.
-    package func all(of job: Job, in tenant: String) async -> [String: DatedCalendar] {
+    package func all(
+        of job: Job,
+        in tenant: String
+    ) async throws(Problem) -> [String: DatedCalendar] {
         var found: [String: DatedCalendar] = [:]
         for use in Set(job.stretches.compactMap(\.rules.calendar)) {
-            found.merge(await all(of: use, in: tenant)) { $1 }
+            found.merge(try await all(of: use, in: tenant)) { $1 }
         }
         return found
     }

@@ -4,6 +4,13 @@ package import JobList
 package import Vocabulary
 
 extension Replica {
+    /// The object at `key` in this member's copy; `nil` only if there is none.
+    package nonisolated func object(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
+        do throws(ReplicaError) { return try await record(key) } catch {
+            throw Refusals.edits.listUnavailable(error.description)
+        }
+    }
+
     /// The next objects of a kind in the order of their keys, from this member's copy.
     ///
     /// `tenant`: `nil` for everybody's.

@@ -144,8 +144,11 @@ struct DkronEndpoint: Endpoint {
         if let parent = job.parent {
             _ = try await member.operations.editor.job(parent, tenant: caller.tenant)
         }
-        if let present = try? await member.operations.editor.job(job.name, tenant: caller.tenant) {
-            job.spec = DkronJob.spec(job, over: JobDocument.encodeSpec(present.job.spec))
+        let key = ObjectKey(tenant: caller.tenant, kind: .job, name: job.name)
+        if let record = try await member.operations.editor.current(key),
+            let present = ifValid({ try Editor.decode(record) })
+        {
+            job.spec = DkronJob.spec(job, over: JobDocument.encodeSpec(present.spec))
         }
         let entry = try await member.operations.adopt(
             job.name,
