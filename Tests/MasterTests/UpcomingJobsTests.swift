@@ -1,5 +1,6 @@
 import JobList
 import Membership
+import Operations
 import Platform
 import TestSupport
 import Testing
@@ -31,6 +32,36 @@ import Vocabulary
         let after = await index.order(of: "default", after: later, until: deadline)
         #expect(after.jobs == 1)
         #expect(!after.isComplete)
+        try await yard.end()
+    }
+
+    @Test(arguments: [true, false])
+    func `is complete only if it can read the calendars of its jobs`(canRead: Bool) async throws {
+        let yard = try await ClusterYard()
+        _ = try await yard.ask(
+            "PUT",
+            "/v1/calendars/days",
+            ["spec": ["weekdays": ["mon"]]],
+            headers: ["If-None-Match": "*"]
+        )
+        try await yard.make(
+            "weekly",
+            ["shell": "true", "schedule": "0 3 * * *", "calendar": ["only": "days"]]
+        )
+        let closed = try Replica(ReplicaSettings(path: yard.folder + "/closed.db"))
+        await closed.close()
+        let parts = yard.master.parts
+        _ = await parts.tailer.catchUp()
+        let calendars = CalendarCache(replica: canRead ? parts.replica : closed)
+        let index = UpcomingJobs(
+            feed: parts.services.feed,
+            replica: parts.replica,
+            schedules: JobSchedules(calendars: calendars, zones: parts.zones)
+        )
+        let deadline = SystemClock.monotonic.advanced(by: .seconds(50))
+        let found = await index.order(of: "default", after: SystemClock.wall, until: deadline)
+        #expect(found.jobs == 1)
+        #expect(found.isComplete == canRead)
         try await yard.end()
     }
 }

@@ -1,0 +1,36 @@
+import Foundation
+import LockLease
+import Platform
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Membership
+
+@Suite struct `A file that cannot be read` {
+    private let folder: TestFolder
+
+    init() throws { folder = try TestFolder() }
+
+    /// Not even root can read a link to itself, but it can be replaced.
+    private func spoil(_ path: String) throws {
+        try FileManager.default.createSymbolicLink(atPath: path, withDestinationPath: path)
+    }
+
+    @Test func `is not replaced by a new identity`() throws {
+        try spoil(folder.path("identity"))
+        #expect(throws: SystemError.self) { _ = try KeyFiles.identity(in: folder.path("")) }
+    }
+
+    @Test func `is not replaced by a boot epoch that may be lower`() throws {
+        try spoil(folder.path("epoch"))
+        #expect(throws: SystemError.self) { try GossipFiles.nextBootEpoch(folder.path("epoch")) }
+    }
+
+    @Test func `does not end the hold of a session, as a missing one does`() throws {
+        let term = HoldTerm(ofHoldFile: folder.path("hold"))
+        #expect(term.isOver(at: SystemClock.monotonic))
+        try spoil(term.path)
+        #expect(!term.isOver(at: SystemClock.monotonic))
+    }
+}
