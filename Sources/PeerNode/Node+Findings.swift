@@ -39,7 +39,7 @@ extension NodeParts {
     private func keyFindings() -> [Finding] {
         let ring = keys.keys.ring
         guard settings.tags[Member.transientTag] != nil, let path = settings.member.keyFile,
-            let given = try? MemberOptions.key(at: path), given.used != ring.used
+            let given = ifAvailable({ try MemberOptions.key(at: path) }), given.used != ring.used
         else { return [] }
         return [
             .fail(.settings, Reasons.checks.keyFileOutdated(path), mend: Reasons.checks.saveKeys())
@@ -49,7 +49,7 @@ extension NodeParts {
     /// Tells for a day that `log-limit` has removed logs.
     private func logFindings() -> [Finding] {
         let path = RunnerPlace.logLimitFile(in: settings.member.dataFolder)
-        guard let text = try? SavedText.oneLine(FileStore.read(path)),
+        guard let text = ifAvailable({ try SavedText.oneLine(FileStore.read(path)) }),
             let time = Instant(rfc3339: text),
             time.duration(to: SystemClock.wall) < .seconds(86_400)
         else { return [] }
@@ -88,7 +88,8 @@ extension NodeParts {
             ]
         }
         let users = Set(rule.tenants.values.flatMap(\.users)).sorted()
-        let missing = users.filter { (try? HostUser.named($0)) == nil }.map { user in
+        let missing = users.filter { name in ifSuccessful { try HostUser.named(name) } == nil }.map
+        { user in
             Finding.fail(.settings, Reasons.checks.noUser(path, user), mend: "useradd \(user)")
         }
         return missing + containerFindings(under: rule)
@@ -106,7 +107,8 @@ extension NodeParts {
         }
         let tables = SubordinateIDs.tables
         let names = rule.containerUsers(own: settings.host.taskUser ?? HostUser.own.name)
-        return names.compactMap { try? HostUser.named($0) }.compactMap { user in
+        return names.compactMap { name in ifSuccessful { try HostUser.named(name) } }.compactMap {
+            user in
             guard user.userID != 0 else {
                 return .warn(
                     .settings,
@@ -143,7 +145,9 @@ extension NodeParts {
     }
 
     private func cgroupFinding() -> Finding {
-        func text(at path: String) -> String? { try? SavedText.oneLine(FileStore.read(path)) }
+        func text(at path: String) -> String? {
+            ifSuccessful { try SavedText.oneLine(FileStore.read(path)) }
+        }
         let mend = Reasons.checks.useUnits()
         if Finding.isInImage {
             return .ok(.cgroups, "its container's limits hold for all runs together")

@@ -97,7 +97,9 @@ extension NodeParts {
 
     /// A job that cannot be read is left out here, and has an incident of its own.
     private func readableJobs(_ uids: [UID]) async throws -> [UID: JobDefinition] {
-        try await replica.definitions(of: uids).compactMapValues { try? $0.get() }
+        try await replica.definitions(of: uids).compactMapValues { result in
+            ifValid { try result.get() }
+        }
     }
 }
 

@@ -46,7 +46,9 @@ extension NodeParts {
         let note = SessionFile(dataFolder: settings.member.dataFolder)
         guard note.exists else { return nil }
         while !Task.isCancelled {
-            if let identity = try? await store.identify() { return note.session(at: identity.id) }
+            if let identity = await ifSuccessful({ try await store.identify() }) {
+                return note.session(at: identity.id)
+            }
             // Another session would end the runs of the former one.
             await Task.pause(for: settings.session.reopenInterval)
         }

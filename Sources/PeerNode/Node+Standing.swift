@@ -164,7 +164,7 @@ extension NodeParts {
     private func probeDisk(at folder: String) async {
         let path = folder + "/disk-probe"
         do throws(SystemError) {
-            defer { try? FileStore.remove(path) }
+            defer { FileStore.discard(path) }
             try FileStore.rewrite(path, with: Array(repeating: 1, count: 1 << 20), mode: 0o600)
             await dispatcher.disk(isWritable: true)
         } catch {

@@ -40,7 +40,7 @@ final class TenantWatch: Sendable {
 
     /// Whether the rule has `tenant` or `serve` lines now, or cannot be read.
     var mayBeKeptApart: Bool {
-        guard let rule = try? host.readRule() else { return true }
+        guard let rule = ifSuccessful({ try host.readRule() }) else { return true }
         return memory.steady(rule, at: SystemClock.monotonic).keepsTenantsApart
     }
 
@@ -49,7 +49,7 @@ final class TenantWatch: Sendable {
     /// One that cannot be read changes nothing here: runs then fail and say why.
     @discardableResult
     func look() -> Bool {
-        guard let rule = try? host.readRule() else { return false }
+        guard let rule = ifSuccessful({ try host.readRule() }) else { return false }
         let steady = memory.steady(rule, at: SystemClock.monotonic)
         let found = HostOffer(
             served: steady.served,

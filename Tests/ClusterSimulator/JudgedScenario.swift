@@ -4,6 +4,7 @@ internal import LockLease
 internal import Messages
 internal import Operations
 internal import Vocabulary
+import Courier
 
 /// A cluster with couriers under a ``Judge``, who compares the list of problems with the facts.
 package struct JudgedScenario {

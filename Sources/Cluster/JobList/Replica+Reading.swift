@@ -97,7 +97,9 @@ extension Replica {
     /// Whether there is a job or a calendar of `tenant`.
     package nonisolated func hasTenant(_ tenant: String) async -> Bool {
         for kind in [ObjectKind.job, .calendar] {
-            let first = try? await records(kind: kind, tenant: tenant, after: nil, limit: 1)
+            let first = await ifSuccessful {
+                try await records(kind: kind, tenant: tenant, after: nil, limit: 1)
+            }
             if first?.isEmpty == false { return true }
         }
         return false

@@ -199,7 +199,7 @@ package actor UpcomingJobs {
         let known = renewals
         var schedule: Schedule?
         var isRead = true
-        do { schedule = try await schedules.readSchedule(of: record, job) } catch { isRead = false }
+        do { schedule = try await schedules.schedule(of: record, job) } catch { isRead = false }
         // Meanwhile the rules may have become others.
         let due = isRead && known == renewals ? job.next(after: now, by: schedule) : .startOfTime
         summaries[record.key.tenant, default: [:]][record.key.name] = JobSummary(

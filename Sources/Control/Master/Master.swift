@@ -167,8 +167,13 @@ package struct Master: Sendable {
     /// At a cluster's first start, makes its first user; answers the link by which they sign in.
     func welcome() async -> String? {
         let source = AuditSource(name: "rota-master", master: parts.settings.name.text)
-        return (try? await parts.operations.accounts.welcome(by: source)).map {
-            parts.sessions.site.link($0)
+        do {
+            return try await parts.operations.accounts.welcome(by: source).map {
+                parts.sessions.site.link($0)
+            }
+        } catch {
+            parts.log.warning("welcome.failed", ["error": "\(error)"])
+            return nil
         }
     }
 

@@ -95,11 +95,6 @@ struct MasterParts: Sendable {
         }
     }
 
-    /// The compiled schedule of a job, or `nil` if it has none or one of its calendars is missing.
-    func schedule(of record: ObjectRecord, _ job: Job) async -> Schedule? {
-        await schedules.schedule(of: record, job)
-    }
-
     /// The sessions that are alive, to tell open runs from lost ones.
     func liveSessions() async throws(Problem) -> Set<SessionID> {
         let views = try await ask { store async throws(StoreError) in try await store.sessions() }

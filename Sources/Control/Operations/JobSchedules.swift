@@ -12,13 +12,8 @@ package struct JobSchedules: Sendable {
         (self.calendars, self.zones) = (calendars, zones)
     }
 
-    /// Like ``readSchedule(of:_:)``, but also `nil` if the list cannot be read.
-    package func schedule(of record: ObjectRecord, _ job: Job) async -> Schedule? {
-        try? await readSchedule(of: record, job)
-    }
-
     /// The compiled schedule of a job, or `nil` if it has none or one of its calendars is missing.
-    package func readSchedule(
+    package func schedule(
         of record: ObjectRecord,
         _ job: Job
     ) async throws(Problem) -> Schedule? {

@@ -69,7 +69,7 @@ extension Operations {
         guard !wish.isParallel || !job.spec.flow.isSerial else {
             throw .field("parallel", Refusals.starts.parallelOfSerial(name))
         }
-        let timeline = try await readTimeline(of: record, job)
+        let timeline = try await timeline(of: record, job)
         let (instants, next) = try instants(of: record, timeline, wish)
         let subject = Subject(record: record, keep: job.spec.keep, timeline: timeline)
         var wish = wish
@@ -100,7 +100,7 @@ extension Operations {
     }
 
     /// Its schedules, by the calendars of this member's copy of the list.
-    package func readTimeline(
+    package func timeline(
         of record: ObjectRecord,
         _ job: Job
     ) async throws(Problem) -> JobTimeline {
@@ -110,12 +110,6 @@ extension Operations {
             calendars: try await calendars.all(of: job, in: record.key.tenant),
             zones: editor.zones
         )
-    }
-
-    /// Like ``readTimeline(of:_:)``, but without calendars if the list cannot be read.
-    package func timeline(of record: ObjectRecord, _ job: Job) async -> JobTimeline {
-        (try? await readTimeline(of: record, job))
-            ?? JobTimeline(record: record, job: job, calendars: [:], zones: editor.zones)
     }
 
     /// The stretches in `reach` where a backfill may have had runs that are no longer found.

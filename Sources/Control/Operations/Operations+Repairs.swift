@@ -229,7 +229,7 @@ extension Operations {
         let skips = try await ask { store async throws(StoreError) in
             try await store.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
         }
-        let timeline = try await readTimeline(of: record, job)
+        let timeline = try await timeline(of: record, job)
         for skip in skips where skip.reason == .history {
             if let due = timeline.next(after: max(start, skip.from)), due <= skip.through {
                 return due

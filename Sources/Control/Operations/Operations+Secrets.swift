@@ -32,7 +32,7 @@ extension Operations {
             return others
         }
         // Asked first: a restore that ends meanwhile brings values that were not seen.
-        let isRestoring = await restoreTrouble() != nil
+        let isRestoring = try await restoreTrouble() != nil
         var opened = await opening(needy)
         if opened.values.contains(where: \.lacksSecrets) {
             try await renewKeys()

@@ -37,15 +37,22 @@ package struct HindranceSight {
         return found
     }
 
-    /// What the timers of a job wait for that are due.
+    /// What the timers of a job wait for that are due, or why that is not known.
     package mutating func wait(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason? {
-        guard let job = await job(key)?.job else { return nil }
+        do { return try await findWait(ofTimersOf: key, at: later) } catch { return error.reason }
+    }
+
+    private mutating func findWait(
+        ofTimersOf key: ObjectKey,
+        at later: Instant?
+    ) async throws(Problem) -> Reason? {
+        guard let job = try await job(key)?.job else { return nil }
         if job.isPaused(at: later ?? editor.clock.now) { return Reasons.waits.awaitsResume() }
         // Of a time to come only the pauses are known.
         guard later == nil else { return nil }
-        if let full = try? await timerShare(of: key.tenant) { return full }
-        if let hindrance = try? await hindrance(of: key) { return hindrance.wait }
-        return await rate(of: job.spec, in: key.tenant)?.wait ?? Reasons.waits.awaitsNode()
+        if let full = try await timerShare(of: key.tenant) { return full }
+        if let hindrance = try await hindrance(of: key) { return hindrance.wait }
+        return try await rate(of: job.spec, in: key.tenant)?.wait ?? Reasons.waits.awaitsNode()
     }
 
     /// Whether a start that the store does not offer yet has only other starts before it.
@@ -66,9 +73,9 @@ package struct HindranceSight {
         return found
     }
 
-    private func rate(of spec: JobSpec, in tenant: String) async -> Hindrance? {
+    private func rate(of spec: JobSpec, in tenant: String) async throws(Problem) -> Hindrance? {
         guard let name = spec.flow.pool,
-            let pool = try? await replica.record(
+            let pool = try await replica.object(
                 ObjectKey(tenant: tenant, kind: .pool, name: name)
             ),
             let rate = PoolSpec(body: pool.body)?.rate
@@ -77,17 +84,17 @@ package struct HindranceSight {
     }
 
     /// `nil` for one that is gone or cannot be read.
-    package mutating func job(_ key: ObjectKey) async -> (uid: UID, job: Job)? {
+    package mutating func job(_ key: ObjectKey) async throws(Problem) -> (uid: UID, job: Job)? {
         if let known = jobs[key] { return known }
-        guard let record = try? await replica.record(key), !record.isDeleted,
-            let job = try? Editor.decode(record)
+        guard let record = try await replica.object(key), !record.isDeleted,
+            let job = ifValid({ try Editor.decode(record) })
         else { return nil }
         jobs[key] = (record.uid, job)
         return (record.uid, job)
     }
 
     private mutating func find(_ key: ObjectKey) async throws(Problem) -> Hindrance? {
-        guard let (uid, job) = await job(key) else { return nil }
+        guard let (uid, job) = try await job(key) else { return nil }
         let spec = job.spec
         if let name = spec.flow.pool,
             let full = try await pool(ObjectKey(tenant: key.tenant, kind: .pool, name: name))
@@ -99,7 +106,7 @@ package struct HindranceSight {
         guard placement.able.isEmpty else {
             if let busy = try await chain(of: uid, spec) { return busy }
             if let cooling = try await cooldown(of: uid, spec) { return cooling }
-            guard let paced = await rate(of: spec, in: key.tenant) else { return nil }
+            guard let paced = try await rate(of: spec, in: key.tenant) else { return nil }
             if case .allow = spec.overlap { return paced }
             return try await isIdle(uid) || spec.flow.shards != nil ? paced : nil
         }
@@ -142,7 +149,7 @@ package struct HindranceSight {
     private mutating func pool(_ key: ObjectKey) async throws(Problem) -> Hindrance? {
         if let known = ofPools[key] { return known }
         var found: Hindrance?
-        if let record = try? await replica.record(key), !record.isDeleted,
+        if let record = try await replica.object(key), !record.isDeleted,
             let limit = PoolSpec(body: record.body)?.limit, try await use(ofPool: key) >= limit
         {
             found = .fullPool(key.name, limit: limit)
@@ -163,7 +170,7 @@ package struct HindranceSight {
             TimerUse.count(try await store.ledger(TimerUse.key(pool: pool)))
         }
         for name in openRuns[pool.tenant] ?? []
-        where await job(name)?.job.spec.flow.pool == pool.name { count += 1 }
+        where try await job(name)?.job.spec.flow.pool == pool.name { count += 1 }
         return count
     }
 

@@ -89,7 +89,12 @@ package struct Courier: Sendable {
         Task {
             let rest = max(.zero, SystemClock.monotonic.duration(to: due))
             guard await Task.pause(for: rest) else { return }
-            bell.queue.yield(.woke(host.members, withRules ? try? await rules.current() : nil))
+            bell.queue.yield(
+                .woke(
+                    host.members,
+                    withRules ? await ifSuccessful { try await rules.current() } : nil
+                )
+            )
         }
     }
 

@@ -69,7 +69,9 @@ extension SendingHost {
         let (answers, answer) = AsyncStream.makeStream(of: String.self)
         let tasks = [
             Task {
-                guard let run = try? await store.anyRun(id) else { return answer.finish() }
+                guard let run = await ifAvailable({ try await store.anyRun(id) }) else {
+                    return answer.finish()
+                }
                 answer.yield(await output(of: run, limit: 1_500))
             },
             Task {

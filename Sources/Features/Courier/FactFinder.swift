@@ -44,13 +44,13 @@ package struct FactFinder: Sendable {
                 switch event {
                 case .claimed(let run): facts.append(.started(run))
                 case .ended(let run, let sequel):
-                    facts.append(.ended(await end(run, sequel, &known)))
+                    facts.append(.ended(try await end(run, sequel, &known)))
                 case .skipped(let uid, let name, let range):
                     let skip = SkippedInstants(
                         range,
                         of: name,
                         uid: uid,
-                        job: await job(uid, &known)?.job.spec,
+                        job: try await job(uid, &known)?.job.spec,
                         step: event.passedStep.flatMap { steps[$0] ?? nil },
                         at: batch.at
                     )
@@ -66,7 +66,8 @@ package struct FactFinder: Sendable {
     package func lastEnds(of jobs: Set<ObjectKey>) async throws(StoreError) -> [RunRecord] {
         var uids: [UID] = []
         for key in jobs.sorted() {
-            if let record = try? await replica.record(key) { uids.append(record.uid) }
+            let record = try await reading { try await replica.record(key) }
+            if let record { uids.append(record.uid) }
         }
         return try await lastEnds(of: uids)
     }
@@ -104,40 +105,58 @@ package struct FactFinder: Sendable {
                 } else {
                     .over(run.state)
                 }
-            ends.append(await end(run, sequel, &known))
+            ends.append(try await end(run, sequel, &known))
         }
         return ends
     }
 
-    private func end(_ run: RunRecord, _ sequel: RunSequel, _ known: inout Known) async -> RunEnd {
-        guard let (record, job) = await job(run.key.job, &known) else {
+    private func end(
+        _ run: RunRecord,
+        _ sequel: RunSequel,
+        _ known: inout Known
+    ) async throws(StoreError) -> RunEnd {
+        guard let (record, job) = try await job(run.key.job, &known) else {
             return RunEnd(run, sequel, job: nil)
         }
         let differ = Set(job.spec.flow.scheduleParameters).count > 1
-        let schedule = differ ? await schedules.schedule(of: record, job) : nil
+        let schedule = try await reading {
+            differ ? try await schedules.schedule(of: record, job) : nil
+        }
         let number = schedule?.alternative(naming: run.key.instant)
         var end = RunEnd(run, sequel, job: job.spec, schedule: number)
-        end.isDrained = await isDrained(run)
+        end.isDrained = try await reading { try await isDrained(run) }
         return end
     }
 
     /// A drain kills in the name of whoever has set it.
-    private func isDrained(_ run: RunRecord) async -> Bool {
+    private func isDrained(_ run: RunRecord) async throws -> Bool {
         guard run.state == .killed, let kill = run.kill,
-            let drain = try? await replica.record(NodeDocument.key(of: run.node)),
+            let drain = try await replica.record(NodeDocument.key(of: run.node)),
             let deadline = NodeDocument.deadline(drain.body)
         else { return false }
         return kill.author == drain.author && deadline <= kill.requestedAt
     }
 
-    private func job(_ uid: UID, _ known: inout Known) async -> (record: ObjectRecord, job: Job)? {
+    private func job(
+        _ uid: UID,
+        _ known: inout Known
+    ) async throws(StoreError) -> (record: ObjectRecord, job: Job)? {
         if let found = known[uid] { return found }
-        let record = try? await replica.record(uid: uid)
+        let record = try await reading { try await replica.record(uid: uid) }
         let found = record.flatMap { record in
             JobDocument.salvage(record.body).map { (record, $0.job) }
         }
         known[uid] = .some(found)
         return found
+    }
+
+    /// A job that could not be read must not count as deleted, or its failure would raise no alert.
+    private func reading<Answer>(
+        _ read: () async throws -> Answer
+    ) async throws(StoreError) -> Answer {
+        do { return try await read() } catch {
+            throw .unavailable("this member's copy of the job list: \(error)")
+        }
     }
 
     private func recentRuns(of jobs: [UID]) async throws(StoreError) -> [UID: [RunRecord]] {

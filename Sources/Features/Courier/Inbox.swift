@@ -54,7 +54,7 @@ struct Inbox: Sendable {
         var used: [String: (messages: Int, bytes: Int)] = [:]
         var ids: Set<String> = []
         for entry in entries {
-            let note = (try? JSON.parse(entry.value)) ?? .null
+            let note = JSON.parseIfValid(entry.value) ?? .null
             let tenant = note.text("tenant")
             let (messages, bytes) = used[tenant] ?? (0, 0)
             guard messages < messageShare, bytes < byteShare else { continue }

@@ -242,14 +242,14 @@ struct PatrolRound: Sendable {
         let members = host.members
         var sights: [JobSight] = []
         for record in records {
-            guard let job = try? JobDocument.decodeBody(record.body) else {
+            guard let job = ifValid({ try JobDocument.decodeBody(record.body) }) else {
                 sights.append(JobSight(unreadable: record))
                 continue
             }
             var unclaimed: Instant?
             if let cursor = cursors[record.uid] {
                 let start = max(cursor, record.updatedAt, job.pauseEnd(by: now) ?? cursor)
-                unclaimed = await schedules.schedule(of: record, job)?.next(after: start)
+                unclaimed = try await schedules.schedule(of: record, job)?.next(after: start)
             }
             let ping = try await host.store.nextPing(of: record.uid, job, zones: host.zones)
             var cooledAt = Instant.epoch

@@ -58,7 +58,10 @@ package struct RunMessages: Sendable {
                 return (false, "nothing was sent: " + problem.detail)
             } catch { await Task.pause(for: .seconds(1)) }
         }
-        await Task { [ids] in try? await log.withdraw(ids, of: job.tenant) }.value
+        let withdrawal = Task { [ids] in try await log.withdraw(ids, of: job.tenant) }
+        if case .failure(let error) = await withdrawal.result {
+            host.log.error("message.not-withdrawn", ["job": job.name, "error": "\(error)"])
+        }
         await host.wakeCourier()
         return (false, "withdrawn")
     }
@@ -132,10 +135,14 @@ package struct RunMessages: Sendable {
             attempt.outcome == .sent ? .sent : .refused, attempt.answer, 1
         )
         message.document = MessageDocument()
-        try? await host.store.post(
-            MessageKeys.writes(adding: message, keep: .seconds(4 * 86_400)) + [
-                MessageKeys.write(attempt, of: message, by: host.name, at: SystemClock.wall)
-            ]
-        )
+        do throws(StoreError) {
+            try await host.store.post(
+                MessageKeys.writes(adding: message, keep: .seconds(4 * 86_400)) + [
+                    MessageKeys.write(attempt, of: message, by: host.name, at: SystemClock.wall)
+                ]
+            )
+        } catch {
+            host.log.warning("message.not-recorded", ["run": run.id.text, "error": "\(error)"])
+        }
     }
 }

@@ -41,10 +41,14 @@ package enum BackupForm {
     /// The timers in `text`; `nil` if no backup can hold one of them.
     package static func timers(in text: String) -> [TimerRecord]? {
         var reader = CompactReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
-        let timers = try? reader.list { reader throws(UnreadableValue) in
-            let job = UID(try reader.text())
-            guard let key = TimerKey(checking: try reader.text()) else { throw UnreadableValue() }
-            return try TimerRecord(TimerID(key, of: job), try reader.data())
+        let timers = ifValid {
+            try reader.list { reader throws(UnreadableValue) in
+                let job = UID(try reader.text())
+                guard let key = TimerKey(checking: try reader.text()) else {
+                    throw UnreadableValue()
+                }
+                return try TimerRecord(TimerID(key, of: job), try reader.data())
+            }
         }
         return timers?.allSatisfy(isSound) == true && reader.isAtEnd ? timers : nil
     }
@@ -59,8 +63,10 @@ package enum BackupForm {
     /// The entries in `text`; `nil` if no backup can hold one of them.
     package static func ledger(in text: String) -> [LedgerEntry]? {
         var reader = CompactReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
-        let entries = try? reader.list { reader throws(UnreadableValue) in
-            LedgerEntry(key: try reader.text(), value: try reader.data())
+        let entries = ifValid {
+            try reader.list { reader throws(UnreadableValue) in
+                LedgerEntry(key: try reader.text(), value: try reader.data())
+            }
         }
         let isSound = entries?.allSatisfy { !$0.key.hasPrefix("local/") && !$0.key.contains("\0") }
         return isSound == true && reader.isAtEnd ? entries : nil
@@ -70,8 +76,10 @@ package enum BackupForm {
     package static func objects(in text: String) -> [SavedObject]? {
         guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)) else { return nil }
         var reader = CompactReader(bytes)
-        let objects = try? reader.list { reader throws(UnreadableValue) in
-            SavedObject(try ObjectRecord(try reader.data()), cursor: try reader.instant())
+        let objects = ifValid {
+            try reader.list { reader throws(UnreadableValue) in
+                SavedObject(try ObjectRecord(try reader.data()), cursor: try reader.instant())
+            }
         }
         guard let objects, reader.isAtEnd, objects.allSatisfy(isSound) else { return nil }
         return objects
@@ -80,7 +88,7 @@ package enum BackupForm {
     /// The runs and skips in `text`; `nil` if no backup can hold one of them.
     package static func past(in text: String) -> [RunEvent]? {
         guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)),
-            let past = try? [RunEvent](bytes), past.allSatisfy(isSound)
+            let past = ifValid({ try [RunEvent](bytes) }), past.allSatisfy(isSound)
         else { return nil }
         return past
     }

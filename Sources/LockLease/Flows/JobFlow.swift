@@ -150,7 +150,7 @@ package struct ClaimSight: Equatable, Sendable {
 extension JobGate {
     /// Takes the flow from a column, which is empty without one; answers whether it makes sense.
     package mutating func readFlow(_ bytes: [UInt8]) -> Bool {
-        flow = bytes.isEmpty ? nil : try? JobFlow(bytes)
+        flow = bytes.isEmpty ? nil : ifValid { try JobFlow(bytes) }
         return bytes.isEmpty || flow != nil
     }
 }

@@ -1,6 +1,6 @@
 // Remembers how far the store's history went, over restarts, and notices when it went back.
 
-internal import Platform
+package import Platform
 internal import Synchronization
 package import Vocabulary
 
@@ -36,18 +36,26 @@ package final class HistoryWitness: Sendable {
     }
 
     private let path: String?
+    private let log: DaemonLog?
     private let state: Mutex<State>
 
     /// A witness that remembers in the file at `path`, or only in memory.
-    package init(path: String? = nil) {
+    ///
+    /// If the file fails, that goes to `log`: a full disk must not cost a node its session.
+    package init(path: String? = nil, log: DaemonLog? = nil) {
         self.path = path
-        let bytes = path.flatMap { try? FileStore.read($0, limit: 4_096) }
+        self.log = log
+        var bytes: [UInt8]?
+        do throws(SystemError) {
+            if let path { bytes = try FileStore.readIfPresent(path, limit: 4_096) }
+        } catch { log?.error("history.unreadable", ["error": "\(error)"]) }
         let seen = bytes.flatMap { HistoryMark(String(decoding: $0, as: UTF8.self)) }
         state = Mutex(State(seen: seen))
     }
 
     /// A witness whose past is known; it remembers in memory only.
     package init(seen: HistoryMark?) {
+        log = nil
         path = nil
         state = Mutex(State(seen: seen))
     }
@@ -133,6 +141,10 @@ package final class HistoryWitness: Sendable {
             state.isInDoubt = state.refusal != nil
             return state.refusal == nil ? mark : nil
         }
-        if let mark, let path { try? FileStore.rewrite(path, with: Array("\(mark)\n".utf8)) }
+        guard let mark, let path else { return }
+        do throws(SystemError) { try FileStore.rewrite(path, with: Array("\(mark)\n".utf8)) } catch
+        {
+            log?.warning("history.not-saved", ["error": "\(error)"])
+        }
     }
 }

@@ -107,7 +107,7 @@ extension LeaseStore {
         range.before = AuditEntry.key(after)
         return try await ledger(in: range, limit: limit).map { row throws(StoreError) in
             guard let rest = Int64(row.key.dropFirst(AuditEntry.prefix.count)), rest >= 0,
-                let entry = try? AuditEntry(row.value)
+                let entry = ifValid({ try AuditEntry(row.value) })
             else { throw .corrupt("\(row.key) makes no sense") }
             return (.max - rest, entry)
         }

@@ -86,7 +86,7 @@ package struct BackfillRecord: Equatable, Sendable {
     fileprivate static func all(in entries: [LedgerEntry]) -> [Self] {
         let values = Dictionary(entries.map { ($0.key, $0.value) }) { $1 }
         let pieces = entries.filter { !$0.key.hasSuffix(cancellation) }
-            .compactMap { try? Self($0.value) }
+            .compactMap { entry in ifValid { try Self(entry.value) } }
         return Dictionary(grouping: pieces, by: \.id).values.compactMap { pieces in
             guard var whole = pieces.min(by: { $0.created < $1.created }) else { return nil }
             whole.starts = pieces.flatMap(\.starts).sorted { $0.instant < $1.instant }

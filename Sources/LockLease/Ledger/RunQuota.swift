@@ -48,8 +48,10 @@ package struct StartWindow {
     /// A minute counts until all of it is an hour old.
     init(_ bytes: [UInt8]?, at now: Instant) {
         var reader = CompactReader(bytes ?? [0])
-        let kept = try? reader.list { reader throws(UnreadableValue) in
-            (minute: try reader.number(), starts: try reader.number())
+        let kept = ifValid {
+            try reader.list { reader throws(UnreadableValue) in
+                (minute: try reader.number(), starts: try reader.number())
+            }
         }
         let minute = now.unixSeconds / 60
         self.minute = minute

@@ -40,7 +40,7 @@ package struct RunTotals: Equatable, Sendable {
     /// Reads a value of the ledger; a day without one has seen nothing.
     package init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
-        for field in Self.fields { self[keyPath: field] = (try? reader.number()) ?? 0 }
+        for field in Self.fields { self[keyPath: field] = ifValid { try reader.number() } ?? 0 }
     }
 
     /// The key of a tenant's sums, or of one job's; those of its jobs begin with that of job "".
@@ -88,7 +88,9 @@ private struct TotalsMark: Equatable {
     init(_ bytes: [UInt8]?, epoch: UInt32) {
         var reader = CompactReader(bytes ?? [])
         func position() -> EventPosition {
-            (try? EventPosition(epoch: UInt32(clamping: reader.number()), commit: reader.number()))
+            ifValid {
+                try EventPosition(epoch: UInt32(clamping: reader.number()), commit: reader.number())
+            }
                 ?? EventPosition(epoch: epoch, commit: 0)
         }
         (added, head) = (position(), position())

@@ -86,7 +86,7 @@ struct DeliveryRelay: Sendable {
                 within: Self.patience
             )
             return switch answer.status {
-            case 200: .tried(Attempt((try? JSON.parse(answer.body)) ?? .null))
+            case 200: .tried(Attempt(JSON.parseIfValid(answer.body) ?? .null))
             case 413: .tried(Attempt(.refused, "\(task), but it is too large to be passed on"))
             case 404: .tooOld
             case let status: .declined(Attempt(.later, "\(task), but answers HTTP \(status)"))
@@ -100,9 +100,9 @@ struct DeliveryRelay: Sendable {
 
     var route: Route {
         Route("POST", Self.path, .cluster, body: .bytes) { call async throws(Problem) in
-            guard let sealed = try? JSON.parse(call.request.body).string,
+            guard let sealed = ifValid({ try JSON.parse(call.request.body).string }),
                 let bytes = node.vault.open(sealed, for: Self.path),
-                let value = try? JSON.parse(bytes, limit: bytes.count),
+                let value = ifValid({ try JSON.parse(bytes, limit: bytes.count) }),
                 let delivery = Delivery(value, arrivingAt: SystemClock.monotonic)
             else { throw Refusals.nodes.deliveryInvalid() }
             return .json(await node.runner.deliver(delivery).value)

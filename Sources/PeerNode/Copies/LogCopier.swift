@@ -131,7 +131,8 @@ final class LogCopier: Sendable {
 
     private func countUncopied() async -> Int {
         let runs = list.withLock { Array($0.copies.keys) }
-        guard !runs.isEmpty, let stands = try? await logs.stands(of: runs) else {
+        guard !runs.isEmpty, let stands = await ifSuccessful({ try await logs.stands(of: runs) })
+        else {
             return runs.count
         }
         return grown(by: stands).count
@@ -149,7 +150,8 @@ final class LogCopier: Sendable {
     /// left alone until the next one.
     func turn(to neighbour: Neighbour) async {
         let due = list.withLock { $0.turn(to: neighbour.name) }
-        guard !due.isEmpty, let stands = try? await logs.stands(of: Array(due.keys)),
+        guard !due.isEmpty,
+            let stands = await ifSuccessful({ try await logs.stands(of: Array(due.keys)) }),
             await copyShortLogs(among: due, stands, to: neighbour)
         else { return }
         var rest = grown(by: stands)[...]
@@ -185,7 +187,9 @@ final class LogCopier: Sendable {
                 runs.append(next.key)
                 bytes += next.value.end
             }
-            let pages = try? await logs.firstPages(of: runs, limit: WholeLog.byteLimit)
+            let pages = await ifSuccessful {
+                try await logs.firstPages(of: runs, limit: WholeLog.byteLimit)
+            }
             let batch = runs.compactMap { run -> WholeLog? in
                 guard let page = pages?[run], let copy = due[run] else { return nil }
                 return WholeLog(page, of: run, job: copy.job, keep: copy.keep)
@@ -223,7 +227,10 @@ final class LogCopier: Sendable {
     ) async -> Bool {
         var offset = copy.offset
         for _ in 0..<Self.pagesPerTurn {
-            guard let page = try? await logs.read(run, from: offset, limit: Self.pageBytes),
+            guard
+                let page = await ifSuccessful({
+                    try await logs.read(run, from: offset, limit: Self.pageBytes)
+                }),
                 page.next > offset || page.isComplete
             else { return true }
             switch await send(page, from: offset, of: run, copy, to: neighbour) {
@@ -264,7 +271,7 @@ final class LogCopier: Sendable {
             """
         let path = "/v1/copies/\(PercentCoding.encode(run.text))?\(query)"
         guard let answer = await post(page.value, at: path, to: neighbour) else { return .nothing }
-        let value = answer.status == 200 ? try? JSON.parse(answer.body) : nil
+        let value = answer.status == 200 ? JSON.parseIfValid(answer.body) : nil
         guard let end = value?["end"]?.integer, end >= 0 else {
             record("HTTP \(answer.status)", neighbour)
             return .refusal
@@ -275,13 +282,15 @@ final class LogCopier: Sendable {
 
     private func post(_ body: Value, at path: String, to neighbour: Neighbour) async -> HTTPAnswer?
     {
-        let answer = try? await client.send(
-            "POST",
-            path,
-            to: neighbour.address,
-            body: body,
-            within: .seconds(5)
-        )
+        let answer = await ifSuccessful {
+            try await client.send(
+                "POST",
+                path,
+                to: neighbour.address,
+                body: body,
+                within: .seconds(5)
+            )
+        }
         if answer == nil { record("nothing", neighbour) }
         return answer
     }

@@ -46,8 +46,8 @@ struct RestoredLogs: Sendable {
 
     /// What reads the log of `run`, if it was restored here.
     func reader(of run: RunID) async -> (any LogReader)? {
-        guard FileStore.exists(path), let sink = try? file.sink(at: path),
-            (try? await sink.facts(of: run)) != nil
+        guard FileStore.exists(path), let sink = ifSuccessful({ try file.sink(at: path) }),
+            await ifSuccessful({ try await sink.facts(of: run) }) != nil
         else { return nil }
         return sink
     }

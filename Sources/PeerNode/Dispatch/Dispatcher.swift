@@ -348,10 +348,14 @@ package actor Dispatcher: ListHolder {
             }
         case .readLastNodes(let uids): for uid in uids { await readLastNode(uid) }
         case .survey(let survey): await fill(in: survey)
-        case .takeCensus: timers(.census(try? await store.timerCensus()))
+        case .takeCensus: timers(.census(await ifSuccessful { try await store.timerCensus() }))
         case .claimTimers(let job, let claim): timers(await send(claim, of: job))
         case .audit(let job, let through):
-            guard let running = try? await store.runningTimers(of: job, through: through) else {
+            guard
+                let running = await ifSuccessful({
+                    try await store.runningTimers(of: job, through: through)
+                })
+            else {
                 return
             }
             timers(.audited(job, running))
@@ -379,7 +383,7 @@ package actor Dispatcher: ListHolder {
     }
 
     private func send(_ claim: TimerClaim, of job: UID) async -> TimerEvent {
-        guard let definition = try? await definitions([job])[job] else {
+        guard let definition = await ifSuccessful({ try await definitions([job])[job] }) else {
             return .failed(job, isUnknown: false)
         }
         var claim = claim

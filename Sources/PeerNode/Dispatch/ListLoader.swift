@@ -122,7 +122,7 @@ package enum ListColumns {
         var entries: [JobEntry] = []
         for uid in uids {
             guard let record = try await replica.record(uid: uid),
-                let job = try? JobDocument.decodeBody(record.body)
+                let job = ifValid({ try JobDocument.decodeBody(record.body) })
             else { continue }
             entries.append(
                 JobEntry(

@@ -62,7 +62,9 @@ enum RunnerCommand {
 
     private static func service(_ invocation: Invocation) throws -> RunnerService {
         let paths = ["config", "log-store-file"].compactMap(invocation.text)
-        let read: @Sendable () -> [[UInt8]?] = { paths.map { try? FileStore.read($0) } }
+        let read: @Sendable () -> [[UInt8]?] = {
+            paths.map { path in ifSuccessful { try FileStore.read(path) } }
+        }
         let first = read()
         return RunnerService(
             logStore: try NodeCommand.logStore(invocation),

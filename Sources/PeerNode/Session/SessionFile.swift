@@ -36,8 +36,8 @@ struct SessionFile {
 
     /// The session to go on with at the store called `store`, if there is one.
     func session(at store: String) -> SessionID? {
-        guard let bytes = try? FileStore.read(path, limit: 4_096),
-            let value = try? JSON.parse(bytes), value["store"]?.string == store,
+        guard let bytes = ifSuccessful({ try FileStore.read(path, limit: 4_096) }),
+            let value = JSON.parseIfValid(bytes), value["store"]?.string == store,
             value["boot"]?.string == BootIdentity.current,
             let session = value["session"]?.integer, let processID = value["pid"]?.integer,
             let startTime = value["start"]?.integer

@@ -150,7 +150,7 @@ final class SpanExporter: Sendable {
             note(words)
             return Self.retriedStatuses.contains(answer.status) ? nil : 0
         }
-        let rejected = SpanDocument.rejectedCount(in: (try? JSON.parse(answer.body)) ?? [:])
+        let rejected = SpanDocument.rejectedCount(in: JSON.parseIfValid(answer.body) ?? [:])
         note(rejected > 0 ? words : nil)
         return max(0, spans.count - rejected)
     }

@@ -18,7 +18,7 @@ package enum SharedStore {
         log: DaemonLog,
         monitor: ActivityMonitor? = nil
     ) async throws(StoreError) -> any LeaseStore {
-        let witness = HistoryWitness(path: "\(folder)/history")
+        let witness = HistoryWitness(path: "\(folder)/history", log: log)
         let store = try openStore(url, witness: witness, monitor: monitor)
         do throws(StoreError) {
             let identity = try await store.identify()

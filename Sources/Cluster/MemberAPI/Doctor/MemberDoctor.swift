@@ -72,7 +72,9 @@ package struct MemberDoctor: Sendable {
 
     /// The findings in an answer of ``route(_:)``; `nil` if it is none.
     package static func findings(in answer: HTTPAnswer) -> [Written<FindingView>]? {
-        guard answer.status == 200, let document = try? JSON.parse(answer.body) else { return nil }
+        guard answer.status == 200, let document = JSON.parseIfValid(answer.body) else {
+            return nil
+        }
         // Every member has something to say of itself.
         let findings = HostFindingsView(lenient: document).items
         return findings.isEmpty ? nil : findings

@@ -38,6 +38,8 @@ extension Replica {
     /// Whether `member` was removed and has not joined again; gossip remembers it for a while.
     package nonisolated func hasRemoved(_ member: Member) async -> Bool {
         guard !member.isPresent else { return false }
-        return MemberRemoval(try? await record(MemberDocument.key(of: member.name))) != nil
+        return MemberRemoval(
+            await ifSuccessful { try await record(MemberDocument.key(of: member.name)) }
+        ) != nil
     }
 }

@@ -48,7 +48,7 @@ struct ClusterRoutes: Sendable {
 
     private func cluster(for call: Call) async throws(Problem) -> ClusterView {
         let tenant = call.listedTenant
-        let members = await master.listedMembers()
+        let members = try await master.allMembers()
         let head = await master.replica.position()
         var open = RunFilter()
         open.tenant = tenant

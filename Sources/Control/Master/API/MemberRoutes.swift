@@ -49,10 +49,16 @@ struct MemberRoutes: Sendable {
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> MemberListing {
         let sight = await MemberSight(master)
+        // What gossip knows is needed most while the store is away.
+        let heard = await master.listedMembers()
+        let stored = await ifAvailable {
+            try await (
+                members: master.allMembers(), sessions: master.store.sessionsCountingTimers()
+            )
+        }
         let members = sight.views(
-            of: await master.listedMembers(),
-            // What gossip knows is needed most while the store is away.
-            sessions: await ifAvailable { try await master.store.sessionsCountingTimers() } ?? [],
+            of: stored?.members ?? heard,
+            sessions: stored?.sessions ?? [],
             showing: TagFilter(for: request.call.principal)
         )
         var observer = ObserverView()

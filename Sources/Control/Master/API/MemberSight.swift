@@ -37,16 +37,20 @@ struct MemberSight: Sendable {
         me = master.settings.name
         clocks = ClockSight(master)
         keysSeen = master.gossip.keysSeen
-        let secrets = try? await master.replica.records(
-            kind: .secret,
-            tenant: nil,
-            after: nil,
-            limit: 1
-        )
+        let secrets = await ifAvailable {
+            try await master.replica.records(
+                kind: .secret,
+                tenant: nil,
+                after: nil,
+                limit: 1
+            )
+        }
         hasSecrets = secrets?.isEmpty == false
         var draining: [NodeName: Instant?] = [:]
         for member in master.gossip.members {
-            let record = try? await master.replica.record(NodeDocument.key(of: member.name))
+            let record = await ifAvailable {
+                try await master.replica.record(NodeDocument.key(of: member.name))
+            }
             if let record, !record.isDeleted, NodeDocument.isDraining(record.body) {
                 draining[member.name] = .some(NodeDocument.deadline(record.body))
             }

@@ -109,7 +109,7 @@ extension HindranceSight {
         var isDue = isDue
         if !isDue { isDue = try await isNextInLine(trigger) }
         let hindrance = isDue ? try await hindrance(of: trigger.name) : nil
-        let isPaused = await job(trigger.name)?.job.isPaused(at: now) == true
+        let isPaused = try await job(trigger.name)?.job.isPaused(at: now) == true
         let wait = trigger.wait(at: now, isDue: isDue, isPaused: isPaused, hindrance: hindrance)
         return TriggerView(trigger, waiting: wait)
     }

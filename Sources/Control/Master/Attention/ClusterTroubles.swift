@@ -30,7 +30,7 @@ struct ClusterTroubles {
             )
             entries.append(.init(topic, view, since: master.nodeWatch.troubledSince))
         }
-        if let restore = await master.operations.restoreTrouble() {
+        if let restore = try await master.operations.restoreTrouble() {
             let view = AttentionView(.restore, restore.reason, hint: restore.hint)
             entries.append(entry(.restore, "restore", view))
         }

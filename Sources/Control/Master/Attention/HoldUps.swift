@@ -39,13 +39,13 @@ struct HoldUps: Sendable {
     }
 
     private func isHoldingUp(_ run: RunRecord, at now: Instant) async throws(Problem) -> Bool {
-        guard let record = try? await master.replica.record(run.name), !record.isDeleted,
-            record.uid == run.key.job, let job = try? Editor.decode(record),
+        guard let record = try await master.replica.object(run.name), !record.isDeleted,
+            record.uid == run.key.job, let job = ifValid({ try Editor.decode(record) }),
             job.spec.overlap == .forbid, job.pause(at: now) == nil
         else { return false }
         // Most runs end before the next one is due, so that the store need not be asked.
         let start = run.claimedAt.advanced(by: job.spec.flow.cooldown ?? .zero)
-        let next = await master.schedule(of: record, job)?.next(after: start)
+        let next = try await master.schedules.schedule(of: record, job)?.next(after: start)
         guard let next, next <= now else { return false }
         let skips = try await master.ask { store async throws(StoreError) in
             try await store.skips(

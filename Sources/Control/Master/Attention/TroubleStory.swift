@@ -53,15 +53,17 @@ struct TroubleStory {
 
     private func addRun(of incident: Incident, to item: inout AttentionView) async throws(Problem) {
         guard let key = incident.topic.job, let id = item.run,
-            let record = try? await master.replica.record(key),
-            let job = try? Editor.decode(record),
+            let record = try await master.replica.object(key),
+            let job = ifValid({ try Editor.decode(record) }),
             item.kind == .approval || item.kind == .failing && !job.links.followers.isEmpty
         else { return }
         let run = try await master.ask { store async throws(StoreError) in try await store.run(id) }
         guard let run else { return }
         if item.kind == .approval {
             item.approval = RunView.Approval(run, of: job.spec)
-        } else if let graph = try? await master.editor.graph(around: key.name, tenant: key.tenant) {
+        } else if let graph = await ifAvailable({
+            try await master.editor.graph(around: key.name, tenant: key.tenant)
+        }) {
             item.notRun = try await GraphViewer(master: master, graph: graph).countNotRun(
                 after: run
             )

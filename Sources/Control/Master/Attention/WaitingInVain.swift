@@ -55,7 +55,7 @@ struct WaitingInVain: Sendable {
         var records: [ObjectRecord] = []
         for name in names {
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
-            guard let record = try? await master.replica.record(key), !record.isDeleted else {
+            guard let record = try await master.replica.object(key), !record.isDeleted else {
                 continue
             }
             records.append(record)
@@ -66,10 +66,12 @@ struct WaitingInVain: Sendable {
         }
         var jobs: [Waiting] = []
         for record in records {
-            guard let job = try? Editor.decode(record) else { continue }
+            guard let job = ifValid({ try Editor.decode(record) }) else { continue }
             var due = triggers.filter { $0.key.job == record.uid }.map(\.key.instant)
             if job.pause(at: now) == nil, let cursor = cursors[record.uid],
-                let next = await master.schedule(of: record, job)?.next(after: cursor), next <= now
+                let next = try await master.schedules.schedule(of: record, job)?.next(
+                    after: cursor
+                ), next <= now
             {
                 due.append(next)
             }

@@ -40,7 +40,7 @@ enum BackupCursor: Equatable {
     /// Reads what ``text`` wrote, or `nil` for anything else.
     init?(_ text: String) {
         guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)),
-            let value = try? JSON.parse(bytes)
+            let value = JSON.parseIfValid(bytes)
         else { return nil }
         let (key, from) = (Self.key(in: value["key"]), value["from"]?.integer)
         let run = value["run"]?.string.map { RunID($0) }

@@ -6,6 +6,7 @@ internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Operations
+internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/cluster/backup`: each answer has a `page` to keep and the `next` cursor.
@@ -42,7 +43,11 @@ struct BackupRoutes: Sendable {
         }
         let mark = try await backup.begin()
         // A store that is full or refused can still be backed up.
-        try? await master.store.post([.audit(master.audit("backup.create", mark.id, call))])
+        do throws(StoreError) {
+            try await master.store.post([.audit(master.audit("backup.create", mark.id, call))])
+        } catch {
+            master.log.warning("backup.not-audited", ["backup": mark.id, "error": "\(error)"])
+        }
         page.head.mark = mark.value
         page.head.pageFormat = Self.format
         page.head.release = rotaVersion

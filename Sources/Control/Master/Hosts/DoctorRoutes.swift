@@ -72,9 +72,11 @@ struct DoctorRoutes: Sendable {
             return try await store() + master.courierTroubles(of: nil).map(Finding.of) + alerting()
         }
         var items = (FleetFindings.of(members, racing: racing) + stored).views(of: "")
-        if let restore = await master.operations.restoreTrouble() {
-            items += [Finding.warn(.store, restore.reason, mend: restore.hint)].views(of: "")
-        }
+        items += await askingStore {
+            try await master.operations.restoreTrouble().map {
+                [.warn(.store, $0.reason, mend: $0.hint)]
+            } ?? []
+        }.views(of: "")
         let replies = await asked
         for member in members {
             var seen = FleetFindings.of(

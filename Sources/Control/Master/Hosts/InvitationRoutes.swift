@@ -126,7 +126,11 @@ struct InvitationRoutes: Sendable {
 
     private func issue(_ request: CertificateRequest) throws(Problem) -> HTTPResponse {
         _ = try authority()
-        guard let pem = try? master.client.certificates?.issue(request, at: master.clock.now) else {
+        guard
+            let pem = ifSuccessful({
+                try master.client.certificates?.issue(request, at: master.clock.now)
+            })
+        else {
             throw Refusals.hosts.publicKeyInvalid()
         }
         master.log.info(

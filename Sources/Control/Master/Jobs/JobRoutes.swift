@@ -51,7 +51,7 @@ struct JobRoutes: Sendable {
         let query = request.query
         let (record, job) = try await master.editor.job(request.path, tenant: request.call.tenant)
         let now = master.clock.now
-        let schedule = try await master.schedules.readSchedule(of: record, job)
+        let schedule = try await master.schedules.schedule(of: record, job)
         // The first instant itself counts, as it does for people.
         let start = query.from?.advanced(by: .milliseconds(-1)) ?? now
         let due = sequence(state: start) { last in

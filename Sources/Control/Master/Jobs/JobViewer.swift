@@ -48,7 +48,7 @@ struct JobViewer {
             view.status.codedWords = reason
         }
         if let job {
-            let schedule = try await master.schedules.readSchedule(of: record, job)
+            let schedule = try await master.schedules.schedule(of: record, job)
             let pause = job.pause(at: now)
             view.spec = SpecTree(job.spec.written)
             view.status.pause = pause.map { Written(PauseView($0)) }

@@ -70,7 +70,7 @@ extension MasterParts {
         await warnings {
             let (job, now) = (try JobDocument.decodeBody(record.body), clock.now)
             guard job.eras.contains(where: { $0.rules.jitter > .zero }),
-                let withdrawn = try await operations.readTimeline(of: record, job).withdrawnStart(
+                let withdrawn = try await operations.timeline(of: record, job).withdrawnStart(
                     scheduledBy: now
                 ),
                 // Only the edit that has withdrawn it says so.

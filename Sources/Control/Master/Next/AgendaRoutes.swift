@@ -44,7 +44,7 @@ struct AgendaRoutes: Sendable {
             }
             guard let record = try await master.replica.object(summary.key),
                 let job = ifValid({ try Editor.decode(record) }),
-                let schedule = try await master.schedules.readSchedule(of: record, job)
+                let schedule = try await master.schedules.schedule(of: record, job)
             else { continue }
             table.add(record.key.name, job, schedule)
             read[record.key.name] = (record.uid, !job.links.followers.isEmpty)

@@ -40,7 +40,7 @@ struct LoadRoutes: Sendable {
             let key = ObjectKey(tenant: call.tenant, kind: .job, name: turn.name)
             if let record = try await master.replica.object(key),
                 let job = ifValid({ try Editor.decode(record) }),
-                let schedule = try await master.schedules.readSchedule(of: record, job)
+                let schedule = try await master.schedules.schedule(of: record, job)
             {
                 table.add(turn.name, schedule, from: turn.due, besides: job.plannedPauses)
             }

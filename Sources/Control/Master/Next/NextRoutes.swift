@@ -130,7 +130,7 @@ struct NextRoutes: Sendable {
         let key = ObjectKey(tenant: tenant, kind: .job, name: turn.name)
         guard let record = try await master.replica.object(key),
             let job = ifValid({ try Editor.decode(record) }), filter.wants(record, job),
-            let schedule = try await master.schedules.readSchedule(of: record, job)
+            let schedule = try await master.schedules.schedule(of: record, job)
         else { return nil }
         return Row(due: turn.due, record: record, job: job, schedule: schedule)
     }

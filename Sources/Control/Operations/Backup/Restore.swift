@@ -18,15 +18,15 @@ extension Operations {
         let record = try await ask { store async throws(StoreError) in
             try await store.object(Restore.key)
         }
-        guard let record, let body = try? JSON.parse(record.body), let mark = BackupMark(body)
+        guard let record, let body = JSON.parseIfValid(record.body), let mark = BackupMark(body)
         else { return nil }
         return (mark, record)
     }
 
     /// The refusal that an unfinished restore causes, by this member's copy of the list.
-    package func restoreTrouble() async -> Problem? {
-        guard let record = try? await editor.replica.record(Restore.key), !record.isDeleted,
-            let body = try? JSON.parse(record.body)
+    package func restoreTrouble() async throws(Problem) -> Problem? {
+        guard let record = try await editor.replica.object(Restore.key), !record.isDeleted,
+            let body = JSON.parseIfValid(record.body)
         else { return nil }
         return BackupMark(body).map { .unfinished($0) }
     }
@@ -148,7 +148,7 @@ package struct Restore: Sendable {
             }
             let job = record.key.kind == .job ? JobDocument.salvage(record.body)?.job : nil
             edits.append(object.edit(from: backup, gate: job.map { JobGate($0) }))
-            if let job, await wasDue(job, since: object) { missed.append(record.key) }
+            if let job, try await wasDue(job, since: object) { missed.append(record.key) }
         }
         guard !edits.isEmpty else { return taken }
         if !missed.isEmpty {
@@ -166,14 +166,14 @@ package struct Restore: Sendable {
     }
 
     /// Whether `job` may have had a scheduled time since it was `saved`.
-    private func wasDue(_ job: Job, since saved: SavedObject) async -> Bool {
+    private func wasDue(_ job: Job, since saved: SavedObject) async throws(Problem) -> Bool {
         guard !saved.record.isDeleted, !job.isPing else { return false }
         let schedules = JobSchedules(
             calendars: operations.calendars,
             zones: operations.editor.zones
         )
         // Its calendar may come with the same page.
-        guard let schedule = await schedules.schedule(of: saved.record, job) else {
+        guard let schedule = try await schedules.schedule(of: saved.record, job) else {
             return job.spec.schedule != nil
         }
         let start = max(saved.cursor, saved.record.updatedAt)

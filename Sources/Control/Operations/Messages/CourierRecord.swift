@@ -121,7 +121,7 @@ package struct CourierRecord: Sendable {
     }
 
     /// What needs somebody, where a courier has been needed `since` some time.
-    func troubles(since: Instant, at now: Instant) -> [CourierTrouble] {
+    package func troubles(since: Instant, at now: Instant) -> [CourierTrouble] {
         let recent = omissions.mapValues(Omission.init(lenient:))
             .filter { $1.time.duration(to: now) < Self.omissionTerm }
         let ofTenants = recent.sorted { $0.key < $1.key }.map { tenant, omission in

@@ -135,7 +135,7 @@ extension Operations {
                 let spec = try timerDesk.job(of: record).spec
                 guard spec.timers != nil else { throw Refusals.timers.jobWithoutTimers(key.name) }
                 wanted = Array(try await changes(spec).dropFirst(answers.count))
-                guard await restoreTrouble() == nil else {
+                guard try await restoreTrouble() == nil else {
                     throw Refusals.timers.timersBeingRestored()
                 }
             } catch {

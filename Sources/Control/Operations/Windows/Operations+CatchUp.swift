@@ -158,7 +158,7 @@ extension Operations {
         if !gap.isEmpty, let first = try await instants(of: record.uid, cutIn: gap).first {
             throw Refusals.windows.cutUnexplained(record.key.name, first)
         }
-        let timeline = await timeline(of: record, job)
+        let timeline = try await timeline(of: record, job)
         if let own = history.spans(owedBy: window).compactMap(timeline.backfill).first {
             throw Refusals.windows.unscheduled(record.key.name, own.from, own.to)
         }
@@ -214,7 +214,7 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) -> Bool {
         let name = record.key.name
-        let timeline = await timeline(of: record, job)
+        let timeline = try await timeline(of: record, job)
         let history = try await history(of: record, in: window)
         let wishes = history.spans(owedBy: window).compactMap(timeline.backfill)
         let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))

@@ -34,7 +34,7 @@ extension Operations {
             return warnings
         }
         let head = try await editor.job(first, tenant: window.tenant)
-        let cuts = window.countStarts(in: await timeline(of: head.record, head.job))
+        let cuts = window.countStarts(in: try await timeline(of: head.record, head.job))
         if window.plan.catchesUp {
             try await demandApprover(before: [record], caller)
             // In a serial chain each instant takes the data of the one before.

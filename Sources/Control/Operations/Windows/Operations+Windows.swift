@@ -108,7 +108,8 @@ extension Operations {
         var edits: [ObjectEdit] = []
         for record in records {
             let job = try Editor.decode(record)
-            let starts = job.isPing ? 0 : window.countStarts(in: await timeline(of: record, job))
+            let starts =
+                job.isPing ? 0 : window.countStarts(in: try await timeline(of: record, job))
             if window.plan.catchesUp { try await demandCatchUp(of: starts, record, caller) }
             warnings += try await effects(of: window, onChainOf: record, job, caller)
             window.starts += starts
@@ -194,7 +195,7 @@ extension Operations {
                 var edits: [ObjectEdit] = []
                 for name in names {
                     guard let record = try await editor.current(caller.job(name)),
-                        let job = try? Editor.decode(record),
+                        let job = ifValid({ try Editor.decode(record) }),
                         let free = window.releasing(job, at: moment)
                     else { continue }
                     try budget.add(record.body.count, replacing: record)

@@ -57,7 +57,7 @@ extension DkronEndpoint {
             let bad = ended.filter { !$0.state.wentWell }
             let next = job.next(
                 after: SystemClock.wall,
-                by: try await schedules.readSchedule(of: record, job)
+                by: try await schedules.schedule(of: record, job)
             )
             views.append(
                 view.with([

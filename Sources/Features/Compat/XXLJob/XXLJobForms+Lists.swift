@@ -45,7 +45,7 @@ extension XXLJobForms {
             let (entry, row) = found[place]
             let schedule =
                 entry.job.isPaused(at: now)
-                ? nil : try await schedules.readSchedule(of: entry.record, entry.job)
+                ? nil : try await schedules.schedule(of: entry.record, entry.job)
             let last = try await member.runs(of: entry.record.uid, limit: 1).first?.key.instant
             found[place].row = row.with([
                 "triggerNextTime": .integer(

@@ -62,7 +62,7 @@ struct ObligationFinder {
         let due = try await host.store.dueTriggers(perJob: 1).filter { $0.notBefore <= cutoff }
         var found: [Obligation] = []
         for start in share(of: due, by: { ($0.name, .start($0.key)) }) {
-            guard let job = await hindrances.job(start.name)?.job,
+            guard let job = try await hindrances.job(start.name)?.job,
                 !(job.isPaused(at: now) && start.cause.waitsInPause)
             else { continue }
             let uid = start.key.job
@@ -164,7 +164,7 @@ struct ObligationFinder {
     private mutating func ofWindows() async throws -> [Obligation] {
         var found: [Obligation] = []
         for (window, name, obstacle) in try await host.operations.stuckCatchUps() {
-            guard let (uid, job) = await hindrances.job(name) else { continue }
+            guard let (uid, job) = try await hindrances.job(name) else { continue }
             found.append(
                 Obligation(.catchUp(window: window), of: name, uid: uid, job.spec, cause: obstacle)
             )

@@ -93,7 +93,9 @@ package struct AlertWords {
     ) -> MessageDocument {
         let facts = values(of: incident)
         func filled(_ template: MessageTemplate) -> MessageDocument? {
-            try? template.document(facts.completed(template.names), limit: Self.byteLimit)
+            ifValid {
+                try template.document(facts.completed(template.names), limit: Self.byteLimit)
+            }
         }
         let document =
             template.flatMap(filled) ?? filled(standardTemplate(for: incident, isNotice: isNotice))
