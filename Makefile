@@ -148,6 +148,8 @@ bench-list: packages ; ./Benchmarks/list/bench
 bench-tenants: packages ; ./testnet/trials/run tenants
 # A page of 100,000 jobs with a million runs, beside a bare server.
 bench-api: packages ; ./testnet/trials/run jobs_page
+# rota status with 100,000 jobs and a million timers, beside the programs in ROTA_OTHER_BUILD=FOLDER.
+bench-status: packages ; ./testnet/trials/run status_figures
 # How fast the console is, beside its goals.
 bench-console: packages ; ./testnet/trials/run console_figures
 # Plain jobs beside 12 and 50 chains and beside none, with etcd and PostgreSQL 5 ms away.

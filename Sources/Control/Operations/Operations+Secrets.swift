@@ -32,7 +32,9 @@ extension Operations {
             return others
         }
         // Asked first: a restore that ends meanwhile brings values that were not seen.
-        let isRestoring = try await restoreTrouble() != nil
+        guard let isRestoring = await ifSuccessful({ try await restoreTrouble() != nil }) else {
+            return others
+        }
         var opened = await opening(needy)
         if opened.values.contains(where: \.lacksSecrets) {
             try await renewKeys()

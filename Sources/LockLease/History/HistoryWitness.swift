@@ -47,7 +47,7 @@ package final class HistoryWitness: Sendable {
         self.log = log
         var bytes: [UInt8]?
         do throws(SystemError) {
-            if let path { bytes = try FileStore.readIfPresent(path, limit: 4_096) }
+            if let path { bytes = try FileStore.readIfPresent(path) }
         } catch { log?.error("history.unreadable", ["error": "\(error)"]) }
         let seen = bytes.flatMap { HistoryMark(String(decoding: $0, as: UTF8.self)) }
         state = Mutex(State(seen: seen))

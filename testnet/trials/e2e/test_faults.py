@@ -19,10 +19,9 @@ from troubles import ANY_EXIT, PATIENCE_SECONDS, first_tenant
 from watched import Document, Tenant
 
 CLAIM = "claim(_:id:items:)"
-LOOPS = ["windows", "drains", "pings", "prune", "log-retention", "store-health", "time-zones", "self-check", "refusals"]
 # A drain's deadline leaves this incident even when all works, so it does not count as a report.
 EXPECTED = ("lost", "drained")
-# The others run only with --full.
+# The others run only with --full, which also leaves the product's timings as they are.
 USUAL = {(CLAIM, "hang"), ("ledger(keys:)", "fail"), ("runs(_:)", "fail")}
 
 
@@ -34,17 +33,24 @@ def store_calls() -> list[str]:
     return [f"{name}({''.join(label + ':' for label in own)})" for (name, _), own in zip(methods, labels)]
 
 
+def loops() -> list[str]:
+    """The names of all background loops, and of the courier's patrol."""
+    sources = "".join(path.read_text() for path in (ROOT / "Sources").rglob("*.swift"))
+    return sorted(set(re.findall(r'(?:monitor\.loop|InjectedFault\.check)\(\s*"([\w-]+)"', sources)))
+
+
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if "activity" in metafunc.fixturenames:
-        cases = [(name, fault) for name in store_calls() + LOOPS for fault in ("fail", "hang")]
+        cases = [(name, fault) for name in store_calls() + loops() for fault in ("fail", "hang")]
         assert USUAL <= set(cases)
         metafunc.parametrize(("activity", "fault"), cases if metafunc.config.getoption("--full") else sorted(USUAL))
 
 
 @pytest.fixture
-def faults(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def faults(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pytestconfig: pytest.Config) -> Path:
     monkeypatch.setenv("ROTA_TEST_FAULTS", str(tmp_path))
-    monkeypatch.setenv("ROTA_TEST_TIMINGS", "overdue-work=16s,failing-activity=6s,self-check=2s")
+    if not pytestconfig.getoption("--full"):
+        monkeypatch.setenv("ROTA_TEST_TIMINGS", "overdue-work=16s,failing-activity=6s,self-check=2s")
     return tmp_path
 
 
@@ -125,12 +131,14 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path) -> No
         tenant.rota("policy", "set", "ops", "late_by=15m")
         judge = Judge(tenant, faults)
         (faults / f"{activity}.{fault}").touch()
+        ordered = time.monotonic()
         judge.order()
         patiently(
             lambda: not judge.undone() or judge.alerts() and not judge.is_called_well(),
             lambda: f"undone {judge.undone()}, alerts {judge.alerts()}, called well: {judge.is_called_well()}",
         )
-        print(f"{activity} {fault}: {len(judge.owed)} owed, undone {judge.undone()}, alerts {judge.alerts()}")
+        seconds = time.monotonic() - ordered
+        print(f"{activity} {fault} after {seconds:.0f} s: {len(judge.owed)} owed, undone {judge.undone()}, alerts {judge.alerts()}")
         assert fault == "hang" or "Problem(" not in tenant.rota("doctor", codes=tuple(ANY_EXIT))
         if activity == CLAIM:
             patiently(lambda: {("overdue", "first"), ("overdue", "scheduled")} <= set(tenant.told()), tenant.told)
