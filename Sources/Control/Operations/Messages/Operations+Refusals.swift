@@ -37,43 +37,47 @@ extension Operations {
         )
     }
 
-    /// Writes the counts to the store every few seconds, until it is cancelled.
+    /// Writes the counts to the store every few seconds, and once more when it is cancelled.
     package func saveRefusals(under monitor: ActivityMonitor) async {
-        await monitor.loop("refusals", every: .seconds(3)) {
-            // In portions whose conditions every store takes in one commit.
-            let portions = refusals.take().flatMap { prefix, all in
-                stride(from: 0, to: all.count, by: 25).map {
-                    (prefix, Array(all[$0...].prefix(25)))
-                }
-            }
-            try await portions.attemptEach { prefix, group in
-                do { try await save(group, under: prefix) } catch {
-                    for refused in group { refusals.add(refused) }
-                    throw error
-                }
-            }
+        await monitor.loop("refusals", every: .seconds(3)) { try await saveRefusals() }
+        // Tasks of their own are not cancelled, and a store that hangs must not hold up the stop.
+        let limit = Task { await Task.pause(for: .seconds(2)) }
+        let last = Task {
+            defer { limit.cancel() }
+            while !refusals.due().isEmpty, !Task.isCancelled { try await saveRefusals() }
+        }
+        _ = await limit.value
+        last.cancel()
+    }
+
+    func saveRefusals() async throws(Problem) {
+        let due = refusals.due()
+        // In portions whose conditions every store takes in one commit.
+        try await stride(from: 0, to: due.count, by: 25).attemptEach { start throws(Problem) in
+            let portion = Array(due[start...].prefix(25))
+            try await Ledger.retrying { () async throws(Problem) in try await save(portion) }
+            refusals.forget(portion)
         }
     }
 
-    private func save(_ group: [RefusedRequests], under prefix: String) async throws(Problem) {
+    /// Adds each of `portion` to the store's count, unless an earlier call has done so.
+    func save(_ portion: [RefusalTally.Batch]) async throws(Problem) {
         let ledger = Ledger(store)
-        try await Ledger.retrying { () async throws(Problem) in
-            let stored = Dictionary(
-                try await ledger.values(under: prefix).map { ($0.name, $0.value) }
-            ) { $1 }
-            let new = group.filter { stored[$0.subject] == nil }.prefix(
-                max(0, RefusalTally.subjectLimit - stored.count)
-            )
-            let writes = (group.filter { stored[$0.subject] != nil } + new).flatMap { refused in
-                let former = stored[refused.subject]
-                return LedgerWrite.replace(
-                    refused.key,
-                    former,
-                    by: refused.adding(former.flatMap { RefusedRequests($0) }).value
-                )
+        let stored = try await ledger.values(portion.map(\.requests.key))
+        var writes: [LedgerWrite] = []
+        var counts: [String: Int] = [:]
+        for batch in portion {
+            let (key, group) = (batch.requests.key, batch.requests.group)
+            if stored[key] == nil, let limit = batch.requests.source.subjectLimit {
+                if counts[group] == nil {
+                    counts[group] = try await ledger.values(under: group).count
+                }
+                counts[group, default: 0] += 1
+                guard counts[group, default: 0] <= limit else { continue }
             }
-            if !writes.isEmpty { try await ledger.post(writes) }
+            writes += LedgerWrite.replace(key, stored[key], by: batch.added(to: stored[key]))
         }
+        if !writes.isEmpty { try await ledger.post(writes) }
     }
 
     /// Those that belong in the list of problems.
@@ -97,14 +101,15 @@ extension Operations {
         }
     }
 
-    /// Forgets those of deleted jobs, and after a week those of apps and those without credentials.
+    /// Forgets those of deleted jobs, and after a week those without credentials.
     package func pruneRefusals() async throws {
         for refused in try await refusals(of: .refusedRequests) + refusals(of: .unverifiedRequests)
         {
-            var isKept = refused.at.duration(to: clock.now) < .seconds(7 * 86_400)
-            if let job = refused.job, isKept || refused.source != .unverifiedWebhook {
-                isKept = try await editor.current(job)?.createdAt ?? .endOfTime <= refused.at
-            }
+            // A refused worker may have stopped, so an app's silence does not say that all is well.
+            guard let job = refused.job else { continue }
+            let isOld = refused.at.duration(to: clock.now) >= .seconds(7 * 86_400)
+            let created = try await editor.current(job)?.createdAt ?? .endOfTime
+            let isKept = created <= refused.at && !(isOld && refused.source == .unverifiedWebhook)
             if !isKept { try await store.post([.remove(refused.key)]) }
         }
     }

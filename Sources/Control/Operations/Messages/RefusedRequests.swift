@@ -54,6 +54,8 @@ package struct RefusedRequests: Equatable, Sendable {
     }
 
     var key: String { source.key(of: subject, in: tenant) }
+    /// The common prefix of the keys of its tenant and source.
+    var group: String { source.key(of: "", in: tenant) }
 
     /// `nil` for a declaration.
     package var job: ObjectKey? {
@@ -69,6 +71,9 @@ package struct RefusedRequests: Equatable, Sendable {
 }
 
 extension RefusedRequests.Source {
+    /// For how many subjects of a tenant they are kept: jobs exist, but an app is only a name.
+    var subjectLimit: Int? { self == .declaration ? TenantLimit.apps.count : nil }
+
     func key(of subject: String, in tenant: String) -> String {
         let kind: LedgerKind = self == .unverifiedWebhook ? .unverifiedRequests : .refusedRequests
         return kind.key("\(tenant) \(rawValue) \(subject)")
@@ -77,22 +82,61 @@ extension RefusedRequests.Source {
 
 /// Adds up refusals in memory, so that a flood of them costs the store no more than a few do.
 final class RefusalTally: Sendable {
-    /// Of one tenant and source, for so many jobs or apps; the same holds in the store.
-    static let subjectLimit = 100
+    /// Refusals that are sent to the store unchanged until it has answered.
+    struct Batch: Sendable {
+        /// A stored count names so many of its last batches, whichever members have sent them.
+        private static let remembered = 32
 
-    private let pending = Mutex<[String: [String: RefusedRequests]]>([:])
+        let requests: RefusedRequests
+        let id = Value.integer(.random(in: 0..<1 << 40))
 
-    func add(_ refused: RefusedRequests) {
-        let group = refused.source.key(of: "", in: refused.tenant)
-        pending.withLock { pending in
-            let former = pending[group]?[refused.subject]
-            guard former != nil || pending[group]?.count ?? 0 < Self.subjectLimit else { return }
-            pending[group, default: [:]][refused.subject] = refused.adding(former)
+        func added(to stored: Value?) -> Value? {
+            let ids = stored?.items("batches") ?? []
+            guard !ids.contains(id) else { return stored }
+            return requests.adding(stored.flatMap { RefusedRequests($0) }).value
+                .with(["batches": .array(Array((ids + [id]).suffix(Self.remembered)))])
         }
     }
 
-    /// By the common prefix of their keys.
-    func take() -> [String: [RefusedRequests]] {
-        pending.withLock { exchange(&$0, with: [:]) }.mapValues { Array($0.values) }
+    private struct Entry {
+        var sent: Batch?
+        var unsent: RefusedRequests?
+    }
+
+    /// By group and subject.
+    private let entries = Mutex<[String: [String: Entry]]>([:])
+
+    func add(_ refused: RefusedRequests) {
+        entries.withLock { entries in
+            let former = entries[refused.group]?[refused.subject]
+            let count = entries[refused.group]?.count ?? 0
+            guard former != nil || count < refused.source.subjectLimit ?? .max else { return }
+            entries[refused.group, default: [:]][refused.subject] = Entry(
+                sent: former?.sent,
+                unsent: refused.adding(former?.unsent)
+            )
+        }
+    }
+
+    /// One batch for each subject, which is the same again until it is forgotten.
+    func due() -> [Batch] {
+        entries.withLock { entries in
+            entries = entries.filter { !$1.isEmpty }.mapValues { group in
+                group.mapValues { entry in
+                    entry.sent == nil
+                        ? Entry(sent: entry.unsent.map { Batch(requests: $0) }) : entry
+                }
+            }
+            return entries.values.flatMap { $0.values.compactMap(\.sent) }
+        }
+    }
+
+    func forget(_ saved: [Batch]) {
+        entries.withLock { entries in
+            for refused in saved.map(\.requests) {
+                let unsent = entries[refused.group]?[refused.subject]?.unsent
+                entries[refused.group]?[refused.subject] = unsent.map { Entry(unsent: $0) }
+            }
+        }
     }
 }

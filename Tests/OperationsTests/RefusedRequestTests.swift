@@ -1,0 +1,53 @@
+import LockLease
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `Refused requests` {
+    private let shop: Workshop
+    private var operations: Operations { shop.operations }
+
+    init() throws { shop = try Workshop() }
+
+    private func refuse(_ source: RefusedRequests.Source, for subject: String) {
+        operations.note(Refusals.apps.declaredTwice("a"), from: source, for: subject, in: "acme")
+    }
+
+    @Test func `are listed for any number of jobs`() async throws {
+        for number in 0..<250 { refuse(.webhook, for: "job\(number)") }
+        try await operations.saveRefusals()
+        #expect(try await operations.listedRefusals().count == 250)
+    }
+
+    @Test func `are listed for no more apps than a tenant may have`() async throws {
+        for number in 0..<TenantLimit.apps.count { refuse(.declaration, for: "app\(number)") }
+        try await operations.saveRefusals()
+        refuse(.declaration, for: "another")
+        try await operations.saveRefusals()
+        #expect(try await operations.listedRefusals().count == TenantLimit.apps.count)
+    }
+
+    @Test func `count once although the store's answer was lost`() async throws {
+        refuse(.ping, for: "a")
+        try await operations.save(operations.refusals.due())
+        refuse(.ping, for: "a")
+        for _ in 1...3 { try await operations.saveRefusals() }
+        #expect(try await operations.listedRefusals().map(\.count) == [2])
+    }
+
+    @Test func `are pruned with their job, and by age only without credentials`() async throws {
+        let job = try await shop.make("a")
+        for source in RefusedRequests.Source.allCases { refuse(source, for: "a") }
+        try await operations.saveRefusals()
+        func kept() async throws -> [RefusedRequests.Source] {
+            try await operations.pruneRefusals()
+            return try await operations.refusals(of: job, app: "a").map(\.source)
+        }
+        #expect(try await kept() == RefusedRequests.Source.allCases)
+        shop.clock.advance(by: .seconds(8 * 86_400))
+        #expect(try await kept() == [.webhook, .ping, .declaration])
+        _ = try await operations.removeJob("a", expecting: .anything, as: .editor)
+        #expect(try await kept() == [.declaration])
+    }
+}
