@@ -9,6 +9,8 @@ package struct Timings: Equatable, Sendable {
 
     /// How long an app may have no worker, as during a deployment, before that is reported.
     package var missingWorker = Duration.seconds(60)
+    /// How long processes may declare a job differently, as in a deploy, before that is reported.
+    package var contestedJob = Duration.seconds(600)
     /// How long a due job may have no node, as during a restart, before that is reported.
     package var missingNode = Duration.seconds(10)
     /// How long the store may refuse the ends of runs before that is reported.
@@ -36,6 +38,7 @@ package struct Timings: Equatable, Sendable {
             }
             switch parts[0] {
             case "missing-worker": missingWorker = duration
+            case "contested-job": contestedJob = duration
             case "missing-node": missingNode = duration
             case "unrecorded-ends": unrecordedEnds = duration
             case "alert-refresh": alertRefresh = duration

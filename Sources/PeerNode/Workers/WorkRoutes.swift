@@ -137,6 +137,7 @@ final class WorkRoutes: Sendable {
             of: app,
             build: request.query.build,
             greatestLiving: living.max() ?? 0,
+            timings: node.settings.member.timings,
             as: node.caller(call)
         )
     }

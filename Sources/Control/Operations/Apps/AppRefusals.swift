@@ -63,6 +63,14 @@ package final class AppRefusals: Catalogue {
         .fieldInvalid,
         "{job} is declared twice; give each job its own name."
     )
+    package let jobContested = Refusal<String>(
+        "job-contested",
+        .conflict,
+        """
+        Processes of one build declare the job {job} differently, so its earlier spec stays. Stop \
+        the wrong one (rota worker list), or raise the build of the right one.
+        """
+    )
     package let jobNotOfApp = Refusal<String, String>(
         "job-not-of-app",
         .notAllowed,

@@ -39,6 +39,8 @@ struct DeclaredSets: Equatable {
     /// Since when that build has declared without a break, and when it last did.
     private var since = Instant.epoch
     private(set) var heard = Instant.epoch
+    /// By job; only those whose spec has lately changed within the build.
+    private var contests: [String: SpecContest] = [:]
 
     private init() {}
 
@@ -65,6 +67,7 @@ struct DeclaredSets: Equatable {
     mutating func declare(_ names: Set<String>, of build: Int, at now: Instant) {
         // Silence says nothing of a time in which nobody was heard, as when all nodes were down.
         if build != self.build || heard.duration(to: now) >= Self.patience { since = now }
+        contests = contests.filter { build == self.build && !$1.isOver(at: now) }
         self.build = build
         heard = Self.renewed(heard, at: now)
         if let index = entries.firstIndex(where: { $0.names == names }) {
@@ -80,6 +83,27 @@ struct DeclaredSets: Equatable {
             let isOutdated = entry.build != build || build == 0
             return isOutdated && max(since, entry.seen).duration(to: now) >= Self.patience
         }
+    }
+
+    /// Returns those `present` specs that stay, although the same build now declares `specs`.
+    mutating func defend(
+        _ present: [String: Value],
+        against specs: [String: Value],
+        at now: Instant
+    ) -> [String: Value] {
+        var kept: [String: Value] = [:]
+        for (name, spec) in specs {
+            guard let old = present[name], old != spec || contests[name] != nil else { continue }
+            var contest = contests[name] ?? SpecContest(replacing: old, at: now)
+            if !contest.admit(spec, over: old, at: now) { kept[name] = old }
+            contests[name] = contest
+        }
+        return kept
+    }
+
+    /// The jobs that have been contested since `time` or longer.
+    func contested(since time: Instant) -> Set<String> {
+        Set(contests.filter { $1.since <= time }.keys)
     }
 
     /// The set of another build that has most names in common with `names`, if one alone has.
@@ -102,7 +126,7 @@ struct DeclaredSets: Equatable {
         entries[0].seen = max(entries[0].seen, oldest.seen)
     }
 
-    private static func renewed(_ time: Instant, at now: Instant) -> Instant {
+    static func renewed(_ time: Instant, at now: Instant) -> Instant {
         time <= now && time.duration(to: now) < precision ? time : now
     }
 }
@@ -117,8 +141,13 @@ extension DeclaredSets: Document {
             Field("build", \.build, .anyInteger, help: "The one that counts."),
             Field("since", \.since, .instant, help: "Since when it has declared."),
             Field("heard", \.heard, .instant, help: "When it last did."),
-        ].map(\.alwaysWritten)
+        ].map(\.alwaysWritten),
+        [Field("contests", \.contests, byJob, help: "Jobs that are declared in several ways.")]
     )
 
+    private static let byJob = Format<[String: SpecContest]>.map(
+        of: .document(defaults: SpecContest.blank),
+        count: .max
+    )
     private static let sets = Format.list(of: .document(defaults: Entry.blank), count: .max)
 }

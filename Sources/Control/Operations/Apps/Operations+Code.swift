@@ -20,6 +20,7 @@ extension Operations {
         of app: String,
         build: Int,
         greatestLiving: Int,
+        timings: Timings = Timings(),
         as caller: Caller
     ) async throws(Problem) -> DeclarationView {
         try caller.demandWork(of: app)
@@ -27,69 +28,82 @@ extension Operations {
         // Code has a worker's rights, whatever token it has been given.
         let worker = caller.asWorker(of: app)
         do throws(Problem) {
-            return try await apply(
-                items,
-                of: app,
+            let code = Code(
+                app: app,
                 build: build,
-                greatestLiving: greatestLiving,
-                as: worker
+                specs: try await specs(of: items, app, as: worker)
             )
+            return try await Ledger.retrying { () async throws(Problem) in
+                try await commit(code, beside: greatestLiving, timings, as: worker)
+            }
         } catch {
             note(error, from: .declaration, for: app, in: caller.tenant)
             throw error
         }
     }
 
-    private func apply(
-        _ items: [Value],
-        of app: String,
-        build: Int,
-        greatestLiving: Int,
+    /// What one process has declared.
+    private struct Code {
+        let app: String
+        let build: Int
+        let specs: [String: Value]
+    }
+
+    private func commit(
+        _ code: Code,
+        beside greatestLiving: Int,
+        _ timings: Timings,
         as caller: Caller
     ) async throws(Problem) -> DeclarationView {
-        let specs = try await specs(of: items, app, as: caller)
+        let (app, build, specs) = (code.app, code.build, code.specs)
         let key = Self.codeKey(of: app, in: caller.tenant)
         // Beside it, since it changes every minute, and nodes of release 0.2.0 would drop it.
         let setsKey = LedgerKind.workerSets.key("\(caller.tenant) \(app)")
-        return try await Ledger.retrying { () async throws(Problem) in
-            let found = try await Ledger(store).values([key, setsKey])
-            if found.isEmpty { try await makeRoomForApp(in: caller.tenant) }
-            let former = found[key]
-            let formerBuild = former?.count("build") ?? 0
-            let said = former?["jobs"]?.object ?? [:]
-            let now = clock.now
-            var sets = DeclaredSets(found[setsKey])
-            let undropped = said.filter { $0.value["dropped"] == nil }.keys
-            sets.adopt(Set(undropped), of: formerBuild, at: now)
-            let isRecent = (former?["at"]?.instant ?? .epoch).duration(to: now) < .seconds(15)
-            let greatest = max(greatestLiving, isRecent ? formerBuild : 0)
-            guard build >= greatest else {
-                sets.hearSuperseded(Set(specs.keys), at: now)
-                try await post(sets, over: found[setsKey], at: setsKey)
-                let results = specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
-                return DeclarationView(results, supersededBy: greatest)
-            }
-            sets.declare(Set(specs.keys), of: build, at: now)
-            var plan = CodePlan(app: app, said: said, moment: await clock.moment())
-            try await plan.make(specs, sparing: sets.names, editor, caller)
-            let next: Value = [
-                "build": .of(build), "at": .of(clock.now), "jobs": .object(plan.said),
-            ]
-            let writes =
-                LedgerWrite.replace(key, former, by: next)
-                + LedgerWrite.replace(setsKey, found[setsKey], by: sets.value)
-                + [.remove(RefusedRequests.Source.declaration.key(of: app, in: caller.tenant))]
-            if !plan.edits.isEmpty {
-                do throws(Problem) {
-                    _ = try await editor.change(plan.edits, as: caller, .once, posting: writes)
-                } catch { throw [.changed, .nameTaken].contains(error.kind) ? .overtaken : error }
-            } else if former?["jobs"] != next["jobs"] || former?["build"] != next["build"] {
-                try await Ledger(store).post(writes)
-            } else {
-                try await post(sets, over: found[setsKey], at: setsKey)
-            }
-            return DeclarationView(plan.results)
+        let found = try await Ledger(store).values([key, setsKey])
+        if found.isEmpty { try await makeRoomForApp(in: caller.tenant) }
+        let former = found[key]
+        let formerBuild = former?.count("build") ?? 0
+        let said = former?["jobs"]?.object ?? [:]
+        let now = clock.now
+        var sets = DeclaredSets(found[setsKey])
+        let undropped = said.filter { $0.value["dropped"] == nil }
+        sets.adopt(Set(undropped.keys), of: formerBuild, at: now)
+        let isRecent = (former?["at"]?.instant ?? .epoch).duration(to: now) < .seconds(15)
+        let greatest = max(greatestLiving, isRecent ? formerBuild : 0)
+        guard build >= greatest else {
+            sets.hearSuperseded(Set(specs.keys), at: now)
+            try await post(sets, over: found[setsKey], at: setsKey)
+            let results = specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
+            return DeclarationView(results, supersededBy: greatest)
         }
+        let cutoff = now.advanced(by: .zero - timings.contestedJob)
+        let wasContested = !sets.contested(since: cutoff).isEmpty
+        sets.declare(Set(specs.keys), of: build, at: now)
+        let present = build == formerBuild ? undropped.compactMapValues { $0["spec"] } : [:]
+        let kept = sets.defend(present, against: specs, at: now)
+        let contested = sets.contested(since: cutoff)
+        var plan = CodePlan(app: app, said: said, moment: await clock.moment())
+        try await plan.make(specs.merging(kept) { $1 }, sparing: sets.names, editor, caller)
+        let next: Value = ["build": .of(build), "at": .of(clock.now), "jobs": .object(plan.said)]
+        let isChanged = former?["jobs"] != next["jobs"] || former?["build"] != next["build"]
+        let writes =
+            LedgerWrite.replace(key, former, by: next)
+            + LedgerWrite.replace(setsKey, found[setsKey], by: sets.value)
+            + [.remove(RefusedRequests.Source.declaration.key(of: app, in: caller.tenant))]
+        if !plan.edits.isEmpty {
+            do throws(Problem) {
+                _ = try await editor.change(plan.edits, as: caller, .once, posting: writes)
+            } catch { throw [.changed, .nameTaken].contains(error.kind) ? .overtaken : error }
+        } else if isChanged || wasContested && contested.isEmpty {
+            try await Ledger(store).post(writes)
+        } else {
+            try await post(sets, over: found[setsKey], at: setsKey)
+        }
+        // Only people are told: a worker stops if its declaration is refused.
+        if let job = contested.intersection(kept.keys).min() {
+            note(Refusals.apps.jobContested(job), from: .declaration, for: app, in: caller.tenant)
+        }
+        return DeclarationView(plan.results)
     }
 
     /// Where the ledger keeps what the code of `app` said last, by name under `jobs`.

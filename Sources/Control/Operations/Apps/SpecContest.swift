@@ -1,0 +1,63 @@
+// Which spec counts when processes of one build declare a job differently.
+
+internal import Documents
+internal import Fields
+internal import Vocabulary
+
+/// The specs that one build has lately declared for one job, by their hashes.
+///
+/// A declaration does not say which process sends it. So a new spec counts at once, as a restart
+/// needs it. If the earlier one is then declared again, it stays until its process falls silent.
+struct SpecContest: Equatable {
+    /// Workers declare every minute, so a side that is silent for this long has gone.
+    private static let silence = Duration.seconds(100)
+    /// Beyond so many, as when each host has its own, a further spec does not count as new.
+    private static let rivalLimit = 8
+
+    private var earlier = ""
+    private var rivals: [String] = []
+    private(set) var since = Instant.epoch
+    private var earlierSeen = Instant.epoch
+    private var rivalSeen = Instant.epoch
+
+    private init() {}
+
+    init(replacing spec: Value, at now: Instant) {
+        earlier = Self.hash(spec)
+        (since, earlierSeen, rivalSeen) = (now, now, now)
+    }
+
+    func isOver(at now: Instant) -> Bool {
+        min(earlierSeen, rivalSeen).duration(to: now) >= Self.silence
+    }
+
+    /// Takes in a declaration of `spec`, and returns whether it may replace `present`.
+    mutating func admit(_ spec: Value, over present: Value, at now: Instant) -> Bool {
+        let hash = Self.hash(spec)
+        guard hash != earlier else {
+            earlierSeen = DeclaredSets.renewed(earlierSeen, at: now)
+            return true
+        }
+        rivalSeen = DeclaredSets.renewed(rivalSeen, at: now)
+        let isNew = !rivals.contains(hash) && rivals.count < Self.rivalLimit
+        if isNew { rivals.append(hash) }
+        return isNew || Self.hash(present) != earlier
+    }
+
+    private static func hash(_ spec: Value) -> String {
+        String(StableHash.of(String(decoding: JSON.bytes(spec), as: UTF8.self)), radix: 36)
+    }
+}
+
+extension SpecContest: Document {
+    static let blank = Self()
+
+    /// As the ledger keeps it.
+    static let table = FieldTable<Self>([
+        Field("earlier", \.earlier, .anyText, help: "The spec that was there first."),
+        Field("rivals", \.rivals, .anyTexts, help: "Those that came later."),
+        Field("since", \.since, .instant, help: "When the first of those came."),
+        Field("earlier_seen", \.earlierSeen, .instant, help: "When that was last declared."),
+        Field("rival_seen", \.rivalSeen, .instant, help: "When another one was."),
+    ])
+}

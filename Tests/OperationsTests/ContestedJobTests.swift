@@ -1,0 +1,65 @@
+import API
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `A job that one build declares in several ways` {
+    private let shop: Workshop
+
+    init() throws { shop = try Workshop() }
+
+    /// Declares each of `hours` once a minute; returns the job's hour after each declaration.
+    @discardableResult
+    private func run(_ hours: [Int], minutes: Int = 1, build: Int = 0) async throws -> [Int] {
+        var seen: [Int] = []
+        for _ in 0..<minutes {
+            for hour in hours {
+                _ = try await shop.operations.declare(
+                    [["name": "nightly", "spec": ["schedule": .string("0 \(hour) * * *")]]],
+                    of: "billing",
+                    build: build,
+                    greatestLiving: build,
+                    as: .editor
+                )
+                let spec = try await shop.operations.editor.job("nightly", tenant: "acme").job.spec
+                seen += (0..<24).filter { spec.schedule == "0 \($0) * * *" }
+            }
+            try await shop.operations.saveRefusals()
+            shop.clock.advance(by: .seconds(60))
+        }
+        return seen
+    }
+
+    private func listed() async throws -> [String] {
+        try await shop.operations.listedRefusals().map(\.reason.code)
+    }
+
+    @Test(arguments: [2, 20], [1, 2])
+    func `keeps its earlier spec, and is listed until one is left`(
+        count: Int,
+        left: Int
+    ) async throws {
+        try await run(Array(1...count))
+        #expect(try await Set(run(Array(1...count), minutes: 11)) == [1])
+        #expect(try await listed() == ["job-contested"])
+        #expect(try await run([left], minutes: 2).last == left)
+        #expect(try await listed() == [])
+    }
+
+    @Test func `follows restarts and a rollback at once`() async throws {
+        #expect(try await run([1, 2, 1, 3, 4]) == [1, 2, 1, 3, 4])
+    }
+
+    @Test func `follows a rolling deploy, and is not listed`() async throws {
+        try await run([1, 2], minutes: 8)
+        #expect(try await listed() == [])
+        #expect(try await run([2], minutes: 3) == [1, 2, 2])
+    }
+
+    @Test func `follows a higher build at once`() async throws {
+        try await run([1, 2], minutes: 12)
+        #expect(try await run([2], build: 1) == [2])
+        #expect(try await listed() == [])
+    }
+}
