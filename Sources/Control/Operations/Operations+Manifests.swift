@@ -44,6 +44,7 @@ extension Operations {
             var reader = ManifestReader(self, for: caller, in: stored, marking, moment: moment)
             var steps = try await reader.steps(of: manifests)
             steps += try await prune(pruned, in: caller.tenant, marking, keeping: steps)
+            try await warnOfTimers(in: &steps, of: manifests, tenant: caller.tenant)
             let edits = steps.compactMap(\.edit)
             let revision = try await commit(edits, reader.settings, as: caller, intent)
             return AppliedManifests(revision: revision, steps: steps)

@@ -48,6 +48,13 @@ package final class WarningReasons: Catalogue {
         "set-may-undo",
         "it is in the set {set}, whose next apply may undo this"
     )
+    package let policyMissesTimers = Sentence<String, String>(
+        "policy-misses-timers",
+        """
+        "when: {kinds}" does not apply to timers, such as those of {job}; "when: timers" reports \
+        those that fail or are late
+        """
+    )
     package let timersGoToo = Sentence<Int>(
         "timers-go-too",
         "its timers that wait, run or have failed are deleted with it, for good: {count}"

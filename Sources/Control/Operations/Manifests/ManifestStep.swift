@@ -12,7 +12,7 @@ package struct ManifestStep: Equatable, Sendable {
     /// Field by field, for people.
     package private(set) var diff: [String]
     /// What it may say, and probably should not.
-    package private(set) var warnings: [Reason]
+    package internal(set) var warnings: [Reason]
     private(set) var edit: ObjectEdit?
 
     init(

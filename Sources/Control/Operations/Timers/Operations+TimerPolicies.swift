@@ -1,0 +1,37 @@
+// Warns of policies that will stay silent about timers.
+
+internal import Fields
+internal import LockLease
+internal import Manifests
+internal import Messages
+internal import Vocabulary
+
+extension Operations {
+    /// Adds a warning to each policy that `steps` save, if it asks for what timers do not report.
+    ///
+    /// `steps` begin with those of `manifests`, in their order.
+    ///
+    /// - Complexity: O(jobs of the tenant) for each policy that names such a kind.
+    func warnOfTimers(
+        in steps: inout [ManifestStep],
+        of manifests: [Value],
+        tenant: String
+    ) async throws(Problem) {
+        for (index, manifest) in zip(steps.indices, manifests)
+        where steps[index].edit?.key.kind == .policy {
+            let policy = PolicySpec(lenient: manifest["spec"] ?? .null)
+            let kinds = policy.kindsWithoutTimers.map(\.rawValue).joined(separator: ", ")
+            guard !kinds.isEmpty else { continue }
+            let edits = steps.compactMap(\.edit).filter { $0.key.kind == .job }
+            let edited = Set(edits.map(\.key.name))
+            let brought = edits.first { edit in
+                edit.job.map { policy.coversTimers(of: edit.key.name, $0.spec) } == true
+            }
+            let stored = try await firstJobs(in: tenant) {
+                !edited.contains($0) && policy.coversTimers(of: $0, $1)
+            }
+            guard let job = brought?.key ?? stored.jobs.first?.record.key else { continue }
+            steps[index].warnings.append(Reasons.warnings.policyMissesTimers(kinds, job.name))
+        }
+    }
+}

@@ -1,0 +1,29 @@
+import Operations
+import Testing
+import Vocabulary
+
+@Suite struct `A policy over a job with timers` {
+    private static let cases: [(spec: Value, warns: Bool)] = [
+        (["when": "succeeded"], true), (["when": ["failed", "killed"]], true),
+        (["when": "late"], true), (["when": ["late", "failed"]], false),
+        (["when": "too-long"], false), (["when": "succeeded", "jobs": ["plain"]], false),
+    ]
+
+    @Test(arguments: cases, [true, false])
+    func `warns if it will not hear of them`(
+        policy: (spec: Value, warns: Bool),
+        isJobStored: Bool
+    ) async throws {
+        let shop = try Workshop()
+        let job: Value = ["shell": "true", "timers": [:]]
+        let channel: Value = ["type": "webhook", "url": "https://chat.example/say"]
+        try await shop.make("plain")
+        if isJobStored { try await shop.make("remind", job) }
+        let manifests: [Value] = [
+            ["kind": "policy", "name": "ends", "spec": policy.spec.with(["channel": "ops"])],
+            ["kind": "channel", "name": "ops", "spec": channel], ["name": "remind", "spec": job],
+        ]
+        let warnings = try await shop.operations.apply(manifests, as: .editor).steps[0].warnings
+        #expect(warnings.map(\.code) == (policy.warns ? ["policy-misses-timers"] : []))
+    }
+}
