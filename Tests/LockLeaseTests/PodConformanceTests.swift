@@ -124,12 +124,12 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])
-    func `is given up only while nobody watches`(_ backEnd: BackEnd, isLeft: Bool) async throws {
+    func `is given up, watched or not`(_ backEnd: BackEnd, isLeft: Bool) async throws {
         let flow = try await FlowBench(backEnd, ["a": Self.spec])
         let run = try #require(try await flow.tick("a").first)
         if isLeft { try await flow.end([run], as: .returned) }
         _ = try await flow.bench.store.steer(.giveUp(run.key.job, run.run), posting: [])
-        #expect(try await flow.bench.other.run(run.run)?.state == (isLeft ? .lost : .open))
+        #expect(try await flow.bench.other.run(run.run)?.state == .lost)
     }
 
     @Test(arguments: BackEnd.allCases, [true, false])

@@ -239,3 +239,36 @@ private func recorded(_ name: String) throws -> [Value] {
         #expect(run.waits.last?.hasSuffix(#"secret "x" not found"#) == true)
     }
 }
+
+@Suite struct `A Pod whose kubelet is silent` {
+    private func deleted(_ pod: Value, grace: Int = 5) -> Value {
+        let metadata = (pod["metadata"] ?? [:]).with([
+            "deletionTimestamp": "2020-01-01T00:00:00Z", "deletionGracePeriodSeconds": .of(grace),
+        ])
+        return pod.with(["metadata": metadata])
+    }
+
+    @Test(arguments: [("slow", "past its timeout"), ("no-image", "not started in time")])
+    func `is deleted in time, and given up only by force`(name: String, words: String) throws {
+        let pod = try #require(
+            try recorded(name).last { PodState($0).ending == nil && !PodState($0).isDeleted }
+        )
+        var run = Transcript(isAdopted: true)
+        for _ in 1...3 { run.hear(.done(pod), after: 60) }
+        #expect(run.machine.call == .delete(uid: PodState(pod).uid))
+        for _ in 1...3 { run.hear(.done(deleted(pod)), after: 60) }
+        #expect(run.waits.last?.contains("\(words), but the machine machine") == true)
+        #expect(run.ending == nil)
+        run.hear(.done(deleted(pod, grace: 0)))
+        #expect(run.ending == .vanished)
+    }
+
+    @Test func `has a moment to report its end after a forced deletion`() throws {
+        let pod = try #require(try recorded("killed").last { PodState($0).deadline == nil })
+        var run = Transcript(isAdopted: true)
+        run.hear(.done(deleted(pod, grace: 0)))
+        #expect(run.ending == nil)
+        run.hear(.done(deleted(pod, grace: 0)), after: 10)
+        #expect(run.ending == .vanished)
+    }
+}

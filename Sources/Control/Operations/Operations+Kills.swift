@@ -26,14 +26,18 @@ extension Operations {
         while let successor = run.values.pod?.successor {
             run = try await kill(successor, grace: grace, cancellingTimer: true, as: caller)
         }
-        guard run.isUnwatched, let order = run.kill,
-            order.requestedAt.duration(to: clock.now) >= Self.podPatience
-        else { return run }
+        guard run.outlivesNode, let order = run.kill else { return run }
+        var patience = Self.podPatience
+        if !run.isUnwatched {
+            let spec = try await editor.current(run.name)?.jobSpec
+            patience += order.grace ?? spec?.pod?.grace ?? spec?.killGrace ?? .zero
+        }
+        guard order.requestedAt.duration(to: clock.now) >= patience else { return run }
         _ = try await steer(.giveUp(run.key.job, run.id), of: run.name.name)
         return try await self.run(run.id, of: caller)
     }
 
-    /// A second kill after so long gives up a Pod that no node watches.
+    /// A second kill after so long gives up a Pod; one that a node watches also gets its grace.
     private static let podPatience = Duration.seconds(30)
 
     /// `cancellingTimer`: Whether the timer that the run belongs to is given up with it.

@@ -18,7 +18,7 @@ package enum FlowOrder: Equatable, Sendable {
     case takeBack([RunKey])
     /// A node's order: closes a run whose Pod nobody watches, and opens `as` for the same Pod.
     case adopt(UID, RunID, as: RunID, by: NodeName, SessionID)
-    /// Closes a run whose Pod nobody watches, and leaves that Pod to itself.
+    /// Closes a run whose Pod nobody has seen end, and leaves that Pod to itself.
     case giveUp(UID, RunID)
     /// Changes nothing; is refused if the chain of this first job is busy.
     case askTurn(UID)

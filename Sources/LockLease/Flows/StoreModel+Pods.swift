@@ -16,7 +16,7 @@ extension StoreModel {
         return true
     }
 
-    /// Closes `run`, whose Pod nobody watches, as lost.
+    /// Closes `run`, whose Pod nobody has seen end, as lost.
     mutating func giveUp(_ run: StoredRun, at now: Instant) {
         let ending = RunEnding(Reasons.endings.podGone(), doubt: .serverSilent)
         var end = Completion(closing: run, as: .lost, ending.adding(note: ending.doubt?.note))

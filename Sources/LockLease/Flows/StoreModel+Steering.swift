@@ -22,7 +22,7 @@ extension StoreModel {
             adopt(former, as: successor, by: node, session, at: now)
             outcome.jobs = [former.record.name.name]
         case .giveUp(let job, let id):
-            guard has(.work(job)), let run = runs[id], run.record.isUnwatched else { break }
+            guard has(.work(job)), let run = runs[id], run.record.outlivesNode else { break }
             giveUp(run, at: now)
             outcome.jobs = [run.record.name.name]
         case .rerun(let order): outcome = rerun(order, at: now)

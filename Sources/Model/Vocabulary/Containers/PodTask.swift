@@ -33,6 +33,8 @@ package struct PodTask: Hashable, ProgramTask {
     package static let nodeTag = "rota.kubernetes"
     /// The result that says what a Pod waits for, while it does.
     package static let waitResult = "waits_for"
+    /// The result that names a Pod's machine, while that is late to report the Pod's end.
+    package static let stuckResult = "stuck_on"
 
     package var site = PodSite()
     /// Whose log and end are the run's; `nil`: the first one's.

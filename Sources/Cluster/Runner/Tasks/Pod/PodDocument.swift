@@ -25,9 +25,11 @@ struct PodDocument: Equatable, Sendable {
         let createdAt: Instant?
         /// When its deletion was asked for; Kubernetes notes the end of the grace.
         let deletedAt: Instant?
+        let deletionGrace: Duration?
 
         init(_ value: Value) {
-            let grace = Duration.seconds(value.count("deletionGracePeriodSeconds") ?? 0)
+            deletionGrace = value.count("deletionGracePeriodSeconds").map { .seconds($0) }
+            let grace = deletionGrace ?? .zero
             name = value.text("name")
             uid = value.text("uid")
             labels = value["labels"]?.object?.compactMapValues(\.string) ?? [:]
@@ -43,14 +45,17 @@ struct PodDocument: Equatable, Sendable {
         let gates: [String]
         /// The init containers that go on beside the others.
         let sidecars: [String]
-        let isPlaced: Bool
+        let grace: Duration
+        /// The name of its Node in Kubernetes; empty while it has none.
+        let machine: String
 
         init(_ value: Value) {
             deadline = value.count("activeDeadlineSeconds").map { .seconds($0) }
             gates = value.items("schedulingGates").map { $0.text("name") }
             sidecars = value.items("initContainers").filter { $0["restartPolicy"] == "Always" }
                 .map { $0.text("name") }
-            isPlaced = !value.text("nodeName").isEmpty
+            grace = .seconds(value.count("terminationGracePeriodSeconds") ?? 30)
+            machine = value.text("nodeName").plain.cut(to: 253)
         }
     }
 

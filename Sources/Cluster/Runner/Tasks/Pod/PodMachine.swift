@@ -5,7 +5,8 @@ internal import Vocabulary
 /// Decides what Kubernetes is asked next, and when the run is over.
 ///
 /// A Pod is created with a gate, and that is opened by its uid. So a request that arrives late can
-/// only make a Pod that never starts. Once a Pod may be at work, only Kubernetes ends the run.
+/// only make a Pod that never starts. Once a Pod may be at work, only Kubernetes or a person ends
+/// the run.
 struct PodMachine: Sendable {
     enum Call: Equatable, Sendable {
         case create, read
@@ -20,6 +21,8 @@ struct PodMachine: Sendable {
     enum Action: Equatable, Sendable {
         /// What the run waits for; empty: nothing any more.
         case wait(String)
+        /// The machine that should have ended it by now; empty: none any more.
+        case stuck(on: String)
         /// Copies the log of this container from now on; once.
         case follow(String, image: String)
         case end(RunMachine.Ending)
@@ -32,6 +35,8 @@ struct PodMachine: Sendable {
     private static let silenceLimit = Duration.seconds(60)
     /// How often a kubelet looks for logs to rotate.
     private static let rotationInterval = Duration.seconds(10)
+    /// How long after the grace a kubelet may take to report an end.
+    private static let kubeletPatience = Duration.seconds(10)
 
     private let startWithin: Duration
     private let isAdopted: Bool
@@ -50,6 +55,13 @@ struct PodMachine: Sendable {
     private var seenAt: MonotonicInstant
     /// Since when the change that it needs has failed, although it may still be read.
     private var refusedSince: MonotonicInstant?
+    /// When this node has first seen its kubelet have it.
+    private var admittedAt: MonotonicInstant?
+    /// When this node has first seen it deleted, or past its deadline.
+    private var endingSince: MonotonicInstant?
+    /// The deadline that its kubelet has not kept.
+    private var missedDeadline: Duration?
+    private var isStuck = false
     var isKilled = false
     /// What a kill has asked for.
     var grace: Duration?
@@ -65,12 +77,12 @@ struct PodMachine: Sendable {
 
     var call: Call {
         guard let pod else { return mayCreate ? .create : .read }
-        guard isKilled || vainWait != nil else {
+        guard isKilled || vainWait != nil || missedDeadline != nil else {
             return pod.gate.map { .openGate(uid: pod.uid, place: $0) } ?? .read
         }
         if grace != nil, !isGraceSent { return .delete(uid: pod.uid, grace: grace) }
         if pod.isDeleted { return .read }
-        guard pod.hasStarted else { return .delete(uid: pod.uid) }
+        guard pod.hasStarted, missedDeadline == nil else { return .delete(uid: pod.uid) }
         guard pod.deadline != .seconds(1) else { return .read }
         // A quota or a policy may forbid the change of its deadline, but not its deletion.
         return failedExpiries < 3 ? .expire(uid: pod.uid) : .delete(uid: pod.uid)
@@ -89,7 +101,7 @@ struct PodMachine: Sendable {
             return []
         case (.create, .refused(let why)):
             return say("") + [.end(.failed(Reasons.endings.podRefused(why)))]
-        case (_, .missing): return say("") + [.end(.vanished)]
+        case (_, .missing): return end(.vanished)
         case (_, .exists): return [.pause(.seconds(1))]
         case (_, .refused(let why)), (_, .unanswered(let why)):
             if case .expire = asked { failedExpiries += 1 }
@@ -116,13 +128,20 @@ struct PodMachine: Sendable {
             actions.append(.follow(speaker, image: pod.image))
         }
         seenAt = now
-        if let ending = pod.ending {
-            return say("") + actions + [
-                .end(pod.hasStarted ? ending : vainWait.map(unstarted) ?? ending)
-            ]
+        if var ending = pod.ending {
+            if let missedDeadline, case .limited(let exit, _) = ending {
+                ending = .overdue(exit, missedDeadline)
+            }
+            return actions + end(pod.hasStarted ? ending : vainWait.map(unstarted) ?? ending)
         }
+        actions += watchKubelet(of: pod, at: now)
         if call == .read { refusedSince = nil }
-        if pod.hasStarted || pod.isPreparing {
+        if isStuck {
+            // A sweep removes the finalizer once a second kill has closed the run.
+            let isSwept = isKilled && pod.isDeleted && pod.finalizer == nil
+            if pod.isForced || isSwept { return actions + end(.vanished) }
+            if refusedSince == nil { actions += say(stuckWords(of: pod)) }
+        } else if pod.hasStarted || pod.isPreparing {
             waitingSince = now
             let words = isKilled ? "the kill is not proven until the container has ended" : ""
             if refusedSince == nil { actions = say(words) + actions }
@@ -134,6 +153,38 @@ struct PodMachine: Sendable {
         // The end of its log is heard at once, so a Pod at work is seldom asked for.
         let isCalm = pod.hasStarted && !isKilled || waitingSince.duration(to: now) > .seconds(20)
         return actions + [.pause(isCalm ? .seconds(3) : .milliseconds(400))]
+    }
+
+    /// Keeps the Pod's deadline and grace, in case its kubelet does not.
+    private mutating func watchKubelet(of pod: PodState, at now: MonotonicInstant) -> [Action] {
+        guard !isStuck, !pod.machine.isEmpty else { return [] }
+        if pod.isAdmitted { admittedAt = admittedAt ?? now }
+        let isLate = pod.deadline.map { (admittedAt ?? now).duration(to: now) >= $0 } == true
+        if pod.isDeleted || isLate { endingSince = endingSince ?? now }
+        guard let endingSince, endingSince.duration(to: now) >= pod.grace + Self.kubeletPatience
+        else { return [] }
+        isStuck = true
+        if !pod.isDeleted, !isKilled { missedDeadline = pod.deadline }
+        return [.stuck(on: pod.machine)]
+    }
+
+    private func stuckWords(of pod: PodState) -> String {
+        let cause =
+            if missedDeadline != nil {
+                "is past its timeout"
+            } else if vainWait != nil {
+                "has not started in time"
+            } else {
+                isKilled ? "was killed" : "was deleted"
+            }
+        return """
+            its Pod \(cause), but the machine \(pod.machine) has not reported its end. If that \
+            machine is gone, give the run up: kubectl delete pod \(pod.name) --force
+            """
+    }
+
+    private mutating func end(_ ending: RunMachine.Ending) -> [Action] {
+        say("") + (isStuck ? [.stuck(on: "")] : []) + [.end(ending)]
     }
 
     private func isOverdue(at now: MonotonicInstant) -> Bool {

@@ -85,6 +85,7 @@ final class PodRun: ProcesslessTask {
             for action in actions {
                 switch action {
                 case .wait(let words): tell(.result(PodTask.waitResult, words))
+                case .stuck(let machine): tell(.result(PodTask.stuckResult, machine))
                 case .follow(let container, let image):
                     tell(.result(ContainerTask.imageResult, image))
                     copying = Task { await copyLog(of: container) }

@@ -40,6 +40,15 @@ package struct PodState: Equatable, Sendable {
     var image: String { own?.image ?? "" }
     var hasStarted: Bool { own?.isRunning == true || own?.end != nil }
 
+    /// Empty while it has none.
+    var machine: String { pod.spec.machine }
+    /// Whether its kubelet has taken it on, from when its deadline counts.
+    var isAdmitted: Bool { pod.status.startedAt != nil }
+    /// Between TERM and KILL.
+    var grace: Duration { pod.metadata.deletionGrace ?? pod.spec.grace }
+    /// Whether somebody has told Kubernetes not to wait for its kubelet.
+    var isForced: Bool { pod.metadata.deletionGrace == .zero && pod.spec.grace > .zero }
+
     /// The places of Rota's own gate and finalizer, while it has them.
     var gate: Int? { pod.spec.gates.firstIndex(of: PodMark.gate) }
     var finalizer: Int? { pod.metadata.finalizers.firstIndex(of: PodMark.finalizer) }
@@ -68,7 +77,7 @@ package struct PodState: Equatable, Sendable {
     /// How the run's container has ended; `nil` while it is at work, or may yet start.
     var ending: RunMachine.Ending? {
         if let end = own?.end { return ending(by: end) }
-        guard pod.status.hasFailed || isDeleted && !pod.spec.isPlaced else { return nil }
+        guard pod.status.hasFailed || isDeleted && machine.isEmpty else { return nil }
         // Kubernetes has given up a silent kubelet, or the kubelet has lost the container.
         if hasStarted || own?.hasEndedBefore == true { return .vanished }
         if let overdue { return .overdue(nil, overdue) }
