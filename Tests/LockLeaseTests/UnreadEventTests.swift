@@ -1,3 +1,5 @@
+import EtcdStore
+import TestSupport
 import Testing
 import Vocabulary
 
@@ -16,5 +18,34 @@ import Vocabulary
             bench.store.retention(sparing: position, at: bench.clock.now)
         )
         #expect(try await bench.store.events(after: position, limit: 10)?.count == 3)
+    }
+
+    @Test(arguments: [true, false])
+    func `are not compacted on etcd, also after a quiet time`(isCourier: Bool) async throws {
+        let server = try await EtcdServer(flags: [])
+        defer { withExtendedLifetime(server) {} }
+        let bench = try Bench { clock in
+            var settings = server.settings()
+            settings.callLimit = .deadline
+            settings.clock = { clock.now }
+            settings.historyKept = .zero
+            return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))
+        }
+        func readAll() async throws {
+            guard isCourier else { return try await bench.store.addUpRuns() }
+            let head = try await bench.store.eventHead()
+            let record = #"{"commit":\#(head.commit),"epoch":\#(head.epoch),"paces":{"a":[0.5]}}"#
+            try await bench.store.post([.put("local/courier", Array(record.utf8))])
+        }
+        let position = try await bench.store.eventHead()
+        try await readAll()
+        let (session, job) = try await (bench.session(), bench.put())
+        _ = try await bench.other.examine()
+        try await bench.finish(session, bench.run(session, job), as: .failed)
+        _ = try await bench.other.examine()
+        #expect(try await bench.store.events(after: position, limit: 10)?.count == 2)
+        try await readAll()
+        _ = try await bench.other.examine()
+        #expect(try await bench.store.events(after: position, limit: 10) == nil)
     }
 }

@@ -148,7 +148,7 @@ package struct CourierRecord: Sendable {
 extension CourierRecord: Document {
     package static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// As the ledger keeps it; the etcd store reads `commit` and `epoch` before it compacts.
     package static let table = FieldTable<Self>(
         [
             Field("node", \.node, .anyText, help: "Where the courier works."),

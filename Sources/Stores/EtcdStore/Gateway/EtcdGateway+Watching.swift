@@ -9,8 +9,8 @@ internal import Vocabulary
 enum KeyHistory: Equatable, Sendable {
     /// In order; those of one revision are never torn apart.
     case states([KeyEntry])
-    /// A part of it is gone.
-    case compacted
+    /// A part of it is gone: all before this revision.
+    case compacted(Int64)
     case broken(String)
 }
 
@@ -115,7 +115,7 @@ extension EtcdGateway {
             defer { group.cancelAll() }
             var states: [KeyEntry] = []
             for await answer in answers {
-                if answer.isCompacted { return .compacted }
+                if answer.compactedAt > 0 { return .compacted(answer.compactedAt) }
                 states += answer.entries.filter { $0.modified <= revisions.upperBound }
                 let last = answer.entries.last?.modified ?? 0
                 if last >= revisions.upperBound || states.count >= limit { return .states(states) }

@@ -57,7 +57,7 @@ struct TransactionAnswer: Equatable, Sendable {
 struct WatchAnswer: Equatable, Sendable {
     var entries: [KeyEntry] = []
     /// Whether the wanted history is gone.
-    var isCompacted = false
+    var compactedAt: Int64 = 0
 }
 
 // Protobuf's JSON leaves out what is zero, false or empty: every member has that as its default.
@@ -141,7 +141,7 @@ extension GatewayScanner {
             guard name == "result" else { return }
             try scanner.object { scanner, name throws(GatewayFault) in
                 switch name {
-                case "compact_revision": answer.isCompacted = try scanner.integer() > 0
+                case "compact_revision": answer.compactedAt = try scanner.integer()
                 case "events":
                     try scanner.list { scanner throws(GatewayFault) in
                         try scanner.object { scanner, name throws(GatewayFault) in

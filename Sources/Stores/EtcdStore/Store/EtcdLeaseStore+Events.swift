@@ -89,7 +89,14 @@ extension EtcdLeaseStore {
         switch history {
         case .states(let states):
             return Array(try await batches(states, in: position.epoch).prefix(limit))
-        case .compacted: return nil
+        case .compacted(let floor):
+            // After a quiet time, what is gone may have had no event.
+            let then = try await read([.all(under: keys.events, .keysOnly)], at: floor)
+            guard floor > position.commit,
+                then.answers[0].entries.allSatisfy({ $0.modified <= position.commit })
+            else { return nil }
+            let next = EventPosition(epoch: position.epoch, commit: floor)
+            return try await events(after: next, limit: limit)
         case .broken(let why): throw .unavailable("etcd did not tell its history: \(why)")
         }
     }

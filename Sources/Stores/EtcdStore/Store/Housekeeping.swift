@@ -87,8 +87,9 @@ extension EtcdLeaseStore {
         if let kept = settings.historyKept,
             let old = housekeeping.mark(newest, at: now, kept: kept)
         {
+            let revision = try await revisionToCompact(upTo: old)
             do throws(GatewayError) {
-                try await gateway.compact(at: old)
+                try await gateway.compact(at: revision)
                 housekeeping.noteCompaction(isAllowed: true)
             } catch .refused {
                 housekeeping.noteCompaction(isAllowed: false)
