@@ -62,9 +62,12 @@ package struct WitnessedStore: LeaseStore {
     private func monitoring<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
+        isOfFlows: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
-        let ticket = monitor?.begin(.storeCall(name), isSlow: isSlow) ?? 0
+        // Flows may have connections of their own, whose failures plain jobs must not hide.
+        let activity = Activity.storeCall(isOfFlows ? name + " of flows" : name)
+        let ticket = monitor?.begin(activity, isSlow: isSlow) ?? 0
         do throws(StoreError) {
             if InjectedFault.isEnabled {
                 do { try await InjectedFault.check(name) } catch { throw .unavailable("\(error)") }
@@ -272,7 +275,9 @@ extension WitnessedStore {
         try witness.check()
         let view = witness.view
         do throws(StoreError) {
-            let outcomes = try await monitoring { store async throws(StoreError) in
+            let isOfFlows = items.first?.lane.tenant != nil
+            let outcomes = try await monitoring(isOfFlows: isOfFlows) {
+                store async throws(StoreError) in
                 try await store.claim(session, id: id, items: items)
             }
             if outcomes.contains(where: \.isWon) { witness.wrote(id, since: view) }

@@ -77,6 +77,13 @@ extension StoreError {
                 rds.logical_replication to 1, and restart it
                 """
             )
+        case .tooManyConnections:
+            self = .unavailable(
+                """
+                \(address) has too many connections. Raise max_connections, or the CONNECTION \
+                LIMIT of \(user) or of the database
+                """
+            )
         case .diskFull: self = .full("\(address): \(said)")
         case .dataCorrupted, .indexCorrupted: self = .corrupt("\(address): \(said)")
         case .readOnlyTransaction:
