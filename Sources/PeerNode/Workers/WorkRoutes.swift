@@ -106,15 +106,17 @@ final class WorkRoutes: Sendable {
         if home == node.name { return await node.broker.hear(part, isDirect: false).0.value }
         // Briefly: the leases of the report's other runs are running.
         if let member = node.members.first(where: { $0.name == home }),
-            let answer = try? await node.client.send(
-                "POST",
-                "/v1/member/work",
-                to: member.httpAddress,
-                body: part.value,
-                within: .seconds(1)
-            ), answer.status == 200
+            let answer = await ifSuccessful({
+                try await node.client.send(
+                    "POST",
+                    "/v1/member/work",
+                    to: member.httpAddress,
+                    body: part.value,
+                    within: .seconds(1)
+                )
+            }), answer.status == 200
         {
-            return try? JSON.parse(answer.body)
+            return ifValid { try JSON.parse(answer.body) }
         }
         // The store knows whether they were taken over.
         homes.withLock { for item in items { $0[item.run] = nil } }

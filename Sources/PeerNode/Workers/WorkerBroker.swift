@@ -114,7 +114,7 @@ actor WorkerBroker {
 
     /// The workers of `tenant`; from now on its latest drains hold here.
     func view(of tenant: String) async -> [Value] {
-        if machine.drained[tenant] != nil { try? await readDrains(of: tenant) }
+        if machine.drained[tenant] != nil { await bestEffort({ try await readDrains(of: tenant) }) }
         return machine.view(of: tenant, at: SystemClock.monotonic, SystemClock.wall)
     }
 
@@ -163,7 +163,9 @@ actor WorkerBroker {
         // In case a master could not tell this node of a drain.
         guard count.isMultiple(of: 20), !exchange(&isReadingDrains, with: true) else { return }
         Task {
-            for tenant in machine.drained.keys { try? await readDrains(of: tenant) }
+            for tenant in machine.drained.keys {
+                await bestEffort { try await readDrains(of: tenant) }
+            }
             isReadingDrains = false
         }
     }

@@ -48,7 +48,7 @@ struct DayPartitions {
                     CREATE TABLE IF NOT EXISTS \(table.name)_\(day) PARTITION OF \(table.name)
                     FOR VALUES FROM (\(table.bound(day))) TO (\(table.bound(day + 1)))
                     """
-                _ = try? link.read([.once(sql)])
+                bestEffort { try link.read([.once(sql)]) }
             }
         }
     }
@@ -76,7 +76,7 @@ struct DayPartitions {
             guard let day = name.split(separator: "_").last.flatMap({ Int64($0) }),
                 Self.start(of: day + 1) <= oldest
             else { continue }
-            count += (try? dropWhole(name, unless: "\(kept)>=$1", oldest)) ?? 0
+            count += ifSuccessful { try dropWhole(name, unless: "\(kept)>=$1", oldest) } ?? 0
         }
         return count
     }

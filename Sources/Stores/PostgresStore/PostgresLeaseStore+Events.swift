@@ -47,7 +47,7 @@ extension PostgresLeaseStore {
         return try answers[1].all("an event") { columns in
             let number = columns.integer()
             let at = columns.instant()
-            guard let events = try? [RunEvent](columns.bytes()) else { return nil }
+            guard let events = ifValid({ try [RunEvent](columns.bytes()) }) else { return nil }
             let position = EventPosition(epoch: position.epoch, commit: number)
             return RunEventBatch(position: position, at: at, events: events)
         }

@@ -112,7 +112,7 @@ extension Rows {
         try all("a timer") { columns in
             let job = UID(columns.text())
             let id = TimerID(TimerKey(columns.text()), of: job)
-            return try? TimerRecord(id, columns.bytes())
+            return ifValid { try TimerRecord(id, columns.bytes()) }
         }
     }
 

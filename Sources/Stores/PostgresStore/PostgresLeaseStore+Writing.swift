@@ -196,7 +196,9 @@ extension PostgresLeaseStore {
             } catch {
                 // The lock may have been taken, and outlives the transaction.
                 link.rollBack()
-                _ = try? link.round([Step("SELECT pg_advisory_unlock_all()")], until: deadline)
+                bestEffort {
+                    try link.round([Step("SELECT pg_advisory_unlock_all()")], until: deadline)
+                }
                 throw error
             }
             slice.model.counters.triggers = (rows[1].first?.integer(0) ?? 0) - new.triggers

@@ -163,7 +163,7 @@ actor PulseLane {
         // Nobody waits for the disk on account of a hint: for this one transaction, lest a pooler
         // hand the setting to somebody else.
         let sql = "SELECT set_config('synchronous_commit', 'off', true), pg_notify($1, '')"
-        _ = try? link.read(sql, [.text(channel)])
+        bestEffort { try link.read(sql, [.text(channel)]) }
         watch()
     }
 }

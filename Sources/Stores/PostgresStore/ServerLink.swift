@@ -118,7 +118,7 @@ final class ServerLink {
     func pause(_ milliseconds: Int64) {
         guard let connection, connection.isOpen else { return }
         let sql = "SELECT pg_sleep($1::float8 / 1000)"
-        _ = try? connection.run([Step(sql, [.integer(milliseconds)])], until: deadline())
+        bestEffort { try connection.run([Step(sql, [.integer(milliseconds)])], until: deadline()) }
     }
 
     /// Sends `steps`, and COMMIT where a transaction is open; else they are one by themselves.
@@ -337,10 +337,12 @@ final class ServerLink {
             AND backend_type = 'client backend' ORDER BY xact_start LIMIT 1
             """
         guard let connection, connection.isOpen,
-            let row = try? connection.run(
-                [Step(sql, [.integer(settings.lockLimit.milliseconds)])],
-                until: deadline()
-            ).first?.first,
+            let row = ifAvailable({
+                try connection.run(
+                    [Step(sql, [.integer(settings.lockLimit.milliseconds)])],
+                    until: deadline()
+                ).first?.first
+            }),
             let process = row.integer(0), let name = row.text(1), let host = row.text(2),
             let state = row.text(3), let age = row.integer(4)
         else { return nil }

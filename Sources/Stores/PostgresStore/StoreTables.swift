@@ -27,7 +27,7 @@ struct StoreTables {
         try ask(Step("SELECT pg_advisory_lock(1383036001, hashtext($1))", [.text(schema)]))
         defer {
             let free = Step("SELECT pg_advisory_unlock(1383036001, hashtext($1))", [.text(schema)])
-            _ = try? connection.run([free], until: deadline)
+            bestEffort { try connection.run([free], until: deadline) }
         }
         try migrate()
         if try !hasAdditions() { try run("BEGIN; \(Migration.additions) COMMIT;") }
@@ -118,7 +118,7 @@ struct StoreTables {
                 try connection.execute(script, until: deadline)
             }
         } catch {
-            _ = try? connection.execute("ROLLBACK", until: deadline)
+            bestEffort { try connection.execute("ROLLBACK", until: deadline) }
             throw error
         }
     }

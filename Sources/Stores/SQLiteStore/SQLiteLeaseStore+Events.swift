@@ -27,7 +27,7 @@ extension SQLiteLeaseStore {
                 "SELECT number, at, body FROM event WHERE number>? ORDER BY number LIMIT ?",
                 [.integer(position.commit), .integer(bounded(limit))]
             ) { row -> RunEventBatch? in
-                guard let events = try? [RunEvent](row.blob(2)) else { return nil }
+                guard let events = ifValid({ try [RunEvent](row.blob(2)) }) else { return nil }
                 return RunEventBatch(
                     position: EventPosition(epoch: position.epoch, commit: row.integer(0)),
                     at: Instant(unixMilliseconds: row.integer(1)),

@@ -140,7 +140,9 @@ extension StoreFile {
     private func timers(_ clause: String, _ values: [SQLValue]) throws(StoreError) -> [TimerRecord]
     {
         let found = try rows("SELECT job, key, body FROM timer \(clause)", values) { row in
-            try? TimerRecord(TimerID(TimerKey(row.text(1)), of: UID(row.text(0))), row.blob(2))
+            ifValid {
+                try TimerRecord(TimerID(TimerKey(row.text(1)), of: UID(row.text(0))), row.blob(2))
+            }
         }
         return try all(found, what: "a timer")
     }

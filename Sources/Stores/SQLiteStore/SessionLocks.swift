@@ -39,7 +39,8 @@ struct SessionLocks: ~Copyable {
     /// Takes the lock of a session that a process before this one had; answers whether it is ours.
     mutating func reacquire(_ session: SessionID) -> Bool {
         if held[session] != nil { return true }
-        guard let lock = try? FileLock(path: file(of: session)), (try? lock.tryLock()) == true
+        guard let lock = ifSuccessful({ try FileLock(path: file(of: session)) }),
+            ifSuccessful({ try lock.tryLock() }) == true
         else { return false }
         held[session] = lock
         return true
@@ -61,9 +62,9 @@ struct SessionLocks: ~Copyable {
     /// One's own lock is not asked for, and a missing file proves nothing.
     func isGone(_ session: SessionID) -> Bool {
         guard held[session] == nil,
-            (try? FileLock.isHeld(path: file(of: session))) == false
+            ifSuccessful({ try FileLock.isHeld(path: file(of: session)) }) == false
         else { return false }
-        return (try? FileLock.isHeld(path: holdFile(of: session))) != true
+        return ifSuccessful { try FileLock.isHeld(path: holdFile(of: session)) != true } == true
             && HoldTerm(ofHoldFile: holdFile(of: session)).isOver(at: SystemClock.monotonic)
     }
 

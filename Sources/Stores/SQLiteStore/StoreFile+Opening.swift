@@ -83,7 +83,7 @@ extension StoreFile {
         do throws(SQLiteError) {
             // In one transaction: somebody may be making a store of it at this moment.
             try connection.execute("BEGIN")
-            defer { _ = try? connection.execute("COMMIT") }
+            defer { bestEffort { try connection.execute("COMMIT") } }
             marks = try ["schema_version", "application_id", "user_version"].map {
                 (name) throws(SQLiteError) in
                 try connection.query("PRAGMA \(name)") { $0.integer(0) }.first ?? 0

@@ -126,7 +126,7 @@ final class StoreFile {
     private func rollBack() {
         guard connection.isInTransaction else { return }
         // Fails only where SQLite has rolled back by itself.
-        _ = try? connection.run("ROLLBACK")
+        bestEffort { try connection.run("ROLLBACK") }
     }
 
     // MARK: Checkpoints
@@ -142,11 +142,13 @@ final class StoreFile {
         guard size > checkpointAt else { return }
         // Far beyond what is usual, the disk's room counts for more than its speed.
         let mode = size > settings.checkpointBytes * 16 ? "TRUNCATE" : "PASSIVE"
-        _ = try? connection.run("PRAGMA busy_timeout=0")
-        let isDone = try? connection.query("PRAGMA wal_checkpoint(\(mode))") {
-            $0.integer(0) == 0 && $0.integer(1) == $0.integer(2)
+        bestEffort { try connection.run("PRAGMA busy_timeout=0") }
+        let isDone = ifSuccessful {
+            try connection.query("PRAGMA wal_checkpoint(\(mode))") {
+                $0.integer(0) == 0 && $0.integer(1) == $0.integer(2)
+            }
         }
-        _ = try? connection.run("PRAGMA busy_timeout=\(Self.busyMilliseconds)")
+        bestEffort { try connection.run("PRAGMA busy_timeout=\(Self.busyMilliseconds)") }
         checkpointAt =
             isDone == [true] ? settings.checkpointBytes : size + settings.checkpointBytes / 4
     }

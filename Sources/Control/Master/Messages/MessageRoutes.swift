@@ -129,7 +129,7 @@ struct MessageRoutes: Sendable {
         let form = String(decoding: body.prefix(8_192), as: UTF8.self).split(separator: "&")
             .map { $0.split(separator: "=").map(String.init) }
         guard
-            let status = (try? JSON.parse(body))?["status"]?.string
+            let status = ifValid({ try JSON.parse(body) })?["status"]?.string
                 ?? form.first(where: { ["MessageStatus", "CallStatus"].contains($0.first) })?.last
         else { throw .field("status", Reasons.faults.fieldMissing("delivered or failed")) }
         try await log.note(receipt: status, of: id, at: master.clock.now)

@@ -23,7 +23,7 @@ extension Operations {
                 try await store.ledger(in: range, limit: Self.appsAtOnce)
             }
             count += entries.count
-            for entry in entries where isSilent(try? JSON.parse(entry.value)) {
+            for entry in entries where isSilent(ifValid({ try JSON.parse(entry.value) })) {
                 silent.append(String(entry.key.dropFirst(prefix.count)))
             }
             guard entries.count == Self.appsAtOnce, let last = entries.last else { break }

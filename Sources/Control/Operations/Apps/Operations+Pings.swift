@@ -13,11 +13,11 @@ extension Operations {
     /// The job whose address ends in these 32 digits: its `uuid`, or its uid if it has none.
     package func pingedJob(_ digits: String) async throws(Problem) -> ObjectRecord? {
         if let record = try await editor.job(withUUID: digits) { return record }
-        if (try? await editor.replica.record(uid: UID(digits))) == nil {
+        if try await editor.replica.object(uid: UID(digits)) == nil {
             try await editor.catchUp()
         }
         // The store is asked, for this member's copy may not have heard of a new `uuid` yet.
-        guard let copy = try? await editor.replica.record(uid: UID(digits)),
+        guard let copy = try await editor.replica.object(uid: UID(digits)),
             let record = try await editor.current(copy.key), record.uid == copy.uid,
             let task = PingTask(record.body), task.uuid == nil
         else { return nil }
@@ -49,11 +49,11 @@ extension Operations {
     /// Gives a failed run to each job whose pings have stopped; any member may.
     package func findSilentJobs() async throws {
         try await store.ledger(under: PingState.prefix).attemptEach { entry in
-            let state = try? JSON.parse(entry.value)
+            let state = ifValid { try JSON.parse(entry.value) }
             guard
                 let found = try await editor.replica.record(
                     uid: UID(String(entry.key.dropFirst(PingState.prefix.count)))
-                ), let job = try? JobDocument.decodeBody(found.body),
+                ), let job = ifValid({ try JobDocument.decodeBody(found.body) }),
                 case .ping(let task) = job.spec.task,
                 let why = PingState(state).silence(
                     task,
@@ -144,7 +144,7 @@ extension Editor {
             guard UID(digits) != former?.uid else {
                 throw Refusals.apps.uuidIsUID(edit.key.name)
             }
-            let namesake = try? await replica.record(uid: UID(digits))
+            let namesake = try await replica.object(uid: UID(digits))
             guard named.insert(digits).inserted, try await job(withUUID: digits) == nil,
                 namesake.map({ $0.isDeleted || $0.key == edit.key }) ?? true
             else {

@@ -121,7 +121,7 @@ extension Operations {
         var budget = ByteBudget(Limits.unpagedJobsBytes)
         var fits = true
         try await editor.replica.forEach(.job, in: tenant) { record in
-            guard fits, let job = try? JobDocument.decodeBody(record.body),
+            guard fits, let job = ifValid({ try JobDocument.decodeBody(record.body) }),
                 isWanted(record.key.name, job.spec)
             else { return }
             fits = budget.spend(record.body.count)

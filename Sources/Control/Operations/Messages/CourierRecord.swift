@@ -51,7 +51,7 @@ package struct CourierRecord: Sendable {
 
     /// `nil` or nonsense gives the record of no courier.
     package init(_ bytes: [UInt8]?) {
-        self.init(lenient: (try? JSON.parse(bytes ?? [])) ?? .null)
+        self.init(lenient: ifValid { try JSON.parse(bytes ?? []) } ?? .null)
     }
 
     /// As it is stored; `turn` tells one commit from every other.

@@ -6,6 +6,7 @@ internal import Manifests
 internal import Documents
 package import LockLease
 package import Messages
+internal import Platform
 package import Vocabulary
 
 /// The messages in the store.
@@ -101,7 +102,7 @@ package struct MessageLog: Sendable {
                 continue
             }
             let pause = min(.seconds(2), .milliseconds(50) + waited / 10)
-            try? await Task.sleep(for: pause)
+            await Task.pause(for: pause)
             waited += pause
         }
     }

@@ -101,7 +101,7 @@ extension Operations {
             since: run.finishedAt ?? run.claimedAt,
             reason: run.reason,
             run: run,
-            job: await editor.replica.spec(of: run.key.job)
+            job: try await editor.replica.jobSpec(of: run.key.job)
         )
     }
 
@@ -246,7 +246,7 @@ extension Operations {
         } while filter.before != nil && runs.count < 20_000
         let wantsEnds = rules.wantsEnds(of: caller.tenant)
         for job in Set(runs.filter { wantsEnds || !$0.state.wentWell }.map(\.key.job)) {
-            jobs[job] = await editor.replica.spec(of: job)
+            jobs[job] = try await editor.replica.jobSpec(of: job)
         }
         return PolicySimulation(
             rules,

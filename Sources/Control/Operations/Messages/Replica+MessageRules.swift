@@ -24,7 +24,7 @@ extension Replica {
                     for record in page {
                         rules.add(
                             record.key,
-                            body: (try? JSON.parse(record.body)) ?? .null,
+                            body: ifValid { try JSON.parse(record.body) } ?? .null,
                             created: record.createdAt
                         )
                     }
@@ -35,9 +35,21 @@ extension Replica {
         return rules
     }
 
+    /// The object `uid` in this member's copy, with a failure as a refusal.
+    nonisolated func object(uid: UID) async throws(Problem) -> ObjectRecord? {
+        do throws(ReplicaError) { return try await record(uid: uid) } catch {
+            throw Refusals.edits.listUnavailable(error.description)
+        }
+    }
+
     /// What the job `uid` says; `nil` if it is gone.
+    package nonisolated func jobSpec(of uid: UID) async throws(Problem) -> JobSpec? {
+        try await object(uid: uid).flatMap { JobDocument.salvage($0.body)?.job.spec }
+    }
+
+    /// The same for a view that is also right without it.
     package nonisolated func spec(of uid: UID) async -> JobSpec? {
-        (try? await record(uid: uid)).flatMap { JobDocument.salvage($0.body)?.job.spec }
+        await ifAvailable { try await jobSpec(of: uid) }
     }
 }
 

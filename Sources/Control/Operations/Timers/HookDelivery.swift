@@ -132,7 +132,7 @@ package struct HookDelivery: Sendable {
         guard let value = self.value(at: path, in: document), value != .null else { return nil }
         if let text = value.string { return text }
         // Skimming has made texts of the numbers within it.
-        let exact = (try? JSON.parse(json)).flatMap { self.value(at: path, in: $0) }
+        let exact = ifValid { try JSON.parse(json) }.flatMap { self.value(at: path, in: $0) }
         return String(decoding: JSON.bytes(exact ?? value), as: UTF8.self)
     }
 

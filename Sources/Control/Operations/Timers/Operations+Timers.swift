@@ -175,7 +175,11 @@ extension Operations {
 
     /// Only a webhook hears its refusal; for all others the store is asked next.
     private func knownRecord(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
-        if let record = try? await editor.replica.record(key), !record.isDeleted { return record }
+        do throws(ReplicaError) {
+            if let record = try await editor.replica.record(key), !record.isDeleted {
+                return record
+            }
+        } catch { throw Refusals.edits.listUnavailable(error.description) }
         throw Refusals.timers.noSuchHook()
     }
 }

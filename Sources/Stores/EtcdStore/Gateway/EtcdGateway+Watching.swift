@@ -69,11 +69,13 @@ extension EtcdGateway {
         let (signal, continuation) = AsyncStream<Bool>.makeStream()
         return await withTaskGroup(of: Void.self) { group in
             group.addTask { [client] in
-                try? await client.stream(call) { event in
-                    guard case .chunk(let bytes) = event else { return }
-                    let text = String(decoding: bytes, as: UTF8.self)
-                    if text.contains("\"events\"") { continuation.yield(true) }
-                    if text.contains("\"canceled\"") { continuation.yield(false) }
+                await bestEffort {
+                    try await client.stream(call) { event in
+                        guard case .chunk(let bytes) = event else { return }
+                        let text = String(decoding: bytes, as: UTF8.self)
+                        if text.contains("\"events\"") { continuation.yield(true) }
+                        if text.contains("\"canceled\"") { continuation.yield(false) }
+                    }
                 }
                 continuation.yield(false)
             }
@@ -103,11 +105,17 @@ extension EtcdGateway {
         return await withTaskGroup(of: Void.self) { group in
             group.addTask { [client] in
                 let lines = Mutex(AnswerLines())
-                try? await client.stream(call) { event in
-                    guard case .chunk(let bytes) = event else { return }
-                    for line in lines.withLock({ $0.add(bytes) }) {
-                        var scanner = GatewayScanner(line)
-                        if let answer = try? scanner.watchAnswer() { continuation.yield(answer) }
+                await bestEffort {
+                    try await client.stream(call) { event in
+                        guard case .chunk(let bytes) = event else { return }
+                        for line in lines.withLock({ $0.add(bytes) }) {
+                            var scanner = GatewayScanner(line)
+                            // To skip a line would be to skip its events.
+                            guard let answer = ifValid({ try scanner.watchAnswer() }) else {
+                                return continuation.finish()
+                            }
+                            continuation.yield(answer)
+                        }
                     }
                 }
                 continuation.finish()

@@ -261,8 +261,10 @@ final class EtcdGateway: Sendable {
         }
         var scanner = GatewayScanner(answer.body)
         var token = ""
-        try? scanner.object { scanner, name throws(GatewayFault) in
-            if name == "token" { token = try scanner.text() }
+        bestEffort {
+            try scanner.object { scanner, name throws(GatewayFault) in
+                if name == "token" { token = try scanner.text() }
+            }
         }
         guard !token.isEmpty else { throw .notDone("\(endpoint) signed \(user) in with no token") }
         state.withLock { $0.token = token }

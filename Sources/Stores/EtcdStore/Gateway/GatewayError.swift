@@ -2,6 +2,7 @@
 
 internal import HTTPClient
 internal import LockLease
+internal import Vocabulary
 
 /// Why a request to etcd has no answer that counts.
 enum GatewayError: Error, Equatable {
@@ -55,8 +56,10 @@ extension GatewayError {
     init(status: Int, body: [UInt8], from endpoint: String) {
         var scanner = GatewayScanner(body)
         var message = ""
-        try? scanner.object { scanner, name throws(GatewayFault) in
-            if name == "error" || name == "message" { message = try scanner.text() }
+        bestEffort {
+            try scanner.object { scanner, name throws(GatewayFault) in
+                if name == "error" || name == "message" { message = try scanner.text() }
+            }
         }
         guard !message.isEmpty else {
             // A proxy on the way; or no etcd at all.

@@ -6,7 +6,7 @@ internal import Vocabulary
 extension EtcdLeaseStore {
     /// Sent whatever was lost before; the answer goes through consensus, so it is not an old one.
     package func identify() async throws(StoreError) -> StoreIdentity {
-        if (try? reach.check()) == nil { lookAgain() }
+        if ifSuccessful({ try reach.check() }) == nil { lookAgain() }
         let known = try await findIdentity()
         let answer = try await send(
             EtcdTransaction(success: [.read(.one(keys.head)), .delete(keys.nothing)])

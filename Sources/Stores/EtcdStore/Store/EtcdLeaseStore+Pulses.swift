@@ -61,7 +61,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> TransactionAnswer {
         let answer = try await send(transaction)
         guard slice.movesPulses(model), let entry = answer.answers.entry(of: keys.counters),
-            let found = try? CounterValue(entry.value)
+            let found = ifValid({ try CounterValue(entry.value) })
         else { return answer }
         await raiseCounters(from: found, to: slice.raising(found, as: model))
         return answer
@@ -81,8 +81,11 @@ extension EtcdLeaseStore {
                 success: [.put(keys.counters, raised.bytes)],
                 failure: [.read(.one(keys.counters))]
             )
-            guard let entry = try? await gateway.transact(raise).answers.entry(of: keys.counters),
-                let newer = try? CounterValue(entry.value)
+            guard
+                let entry = await ifSuccessful({
+                    try await gateway.transact(raise).answers.entry(of: keys.counters)
+                }),
+                let newer = ifValid({ try CounterValue(entry.value) })
             else { return }
             known = newer
         }

@@ -1,6 +1,7 @@
 // The store of several hosts in etcd, through its JSON gateway.
 
 package import LockLease
+internal import Platform
 internal import Sealing
 internal import Synchronization
 package import Vocabulary
@@ -153,7 +154,9 @@ package actor EtcdLeaseStore: LeaseStore {
         let puts = transaction.puts.prefix(Self.rangesPerRead)
         guard !puts.isEmpty else { return false }
         let reads = EtcdTransaction(success: puts.map { .read(.one($0.key)) })
-        guard let answer = try? await gateway.transact(reads) else { return true }
+        guard let answer = await ifSuccessful({ try await gateway.transact(reads) }) else {
+            return true
+        }
         return zip(puts, answer.ranges).contains { put, range in
             range.entries.first?.value == put.value
         }
@@ -163,7 +166,7 @@ package actor EtcdLeaseStore: LeaseStore {
     func rest(_ attempt: Int, _ what: String) async throws(StoreError) {
         try check(attempt, what)
         let bound = Int64(min(200, 2 << min(attempt, 7)))
-        try? await Task.sleep(for: .milliseconds(Int64.random(in: 0...bound, using: &random)))
+        await Task.pause(for: .milliseconds(Int64.random(in: 0...bound, using: &random)))
     }
 
     /// Throws once others have been faster too often.

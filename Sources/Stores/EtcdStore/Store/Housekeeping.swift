@@ -78,7 +78,7 @@ extension EtcdLeaseStore {
     /// full etcd needs it. Failures only mean that it is done later.
     func keepHouseIfDue() {
         guard housekeeping.isDue(at: SystemClock.monotonic) else { return }
-        Task { [weak self] in try? await self?.keepHouse() }
+        Task { [weak self] in await bestEffort { try await self?.keepHouse() } }
     }
 
     private func keepHouse() async throws(StoreError) {

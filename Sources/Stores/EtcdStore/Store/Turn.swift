@@ -20,8 +20,8 @@ struct Reservation: Equatable {
     /// A value that makes no sense stands in nobody's way.
     init(_ entry: KeyEntry) {
         var reader = CompactReader(entry.value)
-        let jobs = (try? reader.texts()) ?? []
-        let ledgerKeys = (try? reader.texts()) ?? []
+        let jobs = ifValid { try reader.texts() } ?? []
+        let ledgerKeys = ifValid { try reader.texts() } ?? []
         key = entry.key
         place = entry.created
         group = JobGroup(jobs: Set(jobs.map { UID($0) }), ledgerKeys: Set(ledgerKeys))
@@ -113,8 +113,12 @@ extension EtcdLeaseStore {
 
     /// A reservation that stays holds others up for ``EtcdSettings/reservationPatience``, once.
     private func leave(_ turn: Turn) async {
-        guard let reservation = turn.reservation, (try? reach.check()) != nil else { return }
-        _ = try? await gateway.transact(EtcdTransaction(success: [.delete(reservation)]))
+        guard let reservation = turn.reservation, ifSuccessful({ try reach.check() }) != nil else {
+            return
+        }
+        await bestEffort {
+            try await gateway.transact(EtcdTransaction(success: [.delete(reservation)]))
+        }
     }
 
     /// Removes all reservations, since nobody meets a dead process's at jobs that no longer run.

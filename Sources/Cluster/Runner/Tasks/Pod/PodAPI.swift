@@ -177,7 +177,8 @@ package struct PodAPI: Sendable {
             call.headers.append(("Content-Type", "application/" + type))
             call.body = body.map { JSON.bytes($0) } ?? []
             let answer = try await http.send(call)
-            let document = (try? JSON.parse(answer.body, limit: call.maximumResponse)) ?? .null
+            let document =
+                ifValid { try JSON.parse(answer.body, limit: call.maximumResponse) } ?? .null
             return PodAnswer(status: answer.status, body: document)
         } catch {
             return .unanswered((error as? Failure)?.words ?? "\(error)")

@@ -29,7 +29,7 @@ package struct PodState: Equatable, Sendable {
     /// What its job has said of its start and its end, whatever that says now.
     package var terms: PodTask {
         let text = pod.metadata.annotations[PodMark.terms] ?? ""
-        return (try? PodTask(checking: JSON.parse(Array(text.utf8))))
+        return ifValid { try PodTask(checking: JSON.parse(Array(text.utf8))) }
             ?? PodTask(anyOf: PodSite.standardName)
     }
 
