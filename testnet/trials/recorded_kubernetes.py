@@ -22,6 +22,9 @@ class Kubernetes(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", free_port()), Request)
         self.pod: dict[str, Any] = {}
         self.changes: list[str] = []
+        # Whether the kubelet reports no end, and whether a quota forbids a change of the Pod's deadline.
+        self.is_silent = False
+        self.is_quota_full = False
         words = "req -x509 -newkey ed25519 -nodes -subj /CN=k -addext subjectAltName=IP:127.0.0.1 -keyout k.key -out k.pem"
         subprocess.run(["openssl", *words.split()], cwd=folder, env=environment, check=True, capture_output=True)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -52,8 +55,11 @@ class Request(BaseHTTPRequestHandler):
     def do_PATCH(self) -> None:
         pod, step = self.server.pod, self.body()[-1]
         part, name = step["path"].split("/")[1:3]
+        if name == "activeDeadlineSeconds" and self.server.is_quota_full:
+            return self.answer(json.dumps({"message": "exceeded quota: timed"}), 403)
         pod[part][name] = step.get("value", [])
-        pod["status"] = RUNNING if name == "schedulingGates" else KILLED
+        pod["spec"]["nodeName"] = "rack-7"
+        pod["status"] = RUNNING if name == "schedulingGates" or self.server.is_silent else KILLED
         self.server.changes.append(name)
         self.answer(json.dumps(pod))
 
