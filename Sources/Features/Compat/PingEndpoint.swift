@@ -27,11 +27,7 @@ struct PingEndpoint: Endpoint {
             throw Refusals.compat.pingMethodWrong()
         }
         guard let name = call.path.first, call.path.count <= 2 else { throw Self.malformed }
-        let signal = try Self.signal(call.path.dropFirst().first)
-        let id = call.request.parameter("rid")
-        guard let digits = id.map(PingTask.digits) ?? "" else {
-            throw Refusals.compat.pingUUIDInvalid()
-        }
+        let (signal, digits) = try await read(call, for: name)
         let (job, caller, isNew) =
             try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call))
         let body = String(decoding: call.request.body.prefix(PingState.textBytes), as: UTF8.self)
@@ -45,6 +41,28 @@ struct PingEndpoint: Endpoint {
         response.headers.append(("Ping-Body-Limit", "\(PingState.textBytes)"))
         response.headers += Self.headers
         return response.leavingOut(call.parameters(besides: ["rid", "create"]))
+    }
+
+    /// The signal and its `rid`; a malformed one is counted for its job, if the caller may ping.
+    private func read(
+        _ call: ForeignCall,
+        for name: String
+    ) async throws(Problem) -> (PingState.Signal, String) {
+        do throws(Problem) {
+            let signal = try Self.signal(call.path.dropFirst().first)
+            guard let digits = call.request.parameter("rid").map(PingTask.digits) ?? "" else {
+                throw Refusals.compat.pingUUIDInvalid()
+            }
+            return (signal, digits)
+        } catch {
+            // A malformed ping must create no job.
+            guard call.request.parameter("create") != "1" else { throw error }
+            let key = await ifAvailable {
+                try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call)).0.key
+            }
+            if let key { member.operations.note(error, from: .ping, for: key.name, in: key.tenant) }
+            throw error
+        }
     }
 
     func refusal(_ problem: Problem) -> HTTPResponse {
