@@ -9,6 +9,7 @@ internal import Membership
 internal import Messages
 internal import Operations
 internal import Platform
+internal import Runner
 internal import Vocabulary
 
 extension NodeParts {
@@ -25,19 +26,37 @@ extension NodeParts {
         }
     }
 
-    /// Keeps this node's tags in the store, for the members that gossip does not reach.
+    /// Keeps this node's ``NodeProfile`` in the store up to date.
     func publishProfile() async {
         var written: LedgerWrite?
+        var profile = NodeProfile.blank
+        var nextPodCheck = SystemClock.monotonic
         await monitor.loop("node-profile", every: .seconds(1)) {
             guard let session = await sessions.current,
                 let me = members.first(where: { $0.name == name })
             else { return }
-            let write = NodeProfile.write(of: me, in: session)
+            profile.tags = me.tags
+            profile.isDraining = me.flags[.draining]
+            if nextPodCheck <= SystemClock.monotonic {
+                profile.stuckPods = try await stuckPods()
+                nextPodCheck = SystemClock.monotonic.advanced(by: timings.selfCheck)
+            }
+            let write = profile.write(for: session)
             guard write != written else { return }
             written = nil
             try await store.post([write])
             written = write
         }
+    }
+
+    private func stuckPods() async throws -> [String: String] {
+        var machines: [String: String] = [:]
+        let runs = await runner.podOrders.map(\.grant.run)
+        guard !runs.isEmpty else { return [:] }
+        for run in try await logs.stands(of: runs).keys {
+            machines[run.text] = try await logs.facts(of: run).results[PodTask.stuckResult]
+        }
+        return machines.filter { !$1.isEmpty }
     }
 
     /// Logs what the store's own health asks people to do.

@@ -83,7 +83,7 @@ extension Operations {
             try await runs.filter { $0.kill == nil && !$0.outlivesNode }.attemptEach { run in
                 var caller = Caller(name: drain.author, tenant: run.name.tenant, role: .operator)
                 caller.source = AuditSource(name: drain.author, via: "drain of \(node)")
-                if case .approval? = await editor.replica.spec(of: run.key.job)?.task {
+                if case .approval? = try await editor.replica.jobSpec(of: run.key.job)?.task {
                     try await move(approval: run, as: caller)
                 } else if isOverdue {
                     _ = try await kill(run.id, cancellingTimer: false, as: caller)

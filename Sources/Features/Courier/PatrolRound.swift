@@ -67,7 +67,7 @@ struct PatrolRound: Sendable {
                     + listed.compactMap { $0[.run].map { RunID($0) } }
             )
         var specs: [UID: JobSpec] = [:]
-        for job in Set(runs.map(\.key.job)) { specs[job] = await host.replica.spec(of: job) }
+        for job in Set(runs.map(\.key.job)) { specs[job] = try await host.replica.jobSpec(of: job) }
         sight.runs = runs.reversed().map { ($0, specs[$0.key.job]) }
         let now = SystemClock.monotonic
         if lastJob == nil {

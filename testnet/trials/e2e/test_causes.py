@@ -129,7 +129,7 @@ def pod_on_silent_machine(**fields: str) -> Iterator[tuple[Cluster, Kubernetes]]
 @pytest.mark.full
 def test_pod_past_its_timeout() -> None:
     with pod_on_silent_machine(timeout="1s") as (cluster, kubernetes):
-        says(cluster, "status", "is past the job's timeout", "rota why dump")
+        says(cluster, "status", "is stuck on the machine rack-7", "rota why dump")
         says(cluster, "why dump", "the machine rack-7 has not reported its end", "--force")
         eventually(lambda: "delete" in kubernetes.changes)
         kubernetes.pod["metadata"]["deletionGracePeriodSeconds"] = 0

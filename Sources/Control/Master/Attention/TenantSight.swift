@@ -29,7 +29,9 @@ struct TenantSight {
         self.master = master
         self.tenant = tenant
         var specs: [UID: JobSpec] = [:]
-        for job in Set(open.map(\.key.job)) { specs[job] = await master.replica.spec(of: job) }
+        for job in Set(open.map(\.key.job)) {
+            specs[job] = try await master.replica.jobSpec(of: job)
+        }
         running = open.reversed().map { ($0, specs[$0.key.job]) }
         await findUnreadable()
         await findMissingZones()

@@ -30,7 +30,11 @@ struct RunViewer {
             if run.cause.isPart { view.parts = parts[run.key.whole] }
             if view.state == .open {
                 if specs[run.key.job] == nil {
-                    specs[run.key.job] = .some(await master.replica.spec(of: run.key.job))
+                    specs[run.key.job] = .some(
+                        await ifAvailable { [master] in
+                            try await master.replica.jobSpec(of: run.key.job)
+                        }
+                    )
                 }
                 view.approval = specs[run.key.job]?.flatMap { RunView.Approval(run, of: $0) }
             }

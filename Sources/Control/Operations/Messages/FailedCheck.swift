@@ -58,7 +58,11 @@ extension LeaseStore {
         let oldest = now.advanced(by: .seconds(-60)).unixMilliseconds
         return try await Ledger(self).values(under: LedgerKind.failedChecks.prefix)
             .filter { present.contains(NodeName($0.name)) || $0.value["at"]?.integer ?? 0 > oldest }
-            .flatMap { $0.value.items("items") }
+            .flatMap { name, report in
+                report.items("items").map { (isOwn: $0.text("member") == name, item: $0) }
+            }
+            // A member knows the cause, where others see only the effect.
+            .sorted { $0.isOwn && !$1.isOwn }.map(\.item)
             .map { item in
                 let reason = item["reason"].flatMap(Reason.init(decoding:)) ?? .relaying("")
                 return FailedCheck(

@@ -46,11 +46,6 @@ extension Replica {
     package nonisolated func jobSpec(of uid: UID) async throws(Problem) -> JobSpec? {
         try await object(uid: uid).flatMap { JobDocument.salvage($0.body)?.job.spec }
     }
-
-    /// The same for a view that is also right without it.
-    package nonisolated func spec(of uid: UID) async -> JobSpec? {
-        await ifAvailable { try await jobSpec(of: uid) }
-    }
 }
 
 extension ZoneCatalog {

@@ -15,6 +15,8 @@ package struct Obligation: Sendable {
         case timeout(RunID)
         /// The run of a node that is gone is closed.
         case takeover(RunID)
+        /// A Pod that Kubernetes is deleting goes away.
+        case podDeletion(RunID, machine: String)
         case catchUp(window: String)
     }
 
@@ -43,6 +45,7 @@ package struct Obligation: Sendable {
         _ spec: JobSpec,
         editedAt: Instant,
         isOrphaned: Bool,
+        stuckOn machine: String? = nil,
         by cutoff: Instant
     ) {
         let grace = spec.pod?.grace ?? spec.killGrace
@@ -51,6 +54,8 @@ package struct Obligation: Sendable {
         let work: Work
         if isOrphaned {
             work = .takeover(run.id)
+        } else if let machine {
+            work = .podDeletion(run.id, machine: machine)
         } else if let kill = run.kill, kill.requestedAt.advanced(by: kill.grace ?? grace) <= cutoff
         {
             work = .kill(run.id)
@@ -65,10 +70,13 @@ package struct Obligation: Sendable {
 
     var run: RunID? {
         switch work {
-        case .kill(let run), .timeout(let run), .takeover(let run): run
+        case .kill(let run), .timeout(let run), .takeover(let run), .podDeletion(let run, _): run
         case .scheduledTime, .start, .catchUp: nil
         }
     }
+
+    /// Its age goes on when another thing that the same run owes takes its place.
+    var identity: Work { if case .takeover = work { work } else { run.map(Work.kill) ?? work } }
 
     /// A wait that counts from when it is first seen, since the store does not say when a session
     /// ended.
@@ -81,6 +89,7 @@ package struct Obligation: Sendable {
         case .kill(let run): words.kill(run, job.name)
         case .timeout(let run): words.timeout(run, job.name)
         case .takeover(let run): words.takeover(run)
+        case .podDeletion(let run, let machine): words.podDeletion(run, machine, job.name)
         case .catchUp(let window): words.catchUp(window, cause)
         }
     }

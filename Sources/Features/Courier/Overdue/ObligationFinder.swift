@@ -140,6 +140,9 @@ struct ObligationFinder {
         let living = Set(
             try await host.store.sessions().filter { $0.isLive && !$0.isGone }.map(\.id)
         )
+        let profiles = try await host.store.profiles(
+            of: Set(old.filter { $0.values.pod != nil }.map(\.session))
+        )
         var found: [Obligation] = []
         for (uid, runs) in Dictionary(grouping: old, by: \.key.job) {
             let record = try await host.replica.record(uid: uid)
@@ -154,6 +157,7 @@ struct ObligationFinder {
                     spec,
                     editedAt: isListed ? .epoch : record?.updatedAt ?? .epoch,
                     isOrphaned: !living.contains($0.session),
+                    stuckOn: profiles[$0.session]?.stuckPods[$0.id.text],
                     by: cutoff
                 )
             }

@@ -29,13 +29,13 @@ struct OverdueWatch {
         watchedFor += step
         ages = Dictionary(
             obligations.filter { !$0.isExcused }.map {
-                ($0.work, ages[$0.work].map { $0 + step } ?? .zero)
+                ($0.identity, ages[$0.identity].map { $0 + step } ?? .zero)
             }
         ) {
             $1
         }
         let overdue = obligations.filter {
-            ages[$0.work, default: .zero] >= patience + $0.allowance
+            ages[$0.identity, default: .zero] >= patience + $0.allowance
         }
         for (job, found) in Dictionary(grouping: overdue, by: \.job) {
             guard let first = found.min(by: { $0.reason.text < $1.reason.text }) else { continue }

@@ -27,6 +27,10 @@ package final class OverdueReasons: Catalogue {
         "overdue-takeover",
         "the node of run {run} is gone, and no other node has closed the run; see rota doctor"
     )
+    package let podDeletion = Sentence<RunID, String, String>(
+        "overdue-pod",
+        "the Pod of run {run} is stuck on the machine {machine}; see rota why {job}"
+    )
     package let catchUp = Sentence<String, Reason?>(
         "overdue-catch-up",
         "its catch-up is stuck (rota window show {window})[[: {cause}]]"

@@ -1,0 +1,52 @@
+// What a node writes to the ledger about itself.
+
+package import Fields
+package import LockLease
+package import Vocabulary
+internal import Documents
+
+/// What other members need to know of a node, whether or not gossip reaches them.
+package struct NodeProfile: Document {
+    package static let blank = Self()
+    package static let table = FieldTable<Self>([
+        Field("tags", \.tags, .map(of: .anyText, count: .max), help: "As it gossips them."),
+        Field("draining", \.isDraining, .flag, help: "Whether it takes no new runs."),
+        Field("stuck", \.stuckPods, .map(of: .anyText, count: .max), help: "Machines by run."),
+    ])
+
+    package var tags: [String: String] = [:]
+    package var isDraining = false
+    /// By the id of its run, the Kubernetes machine of each Pod that should have ended.
+    package var stuckPods: [String: String] = [:]
+
+    fileprivate static func key(of session: SessionID) -> String {
+        LedgerKind.nodeProfile.key("\(session.rawValue)")
+    }
+
+    /// The write that stores it for as long as `session` lives.
+    package func write(for session: SessionID) -> LedgerWrite {
+        .put(Self.key(of: session), JSON.bytes(written))
+    }
+}
+
+extension LeaseStore {
+    /// Nodes of 0.3.0 have none.
+    package func profiles(
+        of sessions: Set<SessionID>
+    ) async throws(StoreError) -> [SessionID: NodeProfile] {
+        guard !sessions.isEmpty else { return [:] }
+        let stored = try await ledger(keys: sessions.map(NodeProfile.key))
+        return sessions.reduce(into: [:]) { found, session in
+            guard let bytes = stored[NodeProfile.key(of: session)] else { return }
+            found[session] = JSON.parseIfValid(bytes).flatMap { NodeProfile(whole: $0) }
+        }
+    }
+
+    /// Removes the profiles of sessions that have ended.
+    package func pruneNodeProfiles() async throws(StoreError) {
+        // In this order, or the profile of a session that begins in between would be removed.
+        let keys = try await ledger(under: LedgerKind.nodeProfile.prefix).map(\.key)
+        let live = Set(try await sessions().filter(\.isLive).map { NodeProfile.key(of: $0.id) })
+        for key in keys where !live.contains(key) { try await post([.remove(key)]) }
+    }
+}
