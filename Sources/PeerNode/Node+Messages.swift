@@ -17,6 +17,10 @@ extension NodeParts: CourierHost {
     var vault: Vault { keys.keys.ring.vault }
     var members: [Member] { gossip.members }
 
+    func workingMembers() async throws(StoreError) -> [Member] {
+        try await store.members(completing: members, as: .alive)
+    }
+
     func deliver(_ delivery: Delivery) async -> Attempt {
         if !tenants.served.contains(delivery.message.tenant),
             let attempt = await DeliveryRelay(node: self).pass(delivery)

@@ -248,7 +248,11 @@ extension NodeParts {
             log: log,
             definitions: {
                 var jobs = await definitions(of: $0, in: services.replica, log)
-                try await addUnheardNodes(to: &jobs, services)
+                do throws(StoreError) { try await addUnheardNodes(to: &jobs, services) } catch {
+                    // Those jobs are tried again, and hold up no others.
+                    log.warning("sessions.unavailable", ["error": "\(error)"])
+                    jobs = jobs.filter { $1.spec.flow.shards != .nodes }
+                }
                 let completed = try await operations.apps.completing(jobs)
                 return try await operations.withSecrets(completed, renewKeys: services.keys.fetch)
             },

@@ -68,6 +68,8 @@ struct Ranking: Sendable {
     /// Whether this node takes runs of every tenant.
     var servesAll: Bool { candidates.first { $0.name == me }?.served ?? .all == .all }
 
+    var isOwnRunnerSilent: Bool { candidates.contains { $0.name == me && $0.isRunnerSilent } }
+
     /// How far the clocks of those in the race are apart, this node's included.
     var clockSpread: Duration {
         let others = candidates.filter { !$0.isClockOff && $0.name != me }

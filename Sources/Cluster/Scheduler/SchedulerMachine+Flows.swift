@@ -65,7 +65,10 @@ extension SchedulerMachine {
         at now: Moment
     ) {
         let end = entry.trigger.notBefore.advanced(by: plans[plan].misfires.startDeadline)
-        if owner == ranking.me || end <= now.wall {
+        if owner == ranking.me, ranking.isOwnRunnerSilent {
+            // Claimed here, it would stay open and hold up the job's next times on every node.
+            triggers.wait(entry.trigger.id, .waiting, until: now.wall.advanced(by: .seconds(1)))
+        } else if owner == ranking.me || end <= now.wall {
             makeReady(entry.trigger)
         } else {
             triggers.wait(entry.trigger.id, .waiting, until: end)

@@ -72,11 +72,10 @@ struct MasterParts: Sendable {
 
     /// The same with the nodes that only the store knows, by their sessions.
     func allMembers() async throws(Problem) -> [Member] {
-        let known = gossip.members
-        let unknown = try await ask { store async throws(StoreError) in
-            try await store.unheardNodes(besides: known)
-        }.filter { node in !known.contains { $0.name == node.name } }
-        return await (listedMembers() + unknown).sorted { $0.name < $1.name }
+        let listed = await listedMembers()
+        return try await ask { store async throws(StoreError) in
+            try await store.members(completing: listed, as: .suspect)
+        }
     }
 
     /// The one tenant that is named, or else all of them.

@@ -30,6 +30,8 @@ package protocol CourierHost: SendingHost {
     var tailer: StoreTailer { get }
     var timings: Timings { get }
     var operations: Operations { get }
+    /// `members`, and as alive the nodes that only the store knows.
+    func workingMembers() async throws(StoreError) -> [Member]
     /// Tells the courier, wherever it is, that the store has something for it.
     func wakeCourier() async
 }

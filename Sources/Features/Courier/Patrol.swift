@@ -293,7 +293,7 @@ extension AlertMachine {
                 \.subject
             )
         )
-        for (name, failures) in failing where known[name]?.isPresent != false {
+        for (name, failures) in failing where known[name]?.state != .failed {
             var seen: Set<String> = []
             let reasons = failures.filter {
                 !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.name).inserted

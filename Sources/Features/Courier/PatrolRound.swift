@@ -84,13 +84,15 @@ struct PatrolRound: Sendable {
         for key in try await jobsDue(before: cutoff).union(urgent).subtracting(page.map(\.key)) {
             if let record = try await host.replica.record(key) { records.append(record) }
         }
-        sight.jobs = try await jobs(records, timers: timers, watching: watched)
+        let members = try await host.workingMembers()
+        sight.jobs = try await jobs(records, timers: timers, among: members, watching: watched)
         for job in sight.jobs {
             guard let time = job.unclaimed else { continue }
             upcoming.add(.init(job: job.key, uid: job.uid, time: time), after: cutoff)
         }
         var finder = ObligationFinder(
             host,
+            among: members,
             following: obligations,
             listed: Set(listed.compactMap(\.topic.job)),
             at: SystemClock.wall
@@ -232,6 +234,7 @@ struct PatrolRound: Sendable {
     private func jobs(
         _ records: [ObjectRecord],
         timers: [ObjectKey: TimerTrouble],
+        among members: [Member],
         watching watched: Set<ObjectKey>
     ) async throws -> [JobSight] {
         guard !records.isEmpty else { return [] }
@@ -239,7 +242,6 @@ struct PatrolRound: Sendable {
         let now = SystemClock.wall
         let cursors = try await host.store.cursors(of: records.map(\.uid))
         let starts = try await starts(of: records, watching: watched)
-        let members = host.members
         var sights: [JobSight] = []
         for record in records {
             guard let job = ifValid({ try JobDocument.decodeBody(record.body) }) else {
@@ -271,6 +273,7 @@ struct PatrolRound: Sendable {
                 starts: starts[record.uid] ?? [],
                 at: now
             )
+            sight.cursor = cursors[record.uid]
             sight.timers = timers[record.key]
             if sight.due != nil || watched.contains(record.key) { sight.place(among: members) }
             sights.append(sight)

@@ -10,7 +10,7 @@ extension LeaseStore {
     ///
     /// They are `suspect`. One of which only the name is known, as of 0.3.0, has no tags.
     package func unheardNodes(besides members: [Member]) async throws(StoreError) -> [Member] {
-        let heard = Set(members.filter { $0.state == .alive || $0.state == .left }.map(\.name))
+        let heard = Set(members.filter { $0.state == .alive }.map(\.name))
         let unheard = try await sessions().filter {
             $0.isLive && !$0.isGone && !heard.contains($0.node.name)
         }
@@ -24,6 +24,20 @@ extension LeaseStore {
             }
             return node
         }
+    }
+
+    /// `members`, and in `state` the nodes with a session that are missing or stopped among them.
+    package func members(
+        completing members: [Member],
+        as state: MemberState
+    ) async throws(StoreError) -> [Member] {
+        var byName = Dictionary(members.map { ($0.name, $0) }) { $1 }
+        for var node in try await unheardNodes(besides: members)
+        where byName[node.name]?.state ?? .left == .left {
+            node.standing.state = state
+            byName[node.name] = node
+        }
+        return byName.values.sorted { $0.name < $1.name }
     }
 }
 

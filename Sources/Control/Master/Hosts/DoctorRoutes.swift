@@ -48,7 +48,7 @@ struct DoctorRoutes: Sendable {
     }
 
     private func racingNodes() async throws(StoreError) -> [NodeName] {
-        try await master.store.sessions().filter(\.isLive).map(\.node.name)
+        try await master.store.sessions().filter { $0.isLive && !$0.isGone }.map(\.node.name)
     }
 
     /// A read that has failed is a finding, and never counts as nothing found.

@@ -35,9 +35,9 @@ enum FleetFindings {
         return findings + unheard(racing, among: members)
     }
 
-    /// The nodes that have a session, and that gossip does not know.
+    /// The nodes that have a session, and that gossip does not know or takes for stopped.
     static func unheard(_ racing: [NodeName], among members: [Member]) -> [Finding] {
-        racing.filter { name in !members.contains { $0.name == name } }.map {
+        racing.filter { name in !members.contains { $0.name == name && $0.state != .left } }.map {
             .fail(.ports, Reasons.checks.gossipUnheard($0), mend: Reasons.checks.openGossip())
                 .about($0)
         }

@@ -30,12 +30,13 @@ struct ObligationFinder {
     /// `listed`: The jobs that are listed as overdue.
     init(
         _ host: any CourierHost,
+        among members: [Member],
         following former: [Obligation],
         listed: Set<ObjectKey>,
         at now: Instant
     ) {
         self.host = host
-        members = host.members
+        self.members = members
         self.former = Set(former.map(\.work))
         formerJobs = Set(former.map(\.uid))
         self.listed = listed
