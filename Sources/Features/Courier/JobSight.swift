@@ -28,6 +28,8 @@ package struct JobSight: Sendable {
     /// The trouble of a node that might have run it.
     private(set) var cause: Incident.Topic?
 
+    /// Up to when its scheduled times have their verdicts.
+    var cursor: Instant?
     package var timers: TimerTrouble?
 
     /// A job that cannot be read.

@@ -22,14 +22,14 @@ package struct TimerTrouble: Equatable, Sendable {
     ///
     /// `full`: The tenant's quota, if it is used up and this job is the one to say so.
     /// `retried`: The oldest timer that is at a further attempt.
-    /// `failure`: Why one of the timers has failed.
+    /// `failure`: The last attempt of one of those that have failed.
     /// `pacedUntil`: Until when the rate of the job's pool explains a wait.
     package init?(
         _ timers: TimerCensus.Job,
         of job: Job,
         full: Int? = nil,
         retried: TimerRecord? = nil,
-        failure: Reason? = nil,
+        failure: TimerAttempt? = nil,
         pacedUntil: Instant = .epoch,
         lateness: Duration = Timings().overdueWork,
         at now: Instant
@@ -52,7 +52,7 @@ package struct TimerTrouble: Equatable, Sendable {
         let words = Reasons.incidents
         let found: [(reason: Reason?, since: Instant?)] = [
             (
-                timers.counts[.failed].map { words.timersFailed($0, failure) },
+                timers.counts[.failed].map { words.timersFailed($0, failure?.ending.reason) },
                 timers.oldest[.failed]
             ),
             (expired.map { words.timersExpired($0) }, timers.oldest[.expired]),
@@ -64,14 +64,16 @@ package struct TimerTrouble: Equatable, Sendable {
         let reasons = found.compactMap(\.reason)
         guard let first = reasons.first else { return nil }
         reason = reasons.dropFirst().reduce(first) { Reasons.general.withNote($0, $1) }
-        causes = reasons.map(\.code) + (failure.map { [$0.code] } ?? [])
+        causes =
+            reasons.map(\.code)
+            + (failure.map { ["\($0.state.rawValue) \($0.exit?.description ?? "")"] } ?? [])
         since = found.first { $0.reason != nil }?.since ?? now
     }
 }
 
 extension TimerTrouble {
-    /// For so many jobs, the reason of a failure is looked up.
-    private static let explainedJobs = 50
+    /// For so many jobs of a tenant, the reason of a failure is looked up.
+    private static let explainedJobs = 20
 
     /// Those of the jobs in `census`.
     package static func all(
@@ -85,8 +87,11 @@ extension TimerTrouble {
         let full = try await host.store.fullTimerQuotas(in: census, of: tenant)
         let retried = try await host.store.oldestRetriedTimers(of: Array(jobs.keys))
         let cutoff = census.clock.advanced(by: .zero - lateness)
+        let failing = jobs.filter { $1.counts[.failed] != nil }.keys.sorted()
         let explained = Set(
-            jobs.filter { $1.counts[.failed] != nil }.keys.sorted().prefix(explainedJobs)
+            Dictionary(grouping: failing) { jobs[$0]?.name?.tenant }.values.flatMap {
+                $0.prefix(explainedJobs)
+            }
         )
         var troubles: [ObjectKey: Self] = [:]
         for (uid, timers) in jobs {
@@ -124,15 +129,17 @@ extension TimerTrouble {
 }
 
 extension LeaseStore {
-    /// Why a timer of `job` has failed: one of the last minute if there is one, else the oldest.
-    fileprivate func timerFailure(of job: UID, at now: Instant) async throws(StoreError) -> Reason?
-    {
+    /// How a timer of `job` has failed: one of the last minute if there is one, else the oldest.
+    fileprivate func timerFailure(
+        of job: UID,
+        at now: Instant
+    ) async throws(StoreError) -> TimerAttempt? {
         guard let oldest = try await timers(.page(job, .failed, after: nil, limit: 1)).first else {
             return nil
         }
         let place = TimerPlace(at: now.advanced(by: .seconds(-60)), mark: oldest.id.mark)
         let recent = try await timers(.page(job, .failed, after: place, limit: 20))
-        return (recent.last ?? oldest).attempts.last?.ending.reason
+        return (recent.last ?? oldest).attempts.last
     }
 }
 

@@ -117,4 +117,24 @@ import Vocabulary
         let taken = [5, 60, 60, 9_000].map { upcoming.take(before: time($0), limit: 2).map(\.time) }
         #expect(taken == [[], [10, 20], [30], [90]].map { $0.map(time) })
     }
+
+    @Test func `is every wait but those that were asked for`() {
+        let run = office.run(.open)
+        let table: [(cause: Cause, isRunning: Bool, hasFreeSlot: Bool, isExcused: Bool)] = [
+            (.after, false, true, false), (.after, false, false, false),
+            (.catchUp, true, true, true), (.catchUp, false, true, false),
+            (.part(on: nil), true, false, true), (.part(on: nil), true, true, false),
+            (.part(on: NodeName("n1")), true, true, true), (.part(on: nil), false, false, false),
+        ]
+        for row in table {
+            var start = DueStart(run.key, row.cause, of: run.name, PostOffice.job)
+            start.isJobRunning = row.isRunning
+            var node = office.members[0]
+            node.load = MemberLoad(running: 1, slots: row.hasFreeSlot ? 2 : 1)
+            #expect(
+                start.obligation(among: [node], by: office.now).isExcused == row.isExcused,
+                "\(row)"
+            )
+        }
+    }
 }

@@ -64,7 +64,15 @@ import Vocabulary
     @Test func `has a new cause when timers fail in a new way`() {
         var timers = TimerCensus.Job()
         timers.counts = [.failed: 3]
-        let failures = [Reasons.endings.openInBackup(), .relaying("refused")]
+        let failures = [ExitStatus.code(1), .code(1), .code(2)].map { status in
+            var attempt = TimerAttempt(
+                run: RunID("R"),
+                of: ObjectKey(tenant: "t", kind: .job, name: "a")
+            )
+            attempt.exit = status
+            attempt.ending = RunEnding(Reason.relaying("refused"))
+            return attempt
+        }
         let found = failures.compactMap { TimerTrouble(timers, of: job, failure: $0, at: Self.now) }
         #expect(Set(found.map(\.causes)).count == 2)
         #expect(found.last?.reason.text == "timers that have failed: 3 (for example: refused)")

@@ -37,13 +37,14 @@ extension Operations {
     /// The windows whose catch-up waits neither for a pause nor for its turn, with a job that is
     /// behind.
     package func stuckCatchUps() async throws(Problem) -> [(
-        window: String, job: ObjectKey, obstacle: Reason
+        window: String, job: ObjectKey, obstacle: Reason?
     )] {
         try await Ledger(store).values(under: LedgerKind.window.prefix).compactMap { _, stored in
             let window = MaintenanceWindow(lenient: stored)
-            guard let obstacle = window.obstacle, !Self.isMereWait(obstacle),
+            let obstacle = window.obstacle
+            guard obstacle.map(Self.isMereWait) != true,
                 let behind = window.behind,
-                let name = behind.first(where: { $0 == obstacle.values["job"]?.string })
+                let name = behind.first(where: { $0 == obstacle?.values["job"]?.string })
                     ?? behind.first
             else { return nil }
             return (window.id, ObjectKey(tenant: window.tenant, kind: .job, name: name), obstacle)

@@ -60,10 +60,13 @@ package struct DueStart {
     /// Whether it waits for other times or shards of its own job or chain.
     private func awaitsTurn(hasFreeSlot: Bool) -> Bool {
         guard let cause else { return false }
+        if case .part(let owner) = cause {
+            // Its own node or its workers may be busy, while other nodes have free slots.
+            return isJobRunning && (!hasFreeSlot || owner != nil || spec.task.app != nil)
+        }
         if isJobRunning, cause.waitsItsTurn || cause == .catchUp || spec.flow.shards != nil {
             return true
         }
-        guard !cause.isPart else { return false }
         if hasWaitingShards || cause.waitsItsTurn && !hasFreeSlot { return true }
         // The times of a backfill pass through a chain one by one, also if it is not `serial`.
         return (cause.waitsItsTurn || cause == .after || key.attempt > 1)

@@ -19,7 +19,7 @@ struct ObligationFinder {
     private let host: any CourierHost
     private let members: [Member]
     private let former: Set<Obligation.Work>
-    private let formerJobs: Set<UID>
+    private let formerByJob: [UID: [Obligation]]
     private let listed: Set<ObjectKey>
     private let now: Instant
     private let cutoff: Instant
@@ -38,7 +38,7 @@ struct ObligationFinder {
         self.host = host
         self.members = members
         self.former = Set(former.map(\.work))
-        formerJobs = Set(former.map(\.uid))
+        formerByJob = Dictionary(grouping: former, by: \.uid)
         self.listed = listed
         self.now = now
         cutoff = now.advanced(by: .zero - host.timings.obligationDelay)
@@ -91,7 +91,7 @@ struct ObligationFinder {
 
     private mutating func ofSchedules(_ jobs: [JobSight]) async throws -> [Obligation] {
         let due = jobs.compactMap { job in
-            job.unclaimed.flatMap {
+            (stillUnclaimed(job) ?? job.unclaimed).flatMap {
                 $0 <= cutoff ? (job: job, key: RunKey(job: job.uid, instant: $0)) : nil
             }
         }
@@ -104,10 +104,20 @@ struct ObligationFinder {
         return found
     }
 
+    /// The time that was found before, which an edit of the schedule does not undo.
+    private func stillUnclaimed(_ job: JobSight) -> Instant? {
+        guard !job.isPaused, let cursor = job.cursor else { return nil }
+        for case .scheduledTime(let key) in formerByJob[job.uid, default: []].map(\.work)
+        where cursor < key.instant {
+            return key.instant
+        }
+        return nil
+    }
+
     /// Each attempt of such a run is punctual, so that no single start is ever overdue.
     private func ofGiveBacks(_ jobs: [JobSight]) async throws -> [Obligation] {
         let suspects = jobs.filter {
-            !$0.isPaused && ($0.waitingAttempt > Self.giveBackLimit || formerJobs.contains($0.uid))
+            !$0.isPaused && ($0.waitingAttempt > Self.giveBackLimit || formerByJob[$0.uid] != nil)
         }
         guard !suspects.isEmpty else { return [] }
         let recent = try await host.store.recentRuns(
@@ -151,16 +161,17 @@ struct ObligationFinder {
             let spec =
                 record.flatMap { JobDocument.salvage($0.body) }?.job.spec
                 ?? JobSpec(task: .shell(ShellTask(command: "")))
-            let isListed = runs.contains { listed.contains($0.name) }
-            found += runs.compactMap {
-                Obligation(
-                    ofOpen: $0,
+            found += runs.compactMap { run in
+                let owed = Obligation(
+                    ofOpen: run,
                     spec,
-                    editedAt: isListed ? .epoch : record?.updatedAt ?? .epoch,
-                    isOrphaned: !living.contains($0.session),
-                    stuckOn: profiles[$0.session]?.stuckPods[$0.id.text],
+                    editedAt: record?.updatedAt ?? .epoch,
+                    isOrphaned: !living.contains(run.session),
+                    stuckOn: profiles[run.session]?.stuckPods[run.id.text],
                     by: cutoff
                 )
+                // A run keeps its timeout when its job is edited or deleted.
+                return owed ?? formerByJob[uid]?.first { $0.work == .timeout(run.id) }
             }
         }
         return share(of: found) { ($0.job, $0.work) }
@@ -170,6 +181,8 @@ struct ObligationFinder {
         var found: [Obligation] = []
         for (window, name, obstacle) in try await host.operations.stuckCatchUps() {
             guard let (uid, job) = try await hindrances.job(name) else { continue }
+            // Without an obstacle, it may be waiting for the jobs before it.
+            guard obstacle != nil || job.spec.flow.after.isEmpty else { continue }
             found.append(
                 Obligation(.catchUp(window: window), of: name, uid: uid, job.spec, cause: obstacle)
             )
