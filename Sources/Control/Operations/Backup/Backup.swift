@@ -151,12 +151,15 @@ package struct Backup: Sendable {
     /// Entries for the new cluster's ledger that name what this backup leaves out.
     package func omissions() async throws(Problem) -> [LedgerEntry] {
         let waiting = try await operations.ask { store async throws(StoreError) in
-            try await store.waitingTriggers(in: nil, limit: .max).map(\.name)
+            // The store bounds the first answer, so that one backlog could fill it.
+            try await (store.waitingTriggers(in: nil, limit: .max) + store.dueTriggers(perJob: 1))
+                .map(\.name)
         }
         // The new cluster finds the other kinds by itself.
         let troubled = try await operations.messages.incidents(in: nil)
             .filter {
-                $0.isListed && [.failed, .lost, .notStarted, .refused].contains($0.topic.kind)
+                $0.isListed && $0.wellSince == nil
+                    && [.failed, .lost, .notStarted, .refused].contains($0.topic.kind)
             }
             .compactMap(\.topic.job)
         let ledger = Ledger(operations.store)

@@ -19,7 +19,7 @@ package struct DroppedWork: Document {
     }
 
     /// So many jobs are named.
-    private static let nameLimit = 5
+    private static let nameLimit = 10
 
     package static let blank = Self()
     package static let table = FieldTable<Self>([

@@ -138,7 +138,6 @@ package struct Restore: Sendable {
     ) async throws(Problem) -> [ObjectKey] {
         var edits: [ObjectEdit] = []
         var taken: [ObjectKey] = []
-        var missed: [ObjectKey] = []
         let present = try await uids(of: objects.map(\.record.key))
         for object in try await withoutRemovedTenants(objects) {
             let record = object.record
@@ -148,36 +147,40 @@ package struct Restore: Sendable {
             }
             let job = record.key.kind == .job ? JobDocument.salvage(record.body)?.job : nil
             edits.append(object.edit(from: backup, gate: job.map { JobGate($0) }))
-            if let job, try await wasDue(job, since: object) { missed.append(record.key) }
-        }
-        guard !edits.isEmpty else { return taken }
-        if !missed.isEmpty {
-            try await add(
-                DroppedWork.entries(.scheduledTimes, of: missed, addedTo: Ledger(operations.store))
-            )
         }
         // Unchecked: a job that nobody could read in the old cluster must not keep the others out.
         do throws(Problem) {
-            _ = try await operations.editor.commit(edits, id: .random, author: caller.name)
+            if !edits.isEmpty {
+                _ = try await operations.editor.commit(edits, id: .random, author: caller.name)
+            }
         } catch {
             throw error.naming(largestOf: objects.map { Piece($0) })
         }
+        try await noteMissedTimes(of: objects)
         return taken
     }
 
-    /// Whether `job` may have had a scheduled time since it was `saved`.
-    private func wasDue(_ job: Job, since saved: SavedObject) async throws(Problem) -> Bool {
-        guard !saved.record.isDeleted, !job.isPing else { return false }
+    /// Lists the jobs that have come due since they were saved; their calendars must be restored.
+    private func noteMissedTimes(of objects: [SavedObject]) async throws(Problem) {
+        guard objects.contains(where: { $0.record.key.kind == .job }) else { return }
+        _ = await operations.tailer.catchUp()
         let schedules = JobSchedules(
             calendars: operations.calendars,
             zones: operations.editor.zones
         )
-        // Its calendar may come with the same page.
-        guard let schedule = try await schedules.schedule(of: saved.record, job) else {
-            return job.spec.schedule != nil
+        var missed: [ObjectKey] = []
+        for saved in objects where saved.record.key.kind == .job && !saved.record.isDeleted {
+            guard let job = JobDocument.salvage(saved.record.body)?.job, !job.isPing else {
+                continue
+            }
+            let schedule = try await schedules.schedule(of: saved.record, job)
+            let next = job.next(after: max(saved.cursor, saved.record.updatedAt), by: schedule)
+            if next ?? .endOfTime <= operations.clock.now { missed.append(saved.record.key) }
         }
-        let start = max(saved.cursor, saved.record.updatedAt)
-        return job.next(after: start, by: schedule) ?? .endOfTime <= operations.clock.now
+        guard !missed.isEmpty else { return }
+        try await add(
+            DroppedWork.entries(.scheduledTimes, of: missed, addedTo: Ledger(operations.store))
+        )
     }
 
     /// `objects` without the tombstones that removed tenants have left.
