@@ -10,7 +10,9 @@ extension NodeParts {
     func keepSession() async {
         let former = await formerSession()
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await forgottenRuns.watch(every: Self.forgottenInterval) }
+            group.addTask {
+                await forgottenRuns.watch(every: Self.forgottenInterval, under: monitor)
+            }
             if let former { group.addTask { await forgottenRuns.close(of: former) } }
             if let former { await sessions.run(resuming: former) } else { await sessions.run() }
             group.cancelAll()

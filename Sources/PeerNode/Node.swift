@@ -60,7 +60,7 @@ package struct Node: Sendable {
                 await parts.keys.look()
                 await parts.gossip.start()
                 group.addTask {
-                    await parts.keys.run()
+                    await parts.keys.run(under: parts.monitor)
                     return parts.keys.isRemoved
                 }
                 for job in work {
@@ -91,7 +91,9 @@ package struct Node: Sendable {
             { await parts.carryNews() },
             { await parts.follower.run(under: parts.monitor) },
             { await parts.watch.run(under: parts.monitor) },
-            { await server.renewCertificates(by: parts.client, parts.gossip) },
+            {
+                await server.renewCertificates(by: parts.client, parts.gossip, under: parts.monitor)
+            },
             { await ServiceManager.report { await parts.statusLine() } },
             { await parts.keepStanding() },
             { await parts.doctor.keepChecking { await parts.findings() } },
@@ -99,12 +101,12 @@ package struct Node: Sendable {
             { await parts.publishProfile() },
             { await parts.pruneLogs() },
             { await parts.pruneStore() },
-            { await parts.copier?.run() },
+            { await parts.copier?.run(under: parts.monitor) },
             { await parts.examineStore() },
             { await Courier(parts).run(listeningTo: parts.courierBell) },
             { await parts.compat.watchPings(under: parts.monitor) },
             { await parts.catchUpWindows() },
-            { await parts.spans?.run() },
+            { await parts.spans?.run(under: parts.monitor) },
             { await PodWarden(parts).run() },
         ]
     }

@@ -8,7 +8,9 @@ import Testing
     @Test(.tags(.randomized), arguments: LastingFault.all)
     func `is not empty while work is overdue, and is empty after the repair`(_ fault: LastingFault)
     {
-        #expect(JudgedScenario(seed: 1, fault: fault).run().violations == [])
+        let outcome = JudgedScenario(seed: 1, fault: fault).run()
+        #expect(outcome.violations == [])
+        if [.claim, .triggers, .finish].contains(fault.call) { #expect(outcome.wasOverdue) }
     }
 
     @Test func `stays empty in a busy and healthy cluster`() {

@@ -159,9 +159,8 @@ struct SimulateCluster {
         var failed = 0
         for fault in [nil] + LastingFault.all.map(Optional.some) {
             let outcomes = (0..<seeds).map { JudgedScenario(seed: $0, fault: fault).run() }
-            say(
-                "\(fault?.description ?? "healthy"): overdue in \(outcomes.count(where: \.wasOverdue))"
-            )
+            let overdue = outcomes.count(where: \.wasOverdue)
+            say("\(fault?.description ?? "healthy"): work was overdue with \(overdue) seeds")
             for (seed, outcome) in outcomes.enumerated() {
                 guard let found = outcome.violations.first else { continue }
                 failed += 1

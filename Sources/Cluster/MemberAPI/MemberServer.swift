@@ -42,8 +42,14 @@ package struct MemberServer: Sendable {
     package var port: Int { server.port }
 
     /// Keeps the certificate fresh, by the masters that `gossip` knows, until it is cancelled.
-    package func renewCertificates(by client: MemberClient, _ gossip: GossipDriver) async {
-        await certificates?.run { try await $0.send(to: gossip.members, by: client) }
+    package func renewCertificates(
+        by client: MemberClient,
+        _ gossip: GossipDriver,
+        under monitor: ActivityMonitor
+    ) async {
+        await certificates?.run(under: monitor) {
+            try await $0.send(to: gossip.members, by: client)
+        }
     }
 
     /// Ends every connection; blocks for two seconds at most.

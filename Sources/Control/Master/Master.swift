@@ -128,7 +128,7 @@ package struct Master: Sendable {
         await parts.gossip.start()
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await work() }
-            group.addTask { await parts.keys.run() }
+            group.addTask { await parts.keys.run(under: parts.monitor) }
             group.addTask { for await _ in stopping { break } }
             await group.next()
             group.cancelAll()
@@ -154,7 +154,9 @@ package struct Master: Sendable {
             group.addTask { await pruneLedger() }
             group.addTask { await parts.compat.watchPings(under: parts.monitor) }
             group.addTask { await enforceDrainDeadlines() }
-            group.addTask { await server.renewCertificates(by: parts.client, parts.gossip) }
+            group.addTask {
+                await server.renewCertificates(by: parts.client, parts.gossip, under: parts.monitor)
+            }
             group.addTask {
                 await ServiceManager.report {
                     "serves at \(server.address), \(await parts.gossip.statusLine)"
@@ -221,14 +223,16 @@ package struct Master: Sendable {
     /// Fetches what other masters have committed and gossip has not brought.
     private func follow() async {
         var last: StorePulse?
-        await parts.monitor.loop("store-watch", every: .zero, isSlow: true) {
+        await parts.monitor.loop("store-watch", every: .zero) {
             let pulse =
                 if let last {
                     try await parts.store.pulse(after: last, within: Self.patience)
                 } else { try await parts.store.pulse() }
             last = pulse
-            if await parts.replica.position() != pulse.head {
-                _ = await parts.tailer.catchUp()
+            if await parts.replica.position() != pulse.head,
+                case .replicaFailed(let error) = await parts.tailer.catchUp()
+            {
+                throw error
             }
         }
     }

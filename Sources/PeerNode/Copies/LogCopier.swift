@@ -46,7 +46,7 @@ final class LogCopier: Sendable {
     private let neighbour: @Sendable () -> Neighbour?
     private let log: DaemonLog
 
-    /// Nothing is copied before ``run()``.
+    /// Nothing is copied before ``run(under:)``.
     ///
     /// `neighbour`: Who keeps its copies now, if anybody does.
     init(
@@ -105,19 +105,21 @@ final class LogCopier: Sendable {
     }
 
     /// Copies until the task is cancelled.
-    func run() async {
+    func run(under monitor: ActivityMonitor) async {
         await resume()
         for await _ in bell {
             repeat {
                 guard await Task.pause(for: Self.interval) else { return }
-                if let neighbour = neighbour() { await turn(to: neighbour) }
+                await monitor.attempt("log-copies", isSlow: true) {
+                    if let neighbour = neighbour() { await turn(to: neighbour) }
+                }
             } while list.withLock({ $0.staysAwake() })
         }
     }
 
     /// Hands over what is left, for about `limit` at most.
     ///
-    /// It may meet a turn of ``run()``; a neighbour takes each line once.
+    /// It may meet a turn of ``run(under:)``; a neighbour takes each line once.
     func finish(within limit: Duration) async {
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await self.takeLastTurns() }

@@ -52,9 +52,9 @@ package struct ListFollower: Sendable {
     package func run(under monitor: ActivityMonitor) async {
         let loader = ListLoader(replica: replica, holder: holder, log: log)
         var cursor: FeedCursor?
-        await monitor.loop("job-list", every: .zero, isSlow: true) {
+        await monitor.loop("job-list", every: .zero) {
             if let current = cursor {
-                if await !follow(current) { cursor = nil }
+                if try await !follow(current) { cursor = nil }
                 return
             }
             let start = try await loader.load()
@@ -64,12 +64,13 @@ package struct ListFollower: Sendable {
     }
 
     /// Applies the next changes; `false` if the history that `cursor` stands on is gone.
-    private func follow(_ cursor: FeedCursor) async -> Bool {
-        await withTaskCancellationHandler {
+    private func follow(_ cursor: FeedCursor) async throws -> Bool {
+        try await withTaskCancellationHandler {
             do throws(FeedError) {
-                await apply(try await cursor.next(timeout: .seconds(30)))
+                await apply(try await cursor.next(timeout: .seconds(3)))
                 return true
             } catch {
+                if case .unavailable = error { throw error }
                 if !Task.isCancelled { log.info("list.restarted", ["reason": "\(error)"]) }
                 return false
             }

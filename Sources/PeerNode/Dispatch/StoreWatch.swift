@@ -63,7 +63,7 @@ package struct StoreWatch: Sendable {
         var arrears: Arrears?
         var movedAt: MonotonicInstant?
         var freshness = Freshness(patience: Self.patienceWithList)
-        await monitor.loop("store-watch", every: .zero, isSlow: true) {
+        await monitor.loop("store-watch", every: .zero) {
             let pulse = try await next(
                 after: last,
                 behindSince: arrears?.since,

@@ -51,12 +51,11 @@ struct ForgottenRuns: Sendable {
 
     /// Looks again and again, until it is cancelled, for runs of the living session that nobody
     /// here has: a run that two looks in a row have found is no claim on its way.
-    func watch(every interval: Duration) async {
+    func watch(every interval: Duration, under monitor: ActivityMonitor) async {
         var suspects: Set<RunID> = []
-        while !Task.isCancelled {
-            await Task.pause(for: interval)
+        await monitor.loop("forgotten-runs", every: interval) {
             guard let session = await current(), let found = await look(for: session) else {
-                continue
+                return
             }
             for record in found where suspects.contains(record.id) {
                 let why =

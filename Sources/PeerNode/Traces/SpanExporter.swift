@@ -65,11 +65,13 @@ final class SpanExporter: Sendable {
     func add(ended run: RunID) { enqueue([.unread(run)]) }
 
     /// Sends until the surrounding task is cancelled.
-    func run() async {
+    func run(under monitor: ActivityMonitor) async {
         await errand.run { [self] in
             // What ends at about the same time goes in one request.
             var pause = Duration.milliseconds(200)
-            while await Task.pause(for: pause), await !flush() {
+            var isSent = false
+            while !isSent, await Task.pause(for: pause) {
+                await monitor.attempt("traces", isSlow: true) { isSent = await flush() }
                 pause = min(pause * 2, .seconds(10))
             }
         }

@@ -33,15 +33,16 @@ def store_calls() -> list[str]:
     return [f"{name}({''.join(label + ':' for label in own)})" for (name, _), own in zip(methods, labels)]
 
 
-def loops() -> list[str]:
-    """The names of all background loops, and of the courier's patrol."""
-    sources = "".join(path.read_text() for path in (ROOT / "Sources").rglob("*.swift"))
-    return sorted(set(re.findall(r'(?:monitor\.loop|InjectedFault\.check)\(\s*"([\w-]+)"', sources)))
+def loops() -> dict[str, bool]:
+    """All background loops and the courier's patrol, and whether each may take many minutes."""
+    sources = "".join(path.read_text() for path in sorted((ROOT / "Sources").rglob("*.swift")))
+    calls = re.findall(r'(?:monitor\.loop|monitor\.attempt|InjectedFault\.check)\(\s*"([\w-]+)"([^{]*)', sources)
+    return {name: "isSlow" in rest for name, rest in calls}
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     if "activity" in metafunc.fixturenames:
-        cases = [(name, fault) for name in store_calls() + loops() for fault in ("fail", "hang")]
+        cases = [(name, fault) for name in store_calls() + list(loops()) for fault in ("fail", "hang")]
         assert USUAL <= set(cases)
         metafunc.parametrize(("activity", "fault"), cases if metafunc.config.getoption("--full") else sorted(USUAL))
 
@@ -131,6 +132,7 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path) -> No
         tenant.rota("policy", "set", "ops", "late_by=15m")
         judge = Judge(tenant, faults)
         (faults / f"{activity}.{fault}").touch()
+        (unreached := faults / f"{activity}.unreached").touch()
         ordered = time.monotonic()
         judge.order()
         patiently(
@@ -139,6 +141,10 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path) -> No
         )
         seconds = time.monotonic() - ordered
         print(f"{activity} {fault} after {seconds:.0f} s: {len(judge.owed)} owed, undone {judge.undone()}, alerts {judge.alerts()}")
+        if unreached.exists():
+            print(f"{activity} {fault}: the work has not needed it")
+        elif activity in loops() and not (fault == "hang" and loops()[activity]):
+            patiently(lambda: judge.alerts() and not judge.is_called_well(), lambda: "the broken loop is not reported")
         assert fault == "hang" or "Problem(" not in tenant.rota("doctor", codes=tuple(ANY_EXIT))
         if activity == CLAIM:
             patiently(lambda: {("overdue", "first"), ("overdue", "scheduled")} <= set(tenant.told()), tenant.told)

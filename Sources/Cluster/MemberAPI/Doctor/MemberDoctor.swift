@@ -52,6 +52,7 @@ package struct MemberDoctor: Sendable {
         var suspects: [FailedCheck] = []
         // A former life of this member may have left a report.
         var hasReport = true
+        async let watching: Void = watchSelfCheck()
         await monitor.loop("self-check", every: settings.timings.selfCheck) {
             let failures = await findings(callingOn: 2, more).compactMap {
                 $0.failure(foundBy: settings.name)
@@ -67,6 +68,25 @@ package struct MemberDoctor: Sendable {
             try await store.report(lasting, by: settings.name, at: SystemClock.wall)
             hasReport = !lasting.isEmpty
             suspects = failures
+        }
+        await watching
+    }
+
+    /// Reports the one loop that cannot report itself.
+    private func watchSelfCheck() async {
+        var rounds = 0
+        await monitor.loop("self-check-watch", every: settings.timings.selfCheck) {
+            let isBroken = monitor.faults[.loop("self-check")] != nil
+            let former = exchange(&rounds, with: isBroken ? 0 : rounds)
+            guard isBroken || former > 0 else { return }
+            // As there, only rounds in which the store takes a report count.
+            let findings = isBroken && former > 0 ? monitor.findings : []
+            try await store.report(
+                findings.compactMap { $0.failure(foundBy: settings.name) },
+                by: settings.name,
+                at: SystemClock.wall
+            )
+            rounds = isBroken ? former + 1 : 0
         }
     }
 

@@ -82,19 +82,19 @@ package final class CertificateKeeper: CertificateSource {
     }
 
     /// Refreshes until it is cancelled.
-    package func run(_ issuer: Issuer) async {
+    package func run(under monitor: ActivityMonitor, _ issuer: Issuer) async {
         var failures = 0
         while !Task.isCancelled {
             var pause = Self.interval
-            do {
-                try await refresh(at: SystemClock.wall, issuer)
-                failures = 0
-            } catch {
-                // Gossip needs a moment to find a master: try again soon, and complain later.
-                failures += 1
-                pause = min(pause, .milliseconds(100) * failures)
-                if failures % 360 == 10 {
-                    log.warning("certificate.not-renewed", ["why": "\(error)"])
+            await monitor.attempt("certificates") {
+                do {
+                    try await refresh(at: SystemClock.wall, issuer)
+                    failures = 0
+                } catch {
+                    // Gossip needs a moment to find a master: try again soon, and complain later.
+                    failures += 1
+                    pause = min(pause, .milliseconds(100) * failures)
+                    if failures >= 10 { throw error }
                 }
             }
             if let life = certificate?.life, life > .zero { pause = min(pause, life / 12) }

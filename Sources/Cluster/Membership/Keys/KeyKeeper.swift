@@ -87,19 +87,19 @@ package final class KeyKeeper: Sendable {
     }
 
     /// Looks whenever the list says that there is something new, until cancelled or removed.
-    package func run() async {
+    package func run(under monitor: ActivityMonitor) async {
         let kinds: Set<ObjectKind> = isMaster ? [.keyring, .member] : [.keyring]
         while !Task.isCancelled, !isRemoved {
             let cursor = feed.cursor(since: nil, filter: FeedFilter(kinds: kinds))
             await withTaskCancellationHandler {
-                await follow(cursor)
+                await follow(cursor, monitor)
             } onCancel: {
                 cursor.cancel()
             }
         }
     }
 
-    private func follow(_ cursor: FeedCursor) async {
+    private func follow(_ cursor: FeedCursor, _ monitor: ActivityMonitor) async {
         do throws(FeedError) {
             while !isRemoved {
                 let items = try await cursor.next(timeout: Self.retryPeriod)
@@ -109,7 +109,9 @@ package final class KeyKeeper: Sendable {
                     case .bookmark, .lagging: false
                     }
                 }
-                if isNews || isAlone || !isDone.withLock(\.self) { await look() }
+                await monitor.attempt("keys", isSlow: true) {
+                    if isNews || isAlone || !isDone.withLock(\.self) { await look() }
+                }
             }
         } catch .cancelled {
             return

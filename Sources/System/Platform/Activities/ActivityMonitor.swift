@@ -13,6 +13,7 @@ package final class ActivityMonitor: Sendable {
 
     private let health: Mutex<ActivityHealth>
     private let log: DaemonLog
+    private let nextLogs = Mutex<[String: MonotonicInstant]>([:])
 
     package init(patience: Duration, log: DaemonLog) {
         health = Mutex(ActivityHealth(patience: patience))
@@ -49,26 +50,40 @@ package final class ActivityMonitor: Sendable {
         _ pass: () async throws -> Void
     ) async {
         var pause = startsAtOnce ? .zero : interval
-        var nextLog = SystemClock.monotonic
         while pause == .zero ? !Task.isCancelled : await Task.pause(for: pause) {
             let start = SystemClock.monotonic
-            let ticket = begin(.loop(name), isSlow: isSlow)
-            func rest() -> Duration {
+            let hasSucceeded = await attempt(name, isSlow: isSlow, pass)
+            let rest =
                 isSlow && interval >= .seconds(60)
-                    ? start.duration(to: SystemClock.monotonic) * 20 : .zero
-            }
-            do {
-                try await InjectedFault.check(name)
-                try await pass()
-                end(ticket)
-                pause = max(interval, rest())
-            } catch {
-                end(ticket, error: "\(error)")
-                pause = max(Self.shortestRetry, min(interval, max(Self.retryInterval, rest())))
-                guard start >= nextLog, !Task.isCancelled else { continue }
-                nextLog = start.advanced(by: Self.logInterval)
+                ? start.duration(to: SystemClock.monotonic) * 20 : .zero
+            pause =
+                hasSucceeded
+                ? max(interval, rest)
+                : max(Self.shortestRetry, min(interval, max(Self.retryInterval, rest)))
+        }
+    }
+
+    /// Runs one pass of a loop that has a pace of its own, and returns whether it has succeeded.
+    @discardableResult
+    package func attempt(
+        _ name: String,
+        isSlow: Bool = false,
+        _ pass: () async throws -> Void
+    ) async -> Bool {
+        let ticket = begin(.loop(name), isSlow: isSlow)
+        do {
+            try await InjectedFault.check(name)
+            try await pass()
+            end(ticket)
+            return true
+        } catch {
+            end(ticket, error: "\(error)")
+            let now = SystemClock.monotonic
+            if !Task.isCancelled, nextLogs.withLock({ $0[name] }) ?? now <= now {
+                nextLogs.withLock { $0[name] = now.advanced(by: Self.logInterval) }
                 log.warning("\(name).failed", ["error": "\(error)"])
             }
+            return false
         }
     }
 }

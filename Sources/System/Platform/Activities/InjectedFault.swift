@@ -5,7 +5,7 @@ internal import Vocabulary
 /// The failure of an ``Activity`` that a test has asked for.
 ///
 /// `ROTA_TEST_FAULTS` names a folder. A file `NAME.fail` or `NAME.hang` in it takes effect until it
-/// is removed.
+/// is removed. The activity removes `NAME.unreached`, which tells a test that it has met its fault.
 package struct InjectedFault: Error, CustomStringConvertible {
     private static let folder = ProcessVariables.value(of: "ROTA_TEST_FAULTS")
 
@@ -15,6 +15,7 @@ package struct InjectedFault: Error, CustomStringConvertible {
 
     package static func check(_ name: String) async throws(Self) {
         guard let folder else { return }
+        FileStore.discard("\(folder)/\(name).unreached")
         while FileStore.exists("\(folder)/\(name).hang"), await Task.pause(for: .milliseconds(200))
         {}
         if FileStore.exists("\(folder)/\(name).fail") { throw Self() }
