@@ -4,12 +4,17 @@ import Testing
 import Vocabulary
 
 @Suite struct `A second kill of a Pod` {
-    @Test func `gives its run up once the grace is well over, and starts no other`() async throws {
+    @Test(arguments: [(true, RunState.lost), (false, .open)])
+    func `gives its run up only if it is stuck`(isStuck: Bool, end: RunState) async throws {
         let shop = try Workshop()
         let pod: Value = ["spec": ["containers": [["name": "main"]]]]
         try await shop.make("a", ["pod": pod, "kill_grace": "1m", "node_loss": "retry(3)"])
         let run = try await shop.claim(shop.operations.start("a", as: .editor)).grant.run
-        for state in [RunState.open, .open, .lost] {
+        let session = try await shop.operations.run(run, of: .editor).session
+        var profile = NodeProfile.blank
+        profile.stuckPods = [isStuck ? run.text : "another": "rack-7"]
+        try await shop.store.post([profile.write(for: session)])
+        for state in [.open, end, end] {
             #expect(try await shop.operations.kill(run, as: .editor).state == state)
             shop.clock.advance(by: .seconds(45))
         }

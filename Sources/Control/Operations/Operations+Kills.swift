@@ -22,22 +22,29 @@ extension Operations {
         grace: Duration? = nil,
         as caller: Caller
     ) async throws(Problem) -> RunRecord {
+        let askedAt = clock.now
         var run = try await kill(id, grace: grace, cancellingTimer: true, as: caller)
         while let successor = run.values.pod?.successor {
             run = try await kill(successor, grace: grace, cancellingTimer: true, as: caller)
         }
-        guard run.outlivesNode, let order = run.kill else { return run }
-        var patience = Self.podPatience
-        if !run.isUnwatched {
-            let spec = try await editor.current(run.name)?.jobSpec
-            patience += order.grace ?? spec?.pod?.grace ?? spec?.killGrace ?? .zero
-        }
-        guard order.requestedAt.duration(to: clock.now) >= patience else { return run }
+        guard run.outlivesNode, let order = run.kill,
+            order.requestedAt.duration(to: askedAt) >= Self.podPatience,
+            try await isBeyondReach(run)
+        else { return run }
         _ = try await steer(.giveUp(run.key.job, run.id), of: run.name.name)
         return try await self.run(run.id, of: caller)
     }
 
-    /// A second kill after so long gives up a Pod; one that a node watches also gets its grace.
+    /// Whether no node watches the Pod of `run`, or its node reports it stuck.
+    private func isBeyondReach(_ run: RunRecord) async throws(Problem) -> Bool {
+        if run.isUnwatched { return true }
+        let profiles = try await ask { store async throws(StoreError) in
+            try await store.profiles(of: [run.session])
+        }
+        return profiles[run.session]?.stuckPods[run.id.text] != nil
+    }
+
+    /// A second kill after so long gives up a Pod that is beyond reach.
     private static let podPatience = Duration.seconds(30)
 
     /// `cancellingTimer`: Whether the timer that the run belongs to is given up with it.
@@ -65,7 +72,10 @@ extension Operations {
                 TimerOrder(.kill(key, order, cancels: cancellingTimer), of: run.key.job),
                 posting: writes
             )
-            return try await store.anyRun(id)
+            // The kill is committed, so a failed read must not fail it.
+            var known = run
+            if run.state.isOpen { known.kill = run.kill ?? order }
+            return await ifAvailable { try await store.anyRun(id) } ?? known
         }
         if run.state.isOpen { await fleet.tell(order, to: run.node) }
         return marked ?? run

@@ -142,7 +142,7 @@ def test_pod_that_no_kill_ends() -> None:
         kubernetes.is_quota_full = True
         (run,) = cluster.all("runs")
         cluster.rota("kill", run["id"], "--yes")
-        says(cluster, "status", "was to be killed, and has still not ended", "rota why dump")
+        says(cluster, "status", "is stuck on the machine rack-7", "rota why dump")
         eventually(lambda: "delete" in kubernetes.changes)
 
         def is_given_up() -> bool:
