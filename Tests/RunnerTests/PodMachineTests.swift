@@ -258,15 +258,18 @@ private func recorded(_ name: String) throws -> [Value] {
         #expect(run.machine.call == .delete(uid: PodState(pod).uid))
         for _ in 1...3 { run.hear(.done(deleted(pod)), after: 60) }
         #expect(run.waits.last?.contains("\(words), but the machine machine") == true)
+        #expect(run.waits.last?.hasSuffix(" -n shop --force") == true)
         #expect(run.ending == nil)
         run.hear(.done(deleted(pod, grace: 0)))
         #expect(run.ending == .vanished)
     }
 
-    @Test func `has a moment to report its end after a forced deletion`() throws {
+    @Test(arguments: [false, true])
+    func `has a moment to report its end after a forced deletion`(wasDeleted: Bool) throws {
         let pod = try #require(try recorded("killed").last { PodState($0).deadline == nil })
         var run = Transcript(isAdopted: true)
-        run.hear(.done(deleted(pod, grace: 0)))
+        if wasDeleted { run.hear(.done(deleted(pod, grace: 60))) }
+        run.hear(.done(deleted(pod, grace: 0)), after: 30)
         #expect(run.ending == nil)
         run.hear(.done(deleted(pod, grace: 0)), after: 10)
         #expect(run.ending == .vanished)

@@ -18,6 +18,7 @@ struct PodDocument: Equatable, Sendable {
 
     struct Metadata: Equatable, Sendable {
         let name: String
+        let namespace: String
         let uid: String
         let labels: [String: String]
         let annotations: [String: String]
@@ -31,6 +32,7 @@ struct PodDocument: Equatable, Sendable {
             deletionGrace = value.count("deletionGracePeriodSeconds").map { .seconds($0) }
             let grace = deletionGrace ?? .zero
             name = value.text("name")
+            namespace = value.text("namespace")
             uid = value.text("uid")
             labels = value["labels"]?.object?.compactMapValues(\.string) ?? [:]
             annotations = value["annotations"]?.object?.compactMapValues(\.string) ?? [:]

@@ -56,9 +56,12 @@ struct PodMachine: Sendable {
     /// Since when the change that it needs has failed, although it may still be read.
     private var refusedSince: MonotonicInstant?
     /// When this node has first seen its kubelet have it.
+    ///
+    /// The Pod's own start is by the kubelet's clock. If that is behind, a sound Pod would be cut.
     private var admittedAt: MonotonicInstant?
-    /// When this node has first seen it deleted, or past its deadline.
+    /// When this node has first seen it deleted, or past its deadline, with its present grace.
     private var endingSince: MonotonicInstant?
+    private var seenGrace: Duration?
     /// The deadline that its kubelet has not kept.
     private var missedDeadline: Duration?
     private var isStuck = false
@@ -160,6 +163,7 @@ struct PodMachine: Sendable {
         guard !isStuck, !pod.machine.isEmpty else { return [] }
         if pod.isAdmitted { admittedAt = admittedAt ?? now }
         let isLate = pod.deadline.map { (admittedAt ?? now).duration(to: now) >= $0 } == true
+        if exchange(&seenGrace, with: pod.grace) != pod.grace { endingSince = nil }
         if pod.isDeleted || isLate { endingSince = endingSince ?? now }
         guard let endingSince, endingSince.duration(to: now) >= pod.grace + Self.kubeletPatience
         else { return [] }
@@ -179,7 +183,8 @@ struct PodMachine: Sendable {
             }
         return """
             its Pod \(cause), but the machine \(pod.machine) has not reported its end. If that \
-            machine is gone, give the run up: kubectl delete pod \(pod.name) --force
+            machine is gone, give the run up: kubectl delete pod \(pod.name) \
+            -n \(pod.namespace) --force
             """
     }
 

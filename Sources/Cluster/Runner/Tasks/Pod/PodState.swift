@@ -33,6 +33,7 @@ package struct PodState: Equatable, Sendable {
             ?? PodTask(anyOf: PodSite.standardName)
     }
 
+    var namespace: String { pod.metadata.namespace }
     var uid: String { pod.metadata.uid }
     var isDeleted: Bool { pod.metadata.deletedAt != nil }
     var deadline: Duration? { pod.spec.deadline }
