@@ -50,4 +50,23 @@ import Vocabulary
         _ = try await operations.removeJob("a", expecting: .anything, as: .editor)
         #expect(try await kept() == [.declaration])
     }
+
+    @Test(arguments: [(1, 1), (2, 0)])
+    func `are not saved once newer code is accepted`(build: Int, listed: Int) async throws {
+        func declare(_ build: Int) async throws {
+            _ = try await operations.declare(
+                [],
+                of: "a",
+                build: build,
+                greatestLiving: 0,
+                as: .editor
+            )
+        }
+        try await declare(1)
+        refuse(.declaration, for: "a")
+        shop.clock.advance(by: .seconds(1))
+        try await declare(build)
+        try await operations.saveRefusals()
+        #expect(try await operations.listedRefusals().count == listed)
+    }
 }

@@ -3,6 +3,7 @@
 package import Platform
 package import Vocabulary
 internal import API
+internal import Documents
 internal import JobList
 internal import LockLease
 internal import Manifests
@@ -53,8 +54,8 @@ extension Operations {
     func saveRefusals() async throws(Problem) {
         let due = refusals.due()
         // In portions whose conditions every store takes in one commit.
-        try await stride(from: 0, to: due.count, by: 25).attemptEach { start throws(Problem) in
-            let portion = Array(due[start...].prefix(25))
+        try await stride(from: 0, to: due.count, by: 12).attemptEach { start throws(Problem) in
+            let portion = Array(due[start...].prefix(12))
             try await Ledger.retrying { () async throws(Problem) in try await save(portion) }
             refusals.forget(portion)
         }
@@ -63,11 +64,18 @@ extension Operations {
     /// Adds each of `portion` to the store's count, unless an earlier call has done so.
     func save(_ portion: [RefusalTally.Batch]) async throws(Problem) {
         let ledger = Ledger(store)
-        let stored = try await ledger.values(portion.map(\.requests.key))
+        let keys = portion.map(\.requests.key) + portion.compactMap(\.requests.codeKey)
+        let stored = try await ledger.values(keys)
         var writes: [LedgerWrite] = []
         var counts: [String: Int] = [:]
         for batch in portion {
             let (key, group) = (batch.requests.key, batch.requests.group)
+            if let codeKey = batch.requests.codeKey {
+                // Code that was accepted since has ended the app's refusals.
+                let code = stored[codeKey]
+                guard batch.requests.at >= code?["at"]?.instant ?? .epoch else { continue }
+                writes.append(.expect(codeKey, code.map { JSON.bytes($0) }))
+            }
             if stored[key] == nil, let limit = batch.requests.source.subjectLimit {
                 if counts[group] == nil {
                     counts[group] = try await ledger.values(under: group).count
@@ -120,6 +128,11 @@ extension Operations {
 }
 
 extension RefusedRequests {
+    /// Of a declaration, where the accepted code of its app is.
+    fileprivate var codeKey: String? {
+        source == .declaration ? Operations.codeKey(of: subject, in: tenant) : nil
+    }
+
     /// For `rota why` and for its incident.
     package var summary: Reason {
         switch source {
