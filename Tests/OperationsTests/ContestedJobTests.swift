@@ -43,6 +43,7 @@ import Vocabulary
         try await run(Array(1...count))
         #expect(try await Set(run(Array(1...count), minutes: 11)) == [1])
         #expect(try await listed() == ["job-contested"])
+        #expect(try await shop.operations.listedRefusals().first?.summary.code == "app-contested")
         #expect(try await run([left], minutes: 2).last == left)
         #expect(try await listed() == [])
     }
@@ -61,5 +62,30 @@ import Vocabulary
         try await run([1, 2], minutes: 12)
         #expect(try await run([2], build: 1) == [2])
         #expect(try await listed() == [])
+    }
+
+    @Test(arguments: [false, true])
+    func `says what it holds back, which is nothing of an only worker`(isOnly: Bool) async throws {
+        try await run([1, 2, 1])
+        let answer = try await shop.operations.declare(
+            [["name": "nightly", "spec": ["schedule": "0 2 * * *"]]],
+            of: "billing",
+            build: 0,
+            greatestLiving: 0,
+            isOnlyWorker: isOnly,
+            as: .editor
+        )
+        #expect(answer.results.first?.kept == (isOnly ? [] : ["schedule"]))
+        #expect(answer.results.first?.action.known == (isOnly ? .update : .unchanged))
+    }
+
+    @Test(arguments: [([2, 1], 1), ([2], 2)])
+    func `stays contested over an outage, if both sides return`(back: [Int], end: Int) async throws
+    {
+        try await run([1, 2], minutes: 2)
+        shop.clock.advance(by: .seconds(300))
+        #expect(try await Set(run(back)) == [1])
+        shop.clock.advance(by: .seconds(300))
+        #expect(try await run([2]) == [end])
     }
 }

@@ -503,6 +503,7 @@ export default {
   'too-much-declared': ['代码最多声明 {limit} 个任务，总计 {kibibytes} KiB。', 'rota apply 可以接受更多'],
   'code-declares-only-jobs': '{name}：代码只能声明任务。',
   'declared-twice': '{job} 被声明了两次；请为每个任务使用不同的名称。',
+  'app-contested': '应用 {app} 发送了相互冲突的声明，最近一次在 {at}：{why}',
   'job-contested': '同一 build 的多个进程对任务 {job} 的声明不一致，因此保留较早的定义。请停止有误的进程（rota worker list），或提高正确进程的 build。',
   'job-not-of-app': ['任务 {job} 不属于应用 {app}。', '请换一个名称'],
   'unread-fields-too-large': ['Rota 不读取的字段最多保留 {size}；此处最大的是 "{field}"。', '请删除它'],

@@ -134,11 +134,18 @@ final class WorkRoutes: Sendable {
         guard let items = request.body.manifests else { throw .noManifests }
         let tag = AppName(app, in: call.tenant).tag
         let living = node.members.aliveNodes.compactMap { $0.tags[tag].flatMap { Int($0) } }
+        let isElsewhere = node.members.aliveNodes.contains {
+            $0.name != node.name && $0.tags[tag] != nil
+        }
+        let workersHere = await node.broker.view(of: call.tenant).count {
+            $0.text("app") == app && $0["state"] != "leaving"
+        }
         return try await node.operations.declare(
             items,
             of: app,
             build: request.query.build,
             greatestLiving: living.max() ?? 0,
+            isOnlyWorker: workersHere == 1 && !isElsewhere,
             timings: node.settings.member.timings,
             as: node.caller(call)
         )

@@ -71,6 +71,10 @@ package final class AppRefusals: Catalogue {
         the wrong one (rota worker list), or raise the build of the right one.
         """
     )
+    package let appContested = Sentence<String, Instant, Reason>(
+        "app-contested",
+        "the app {app} has sent conflicting declarations, the last at {at}: {why}"
+    )
     package let jobNotOfApp = Refusal<String, String>(
         "job-not-of-app",
         .notAllowed,

@@ -67,6 +67,8 @@ struct DeclaredSets: Equatable {
     mutating func declare(_ names: Set<String>, of build: Int, at now: Instant) {
         // Silence says nothing of a time in which nobody was heard, as when all nodes were down.
         if build != self.build || heard.duration(to: now) >= Self.patience { since = now }
+        let gap = heard.duration(to: now)
+        for name in contests.keys { contests[name]?.resume(after: gap, at: now) }
         contests = contests.filter { build == self.build && !$1.isOver(at: now) }
         self.build = build
         heard = Self.renewed(heard, at: now)

@@ -12,6 +12,7 @@ extension Operations {
     ///
     /// Only the greatest build counts, among those that live or have declared in the last 15 s.
     /// Jobs that other processes of the app declare are left alone; see `DeclaredSets`.
+    /// `isOnlyWorker`: The app has one live worker, so nobody contests its specs.
     ///
     /// - Throws: What is wrong with a manifest, or beyond `AppScope`; that a name is another's.
     /// - Complexity: One read of the store for each job and each `after`, and at most one commit.
@@ -20,6 +21,7 @@ extension Operations {
         of app: String,
         build: Int,
         greatestLiving: Int,
+        isOnlyWorker: Bool = false,
         timings: Timings = Timings(),
         as caller: Caller
     ) async throws(Problem) -> DeclarationView {
@@ -31,7 +33,8 @@ extension Operations {
             let code = Code(
                 app: app,
                 build: build,
-                specs: try await specs(of: items, app, as: worker)
+                specs: try await specs(of: items, app, as: worker),
+                isOnlyWorker: isOnlyWorker
             )
             return try await Ledger.retrying { () async throws(Problem) in
                 try await commit(code, beside: greatestLiving, timings, as: worker)
@@ -47,6 +50,7 @@ extension Operations {
         let app: String
         let build: Int
         let specs: [String: Value]
+        let isOnlyWorker: Bool
     }
 
     private func commit(
@@ -80,7 +84,8 @@ extension Operations {
         let wasContested = !sets.contested(since: cutoff).isEmpty
         sets.declare(Set(specs.keys), of: build, at: now)
         let present = build == formerBuild ? undropped.compactMapValues { $0["spec"] } : [:]
-        let kept = sets.defend(present, against: specs, at: now)
+        let defended = sets.defend(present, against: specs, at: now)
+        let kept = code.isOnlyWorker ? [:] : defended
         let contested = sets.contested(since: cutoff)
         var plan = CodePlan(app: app, said: said, moment: await clock.moment())
         try await plan.make(specs.merging(kept) { $1 }, sparing: sets.names, editor, caller)
@@ -103,7 +108,7 @@ extension Operations {
         if let job = contested.intersection(kept.keys).min() {
             note(Refusals.apps.jobContested(job), from: .declaration, for: app, in: caller.tenant)
         }
-        return DeclarationView(plan.results)
+        return DeclarationView(plan.results(keeping: kept, against: specs))
     }
 
     /// Where the ledger keeps what the code of `app` said last, by name under `jobs`.
@@ -176,6 +181,19 @@ private struct CodePlan {
     let moment: Instant
     var edits: [ObjectEdit] = []
     var results: [Outcome] = []
+
+    /// The results, which also name the fields in which a `kept` spec is not the `declared` one.
+    func results(keeping kept: [String: Value], against declared: [String: Value]) -> [Outcome] {
+        results.map { result in
+            guard let old = kept[result.name], let new = declared[result.name] else {
+                return result
+            }
+            var result = result
+            let fields = JobSpec.table.names.filter { old[$0] != new[$0] }
+            result.kept = Set(result.kept + fields).sorted()
+            return result
+        }
+    }
 
     /// `named`: The jobs that any process of the app still names.
     mutating func make(

@@ -11,6 +11,8 @@ internal import Vocabulary
 struct SpecContest: Equatable {
     /// Workers declare every minute, so a side that is silent for this long has gone.
     private static let silence = Duration.seconds(100)
+    /// That minute, and some time for the request.
+    private static let turn = Duration.seconds(75)
     /// Beyond so many, as when each host has its own, a further spec does not count as new.
     private static let rivalLimit = 8
 
@@ -19,6 +21,7 @@ struct SpecContest: Equatable {
     private(set) var since = Instant.epoch
     private var earlierSeen = Instant.epoch
     private var rivalSeen = Instant.epoch
+    private var resumed = Instant.epoch
 
     private init() {}
 
@@ -28,7 +31,16 @@ struct SpecContest: Equatable {
     }
 
     func isOver(at now: Instant) -> Bool {
-        min(earlierSeen, rivalSeen).duration(to: now) >= Self.silence
+        max(resumed, min(earlierSeen, rivalSeen)).duration(to: now) >= Self.silence
+    }
+
+    /// Counts silence anew if nobody was heard for a `gap` of more than a turn, as in an outage.
+    ///
+    /// Only once until both sides are back, or a process that declares seldom would never win.
+    mutating func resume(after gap: Duration, at now: Instant) {
+        guard gap > Self.turn, min(earlierSeen, rivalSeen) >= resumed else { return }
+        resumed = now
+        since = min(now, since.advanced(by: gap))
     }
 
     /// Takes in a declaration of `spec`, and returns whether it may replace `present`.
@@ -59,5 +71,6 @@ extension SpecContest: Document {
         Field("since", \.since, .instant, help: "When the first of those came."),
         Field("earlier_seen", \.earlierSeen, .instant, help: "When that was last declared."),
         Field("rival_seen", \.rivalSeen, .instant, help: "When another one was."),
+        Field("resumed", \.resumed, .instant, help: "When the last silence of all ended."),
     ])
 }

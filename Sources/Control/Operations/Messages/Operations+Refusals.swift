@@ -139,6 +139,8 @@ extension RefusedRequests {
         case .webhook: Reasons.overdue.deliveriesRefused(count, at, reason, subject)
         case .unverifiedWebhook: Reasons.overdue.deliveriesUnverified(count, at, reason)
         case .ping: Reasons.overdue.pingsRefused(count, at, reason, subject)
+        case .declaration where reason.code == Refusals.apps.jobContested.code:
+            Refusals.apps.appContested(subject, at, reason)
         case .declaration: Reasons.overdue.declarationsRefused(subject, count, at, reason)
         }
     }

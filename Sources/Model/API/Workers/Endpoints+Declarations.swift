@@ -75,7 +75,12 @@ package struct DeclarationView: Payload {
         package static let table = FieldTable<Self>([
             .always("name", \.name, "That of the job.", as: "close-month"),
             .always("action", \.action, "A job that code no longer names is paused."),
-            .always("kept", \.kept, "Fields in which a person's change stays.", as: ["schedule"]),
+            .always(
+                "kept",
+                \.kept,
+                "Fields in which the value of a person or of another process stays.",
+                as: ["schedule"]
+            ),
         ])
     }
 
