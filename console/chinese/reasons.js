@@ -355,6 +355,7 @@ export default {
   'lost-run-succeeded': '已丢失的运行 {run} 所在节点后来报告了成功，因此这次会重复执行其工作',
   'start-withdrawn': '{time} 的运行仍在等待随机延迟，现已被跳过；如仍需运行：rota job run {job}',
   'starts-still-wait': '之后不再有计划时间，但等待中的启动仍会运行：{count} 个；如需撤回：rota job cancel {job}',
+  'status-incomplete': '更改已保存，但此响应可能缺少任务的运行记录和时间：{why}',
   'policy-misses-timers': '“when: {kinds}”不适用于定时器，例如 {job} 的定时器；“when: timers”会报告失败或延迟的定时器',
   'timers-go-too': '其等待中、运行中或已失败的定时器将一并永久删除：{count} 个',
   'secret-without-value': '它在此处没有值，因此引用它的对象会失败；请执行 rota secret set {secret}',

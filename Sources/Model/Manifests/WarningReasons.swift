@@ -55,6 +55,10 @@ package final class WarningReasons: Catalogue {
         those that fail or are late
         """
     )
+    package let statusIncomplete = Sentence<Reason>(
+        "status-incomplete",
+        "the change is saved, but this answer may lack the job's runs and times: {why}"
+    )
     package let timersGoToo = Sentence<Int>(
         "timers-go-too",
         "its timers that wait, run or have failed are deleted with it, for good: {count}"

@@ -33,9 +33,33 @@ struct JobViewer {
         _ recent: RecentRuns,
         at now: Instant
     ) async throws(Problem) -> JobView {
+        let runs = recent.runs[record.uid] ?? []
+        let status = try await status(ofRuns: runs, lost: recent.lost)
+        var (view, job) = stored(record, with: status, at: now)
+        guard let job else { return view }
+        let schedule = try await master.schedules.schedule(of: record, job)
+        let pause = job.pause(at: now)
+        if let last = runs.first, view.status.last?.state.known == .open {
+            view.status.last?.approval = RunView.Approval(last, of: job.spec)
+        }
+        if case .ping = job.spec.task, pause == nil {
+            view.status.pingStart = try await master.store.pingState(of: record.uid).started
+        }
+        view.status.next = try await pause == nil ? next(of: record.uid, job, schedule, now) : nil
+        view.status.words = job.spec.words(for: schedule, in: detail.wording.language)
+        view.status.codedWords = job.spec.reasonInPlace(of: schedule)
+        return view
+    }
+
+    /// What `record` itself says, which takes no read.
+    fileprivate func stored(
+        _ record: ObjectRecord,
+        with status: JobView.Status = JobView.Status(),
+        at now: Instant
+    ) -> (view: JobView, job: Job?) {
         var view = JobView()
         view.head = ObjectHead(record)
-        view.status = try await status(ofRuns: recent.runs[record.uid] ?? [], lost: recent.lost)
+        view.status = status
         var job: Job?
         do throws(DocumentFaults) {
             job = try JobDocument.decodeBody(record.body)
@@ -48,31 +72,19 @@ struct JobViewer {
             view.status.codedWords = reason
         }
         if let job {
-            let schedule = try await master.schedules.schedule(of: record, job)
-            let pause = job.pause(at: now)
             view.spec = SpecTree(job.spec.written)
-            view.status.pause = pause.map { Written(PauseView($0)) }
+            view.status.pause = job.pause(at: now).map { Written(PauseView($0)) }
             view.status.plannedPauses = job.plannedPauses.filter { $0.since > now }.map(
                 PauseView.init
             )
-            if let last = recent.runs[record.uid]?.first, view.status.last?.state.known == .open {
-                view.status.last?.approval = RunView.Approval(last, of: job.spec)
-            }
-            if case .ping = job.spec.task, pause == nil {
-                view.status.pingStart = try await master.store.pingState(of: record.uid).started
-            }
             view.status.followers = job.links.followers.keys.sorted()
-            view.status.next =
-                try await pause == nil ? next(of: record.uid, job, schedule, now) : nil
-            view.status.words = job.spec.words(for: schedule, in: detail.wording.language)
-            view.status.codedWords = job.spec.reasonInPlace(of: schedule)
             view.status.codedWarnings = job.spec.warnings(ofJob: record.uid)
             view.status.warnings = view.status.codedWarnings.map(\.text)
         }
         if !viewer.seesPingUUIDs(in: record.key.tenant) {
             view.spec.value = PingUUID.hidden(inSpec: view.spec.value)
         }
-        return view
+        return (view, job)
     }
 
     /// Its next start, which a cooldown puts off.
@@ -113,23 +125,34 @@ struct JobViewer {
 
 extension MasterParts {
     /// Answers the job that an operation has changed, or would have; `complete` adds to its view.
+    ///
+    /// Once the change is committed, a read that fails is only a warning.
     func reply(
         withJob record: ObjectRecord,
         to request: APIRequest<some PathSteps, TrialQuery, some Payload>,
         status: Int = 200,
         complete: (inout JobView) async throws(Problem) -> Void = { _ in }
     ) async throws(Problem) -> Reply<JobView> {
-        var job = try await JobViewer(master: self, viewer: request.call.principal).view(record)
+        let viewer = JobViewer(master: self, viewer: request.call.principal)
+        var job = viewer.stored(record, at: clock.now).view
+        do throws(Problem) {
+            job = try await viewer.view(record)
+            if job.status.last?.state.known == .lost
+                || gossip.members.contains(where: \.mayBeCutOff)
+            {
+                job.status.codedWarnings += await overlapWarnings(of: record.uid)
+            }
+            if job.status.next == nil, job.status.pause == nil, record.version > Version(1) {
+                job.status.codedWarnings += await waitingWarnings(of: record)
+            }
+            job.status.codedWarnings += await withdrawalWarnings(of: record)
+            try await complete(&job)
+        } catch {
+            guard !request.query.isTrial else { throw error }
+            job.status.codedWarnings.append(Reasons.warnings.statusIncomplete(error.reason))
+        }
         job.isTrial = request.query.isTrial
-        if job.status.last?.state.known == .lost || gossip.members.contains(where: \.mayBeCutOff) {
-            job.status.codedWarnings += await overlapWarnings(of: record.uid)
-        }
-        if job.status.next == nil, job.status.pause == nil, record.version > Version(1) {
-            job.status.codedWarnings += await waitingWarnings(of: record)
-        }
-        job.status.codedWarnings += await withdrawalWarnings(of: record)
         job.status.warnings = job.status.codedWarnings.map(\.text)
-        try await complete(&job)
         return .changed(job, request.query, status: status, headers: record.tags)
     }
 }
