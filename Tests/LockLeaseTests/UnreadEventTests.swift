@@ -47,5 +47,14 @@ import Vocabulary
         try await readAll()
         _ = try await bench.other.examine()
         #expect(try await bench.store.events(after: position, limit: 10) == nil)
+
+        // A reader whose events are gone holds nothing up.
+        let stale = #"{"commit":\#(position.commit),"epoch":\#(position.epoch)}"#
+        let later = try await bench.store.eventHead()
+        _ = try await bench.run(session, job, from: 60, at: 7_200)
+        try await readAll()
+        try await bench.store.post([.put("local/courier", Array(stale.utf8))])
+        _ = try await bench.other.examine()
+        #expect(try await bench.store.events(after: later, limit: 10) == nil)
     }
 }

@@ -10,23 +10,27 @@ extension EtcdLeaseStore {
 
     /// `wanted`, or the revision behind which a reader has unread events, if that is earlier.
     ///
-    /// Events are spared only while less than half of the quota is in use: a full etcd stops all.
+    /// Events are spared only while etcd is known to have room: a full one stops all.
     func revisionToCompact(upTo wanted: Int64) async throws(StoreError) -> Int64 {
         let reading = try await read([.one(keys.head), .all(under: keys.events, .keysOnly)])
         let epoch = try epoch(reading.answers[0])
         let last = reading.answers[1].entries.map(\.modified).max() ?? 0
-        guard let slowest = try await readers().filter({ $0.epoch == epoch }).min(),
-            slowest.commit < min(last, wanted)
-        else { return wanted }
-        do throws(GatewayError) {
-            let status = try await gateway.status()
-            let quota = status.quota > 0 ? status.quota : settings.quotaBytes
-            return status.sizeInUse < quota / 2 ? max(1, slowest.commit) : wanted
-        } catch .refused {
-            return wanted
-        } catch {
-            throw reach.failed(error)
+        let behind = try await readers().filter {
+            $0.epoch == epoch && $0.commit < min(last, wanted)
         }
+        guard !behind.isEmpty, await hasRoomToSpare() else { return wanted }
+        for reader in behind.sorted() {
+            // One whose events are gone already gains nothing by the wait. In doubt, it is spared.
+            let isGone = await ifSuccessful { try await events(after: reader, limit: 1) == nil }
+            if isGone != true { return max(1, reader.commit) }
+        }
+        return wanted
+    }
+
+    /// Up to a quarter of the quota: the file never shrinks, and at half of it people are warned.
+    private func hasRoomToSpare() async -> Bool {
+        guard let status = await ifSuccessful({ try await gateway.status() }) else { return false }
+        return status.sizeInUse < (status.quota > 0 ? status.quota : settings.quotaBytes) / 4
     }
 
     private func readers() async throws(StoreError) -> [EventPosition] {

@@ -61,6 +61,7 @@ extension EtcdLeaseStore {
     /// Compacts what is old, forgets requests of old, and looks how full etcd is.
     package func examine() async throws(StoreError) -> [Reason] {
         try await ready()
+        try await keepHouse()
         do throws(GatewayError) {
             housekeeping.measure(try await gateway.status(), quota: settings.quotaBytes)
         } catch .refused {
@@ -68,7 +69,6 @@ extension EtcdLeaseStore {
         } catch {
             throw reach.failed(error)
         }
-        try await keepHouse()
         return housekeeping.warnings
     }
 
