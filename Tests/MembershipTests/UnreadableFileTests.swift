@@ -22,9 +22,10 @@ import Vocabulary
         #expect(throws: SystemError.self) { _ = try KeyFiles.identity(in: folder.path("")) }
     }
 
-    @Test func `is not replaced by a boot epoch that may be lower`() throws {
+    @Test func `leaves the boot epoch to the clock`() throws {
         try spoil(folder.path("epoch"))
-        #expect(throws: SystemError.self) { try GossipFiles.nextBootEpoch(folder.path("epoch")) }
+        let before = UInt64(SystemClock.wall.unixMilliseconds)
+        #expect(try GossipFiles.nextBootEpoch(folder.path("epoch")) >= before)
     }
 
     @Test func `does not end the hold of a session, as a missing one does`() throws {

@@ -9,7 +9,8 @@ enum GossipFiles {
 
     /// A boot epoch above all earlier ones, stored before it is used.
     static func nextBootEpoch(_ path: String) throws(SystemError) -> UInt64 {
-        let stored = try FileStore.readIfPresent(path).flatMap(number) ?? 0
+        // The clock stands in for a file that cannot be read.
+        let stored = ifSuccessful { try FileStore.read(path, limit: 64) }.flatMap(number) ?? 0
         let clock = UInt64(max(0, SystemClock.wall.unixMilliseconds))
         // One epoch per restart, and a little room should the file be damaged.
         let epoch = max(min(stored, 1 << 61) + 1, clock)
