@@ -66,7 +66,9 @@ package struct WitnessedStore: LeaseStore {
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
         // Flows may have connections of their own, whose failures plain jobs must not hide.
-        let activity = Activity.storeCall(isOfFlows ? name + " of flows" : name)
+        let activity = Activity.storeCall(
+            isOfFlows ? "\(name.prefix { $0 != "(" }) of flows" : name
+        )
         let ticket = monitor?.begin(activity, isSlow: isSlow) ?? 0
         do throws(StoreError) {
             if InjectedFault.isEnabled {
