@@ -6,6 +6,7 @@ import signal
 import subprocess
 import uuid
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 import requests
@@ -150,3 +151,12 @@ def test_pod_that_no_kill_ends() -> None:
             return bool(list(cluster.all("runs", state="lost")))
 
         eventually(is_given_up)
+
+
+def test_failed_read_after_an_edit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("ROTA_TEST_FAULTS", str(tmp_path))
+    with Cluster() as cluster:
+        cluster.add({"dump": {"shell": "true"}})
+        (tmp_path / "recentRuns(of:count:).fail").touch()
+        status = cluster.session.post(f"{cluster.url}/v1/jobs/dump:pause", json={}).json()["status"]
+        assert status["pause"] and "the change is saved" in status["warnings"][-1]
