@@ -53,12 +53,11 @@ final class Alerting {
         }
         let kinds = Value.of(Incident.Kind.standard.map(\.rawValue))
         let escalation: Value = [["after": "15m", "channel": "phone"]]
-        add(
-            .policy,
-            "tools",
-            ["when": kinds, "channel": .string(Self.hook), "escalate": escalation]
-        )
-        add(.policy, "people", ["when": kinds, "channel": "chat"])
+        // The judge asks for waits of minutes, which its policies do not call late.
+        let policy: Value =
+            world.judge == nil ? ["when": kinds] : ["when": kinds, "late_by": "15m"]
+        add(.policy, "tools", policy.with(["channel": .string(Self.hook), "escalate": escalation]))
+        add(.policy, "people", policy.with(["channel": "chat"]))
         if world.setup.has(.alerts) { changeWeather() }
     }
 

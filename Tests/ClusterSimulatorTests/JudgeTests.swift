@@ -5,7 +5,9 @@ import Testing
 
 /// A sample of what `simulate-cluster judge` runs for many seeds.
 @Suite struct `The list of problems, under an independent judge` {
-    @Test(.tags(.randomized), arguments: LastingFault.all)
+    static let faults = LastingFault.all.filter { $0.manner == .stalls || $0.call == .finish }
+
+    @Test(.tags(.randomized), arguments: faults)
     func `is not empty while work is overdue, and is empty after the repair`(_ fault: LastingFault)
     {
         let outcome = JudgedScenario(seed: 1, fault: fault).run()

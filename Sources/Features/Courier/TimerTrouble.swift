@@ -52,7 +52,9 @@ package struct TimerTrouble: Equatable, Sendable {
         let words = Reasons.incidents
         let found: [(reason: Reason?, since: Instant?)] = [
             (
-                timers.counts[.failed].map { words.timersFailed($0, failure?.ending.reason) },
+                timers.counts[.failed].map {
+                    words.timersFailed($0, failure?.ending.reason?.text.cut(to: 200))
+                },
                 timers.oldest[.failed]
             ),
             (expired.map { words.timersExpired($0) }, timers.oldest[.expired]),

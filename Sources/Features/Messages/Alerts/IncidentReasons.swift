@@ -102,7 +102,7 @@ package final class IncidentReasons: Catalogue {
         "store-refuses-writes",
         "{member} cannot write to it, and starts no run: {error}"
     )
-    package let timersFailed = Sentence<Int, Reason?>(
+    package let timersFailed = Sentence<Int, String?>(
         "timers-failed",
         "timers that have failed: {count}[[ (for example: {why})]]"
     )
