@@ -45,7 +45,7 @@ final class Judge {
             "follower": spec { $0.flow.after = ["first": .succeeded] }, "retried": spec(),
             "sharded": spec { $0.flow.shards = .count(2) },
             "timed": spec { $0.timers = TimerSpec() },
-            "killed": spec(lasting: 9_000),
+            "killed": spec(lasting: 150),
             // These two keep the cluster busy with long waits that are asked for.
             "queued": spec(lasting: 100) { $0.overlap = .queue },
             "pooled": spec(lasting: 100) { $0.flow.pool = "db" },
@@ -76,6 +76,9 @@ final class Judge {
     }
 
     func taskBegan(_ order: RunOrder) {
+        // A follower and a retry come due with the task before them.
+        if order.name.name == "first" { owed[.follower] = world.now + .seconds(1) }
+        if isMeantToFail(order) { owed[.retried] = world.now + .seconds(2) }
         guard let work = Work(rawValue: order.name.name), !isMeantToFail(order) else { return }
         if work == .sharded {
             shards.insert(order.grant.key.shard.index)
@@ -84,7 +87,8 @@ final class Judge {
         }
         doneCount += 1
         owed[work] = work == .scheduled ? world.now + Self.period : nil
-        guard work == .killed else { return }
+        // Some are left to succeed, since only a success ends the incident of a lost run.
+        guard work == .killed, world.happens(70) else { return }
         // Only the store tells the node of this order.
         let kill = KillOrder(
             run: order.grant.run,
@@ -99,8 +103,7 @@ final class Judge {
 
     private func keepOrdering() {
         for work in Work.allCases where owed[work] == nil && world.happens(50) {
-            // A task and a back-off may come before it.
-            owed[work] = world.now + .seconds(2)
+            owed[work] = world.now + .seconds(work == .timed ? 2 : 0)
             if work == .timed {
                 setTimer()
             } else {

@@ -159,4 +159,4 @@ def test_failed_read_after_an_edit(tmp_path: Path, monkeypatch: pytest.MonkeyPat
         cluster.add({"dump": {"shell": "true"}})
         (tmp_path / "recentRuns(of:count:).fail").touch()
         status = cluster.session.post(f"{cluster.url}/v1/jobs/dump:pause", json={}).json()["status"]
-        assert status["pause"] and "the change is saved" in status["warnings"][-1]
+        assert status["paused"] and "the change is saved" in status["warnings"][-1]
