@@ -78,7 +78,9 @@ package enum MutationGate {
             let outcome = Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: 1).run()
             guard let violation = outcome.violations.first else { continue }
             // It must be the mistake that was noticed, and nothing else.
-            let sound = Scenario(seed: seed, troubles: troubles, hours: 1).run()
+            let sound = Scenario(seed: seed, troubles: troubles, hours: 1).run(
+                until: outcome.milliseconds
+            )
             guard sound.violations.isEmpty else { continue }
             return Find(seed: seed, violation: violation)
         }

@@ -123,7 +123,9 @@ package struct Scenario: Sendable {
     }
 
     /// Runs it from beginning to end; with `isTelling` it also writes down a timeline.
-    package func run(isTelling: Bool = false) -> ScenarioOutcome {
+    ///
+    /// `limit`: The virtual time at which it stops without the final checks, if troubles last then.
+    package func run(isTelling: Bool = false, until limit: Int64 = .max) -> ScenarioOutcome {
         let world = World(seed: seed, setup: setup, mutant: mutant)
         if isTelling { world.lines = [] }
         world.nodes = (0..<setup.nodes).map { SimulatedNode($0, in: world) }
@@ -145,6 +147,7 @@ package struct Scenario: Sendable {
             step = min(setup.length, step + .minutes(10))
             world.run(until: step)
             world.alerting.map { AlertChecker($0).checkStanding() }
+            if step >= limit { return outcome(of: world) }
         }
         if world.evidence.violations.isEmpty {
             nemesis.heal()
