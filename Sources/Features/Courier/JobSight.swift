@@ -30,6 +30,8 @@ package struct JobSight: Sendable {
 
     /// Up to when its scheduled times have their verdicts.
     var cursor: Instant?
+    /// Whether it is owed a failed run for a ping that has not come.
+    var isPingMissing = false
     package var timers: TimerTrouble?
 
     /// A job that cannot be read.

@@ -274,6 +274,12 @@ struct PatrolRound: Sendable {
                 at: now
             )
             sight.cursor = cursors[record.uid]
+            sight.isPingMissing = try await host.store.isPingMissing(
+                of: record.uid,
+                job,
+                zones: host.zones,
+                by: now
+            )
             sight.timers = timers[record.key]
             if sight.due != nil || watched.contains(record.key) { sight.place(among: members) }
             sights.append(sight)

@@ -75,6 +75,17 @@ def test_refused_pings() -> None:
         says(cluster, "status", "pings were refused", "rota incident ack nas")
 
 
+def test_pings_that_no_member_watches() -> None:
+    with Cluster(masters=2) as cluster:
+        cluster.restart("m2", "--compat", "ping")
+        address = str(uuid.uuid4())
+        cluster.add({"nas": {"ping": {"period": "1h", "uuid": address}}})
+        eventually(lambda: requests.get(f"{cluster.url_of('m2')}/ping/{address}").ok)
+        cluster.testnet("kill", "m2")
+        cluster.add({"nas": {"ping": {"period": "1s", "grace": "1s", "uuid": address}}})
+        says(cluster, "status", "its ping is missing")
+
+
 def test_refusal_just_before_a_stop() -> None:
     with Cluster(nodes=2) as cluster:
         assert not declare(cluster, {"shell": "true"})

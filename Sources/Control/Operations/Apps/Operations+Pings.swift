@@ -101,6 +101,17 @@ extension LeaseStore {
         PingState(try await Ledger(self).value(PingState.prefix + uid.text))
     }
 
+    /// Whether a ping of the job was missing by `time`, and no run has been started for that.
+    package func isPingMissing(
+        of uid: UID,
+        _ job: Job,
+        zones: ZoneCatalog,
+        by time: Instant
+    ) async throws(Problem) -> Bool {
+        guard case .ping(let task) = job.spec.task else { return false }
+        return try await pingState(of: uid).silence(task, of: job, zones: zones, at: time) != nil
+    }
+
     /// When a job expects its next ping; `nil` if it expects none, or is down already.
     package func nextPing(
         of uid: UID,

@@ -17,6 +17,8 @@ package struct Obligation: Sendable {
         case takeover(RunID)
         /// A Pod that Kubernetes is deleting goes away.
         case podDeletion(RunID, machine: String)
+        /// A job whose pings have stopped gets its failed run.
+        case missingPing(UID)
         case catchUp(window: String)
     }
 
@@ -71,7 +73,7 @@ package struct Obligation: Sendable {
     var run: RunID? {
         switch work {
         case .kill(let run), .timeout(let run), .takeover(let run), .podDeletion(let run, _): run
-        case .scheduledTime, .start, .catchUp: nil
+        case .scheduledTime, .start, .missingPing, .catchUp: nil
         }
     }
 
@@ -90,6 +92,7 @@ package struct Obligation: Sendable {
         case .timeout(let run): words.timeout(run, job.name)
         case .takeover(let run): words.takeover(run)
         case .podDeletion(let run, let machine): words.podDeletion(run, machine, job.name)
+        case .missingPing: words.missingPing()
         case .catchUp(let window): words.catchUp(window, cause)
         }
     }

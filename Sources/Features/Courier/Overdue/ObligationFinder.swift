@@ -54,7 +54,7 @@ struct ObligationFinder {
     mutating func obligations(in sight: Sight) async throws -> [Obligation] {
         let all =
             try await ofStarts() + ofSchedules(sight.jobs) + ofGiveBacks(sight.jobs)
-            + ofRuns(sight.runs.map(\.run)) + ofWindows()
+            + ofRuns(sight.runs.map(\.run)) + ofWindows() + ofPings(sight.jobs)
         return all.filter { !$0.isExcused || former.contains($0.work) && listed.contains($0.job) }
     }
 
@@ -173,6 +173,13 @@ struct ObligationFinder {
                 // A run keeps its timeout when its job is edited or deleted.
                 return owed ?? formerByJob[uid]?.first { $0.work == .timeout(run.id) }
             }
+        }
+        return share(of: found) { ($0.job, $0.work) }
+    }
+
+    private func ofPings(_ jobs: [JobSight]) -> [Obligation] {
+        let found = jobs.filter(\.isPingMissing).compactMap { job in
+            job.spec.map { Obligation(.missingPing(job.uid), of: job.key, uid: job.uid, $0) }
         }
         return share(of: found) { ($0.job, $0.work) }
     }

@@ -31,6 +31,10 @@ package final class OverdueReasons: Catalogue {
         "overdue-pod",
         "the Pod of run {run} is stuck on the machine {machine}; see rota why {job}"
     )
+    package let missingPing = PlainSentence(
+        "overdue-ping",
+        "its ping is missing, and no member has recorded that; one needs the setting compat: ping"
+    )
     package let catchUp = Sentence<String, Reason?>(
         "overdue-catch-up",
         "its catch-up is stuck (rota window show {window})[[: {cause}]]"
@@ -71,7 +75,7 @@ package final class OverdueReasons: Catalogue {
         "deliveries-refused",
         """
         webhook deliveries with a valid signature were refused ({count}), the last at {at}: {why} \
-        Have them sent again, and then clear this with rota incident ack {job}
+        Correct that, have them sent again, and clear this with rota incident ack {job}
         """
     )
     package let deliveriesUnverified = Sentence<Int, Instant, Reason>(
@@ -80,7 +84,7 @@ package final class OverdueReasons: Catalogue {
     )
     package let pingsRefused = Sentence<Int, Instant, Reason, String>(
         "pings-refused",
-        "pings were refused ({count}), the last at {at}: {why} Clear this: rota incident ack {job}"
+        "pings were refused ({count}), the last at {at} ({why}); clear: rota incident ack {job}"
     )
     package let declarationsRefused = Sentence<String, Int, Instant, Reason>(
         "declarations-refused",
