@@ -6,6 +6,8 @@ import Vocabulary
     private static let cases: [(spec: Value, warns: Bool)] = [
         (["when": "succeeded"], true), (["when": ["failed", "killed"]], true),
         (["when": "late"], true), (["when": ["late", "failed"]], false),
+        (["when": "failed", "after": 5], true),
+        (["when": ["late", "timers"], "late_by": "1h"], true),
         (["when": "too-long"], false), (["when": "succeeded", "jobs": ["plain"]], false),
     ]
 

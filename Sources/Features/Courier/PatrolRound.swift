@@ -57,6 +57,7 @@ struct PatrolRound: Sendable {
         let timers = try await TimerTrouble.all(
             in: census,
             on: host,
+            editor: host.operations.editor,
             lateness: host.timings.overdueWork
         )
         let listed = incidents.filter { $0.topic.kind == .overdue }

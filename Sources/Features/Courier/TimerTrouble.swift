@@ -4,8 +4,8 @@ package import LockLease
 internal import JobList
 internal import Manifests
 internal import Messages
-internal import Operations
 internal import Verdicts
+package import Operations
 package import Vocabulary
 
 /// One trouble for all timers of a job, until none has failed or expired or is late, and there is
@@ -23,6 +23,7 @@ package struct TimerTrouble: Equatable, Sendable {
     /// `full`: The tenant's quota, if it is used up and this job is the one to say so.
     /// `retried`: The oldest timer that is at a further attempt.
     /// `failure`: The last attempt of one of those that have failed.
+    /// `wait`: What those that are due wait for.
     /// `pacedUntil`: Until when the rate of the job's pool explains a wait.
     package init?(
         _ timers: TimerCensus.Job,
@@ -30,6 +31,7 @@ package struct TimerTrouble: Equatable, Sendable {
         full: Int? = nil,
         retried: TimerRecord? = nil,
         failure: TimerAttempt? = nil,
+        wait: Reason? = nil,
         pacedUntil: Instant = .epoch,
         lateness: Duration = Timings().overdueWork,
         at now: Instant
@@ -60,7 +62,7 @@ package struct TimerTrouble: Equatable, Sendable {
             (expired.map { words.timersExpired($0) }, timers.oldest[.expired]),
             (failing == nil ? nil : retried?.retryReason, failing),
             (stranded.map { Reasons.overdue.timersStranded($0) }, stranded),
-            (late.map { words.timersLate($0) }, late),
+            (late.map { words.timersLate($0, wait?.text.cut(to: 200)) }, late),
             (full.map { words.timersFull($0, timers.total) }, nil),
         ]
         let reasons = found.compactMap(\.reason)
@@ -74,14 +76,19 @@ package struct TimerTrouble: Equatable, Sendable {
 }
 
 extension TimerTrouble {
-    /// For so many jobs of a tenant, the reason of a failure is looked up.
-    private static let explainedJobs = 20
+    /// The jobs for which the reason of a failure is looked up: twenty of each tenant.
+    private static func explainedJobs(among jobs: [UID: TimerCensus.Job]) -> Set<UID> {
+        let failing = jobs.filter { $1.counts[.failed] != nil }.keys.sorted()
+        let byTenant = Dictionary(grouping: failing) { jobs[$0]?.name?.tenant }
+        return Set(byTenant.values.flatMap { $0.prefix(20) })
+    }
 
     /// Those of the jobs in `census`.
     package static func all(
         in census: TimerCensus,
         of tenant: String? = nil,
         on host: some SendingHost,
+        editor: Editor,
         lateness: Duration
     ) async throws -> [ObjectKey: Self] {
         let jobs = census.jobs.filter { tenant == nil || $1.name?.tenant == tenant }
@@ -89,11 +96,12 @@ extension TimerTrouble {
         let full = try await host.store.fullTimerQuotas(in: census, of: tenant)
         let retried = try await host.store.oldestRetriedTimers(of: Array(jobs.keys))
         let cutoff = census.clock.advanced(by: .zero - lateness)
-        let failing = jobs.filter { $1.counts[.failed] != nil }.keys.sorted()
-        let explained = Set(
-            Dictionary(grouping: failing) { jobs[$0]?.name?.tenant }.values.flatMap {
-                $0.prefix(explainedJobs)
-            }
+        let explained = explainedJobs(among: jobs)
+        var hindrances = HindranceSight(
+            store: host.store,
+            replica: host.replica,
+            editor: editor,
+            members: host.members
         )
         var troubles: [ObjectKey: Self] = [:]
         for (uid, timers) in jobs {
@@ -121,6 +129,7 @@ extension TimerTrouble {
                 retried: retried[uid],
                 failure: explained.contains(uid)
                     ? try await host.store.timerFailure(of: uid, at: census.clock) : nil,
+                wait: isBehind ? await hindrances.wait(ofTimersOf: key, at: nil) : nil,
                 pacedUntil: paced,
                 lateness: lateness,
                 at: census.clock

@@ -3,12 +3,20 @@
 package import Vocabulary
 
 extension PolicySpec {
-    /// The kinds that it names, and does not hear of for timers.
-    package var kindsWithoutTimers: [Incident.Kind] {
+    /// The settings that have no effect on timers, as they are written.
+    package var settingsWithoutTimers: [String] {
         // These come as one incident for all timers of a job.
         let merged: [Incident.Kind] = [.lost, .notStarted, .late, .noNode]
         let hearsMerged = kinds.contains { $0 == .timers || $0 == Incident.Kind.timers.impliedBy }
-        return kinds.filter { !$0.isTrouble || merged.contains($0) && !hearsMerged }
+        var settings = kinds.filter { !$0.isTrouble || merged.contains($0) && !hearsMerged }.map {
+            "when: \($0.rawValue)"
+        }
+        if hearsMerged, failuresInARow > 1 { settings.append("after") }
+        // The second of these is that of the first channel's policy, which nobody has chosen.
+        if hearsMerged, ![Self.blank.lateBy, Incident.lateness].contains(lateBy) {
+            settings.append("late_by")
+        }
+        return settings
     }
 
     /// Whether the job `name` has timers, and is among those that it is for.

@@ -51,7 +51,7 @@ package final class WarningReasons: Catalogue {
     package let policyMissesTimers = Sentence<String, String>(
         "policy-misses-timers",
         """
-        "when: {kinds}" does not apply to timers, such as those of {job}; "when: timers" reports \
+        "{settings}" does not apply to timers, such as those of {job}; "when: timers" reports \
         those that fail or are late
         """
     )

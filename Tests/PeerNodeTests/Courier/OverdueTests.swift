@@ -91,7 +91,7 @@ import Vocabulary
         }
     }
 
-    @Test func `each further check that fails is a new alert`() {
+    @Test func `each further check that fails is a new alert, also after an acknowledgement`() {
         let rounds: [[FindingView.Check]] = [
             [.ports], [.ports, .certificate], [.certificate], [.ports], [],
         ]
@@ -100,6 +100,12 @@ import Vocabulary
                 FailedCheck(of: NodeName("n2"), check: $0, reason: .relaying($0.rawValue))
             }
             office.pass(seconds: 70)
+            guard office.silences.isEmpty, let incident = office.incidents.first else { continue }
+            var acknowledgement = Silence(incident: incident.id)
+            acknowledgement.tenant = incident.topic.tenant
+            acknowledgement.since = office.now.advanced(by: .seconds(-1))
+            acknowledgement.until = .endOfTime
+            office.silences = [acknowledgement]
         }
         #expect(told == [.checkFailed, .checkFailed, nil])
     }

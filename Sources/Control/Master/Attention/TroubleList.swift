@@ -89,6 +89,7 @@ struct TroubleList {
                 in: census,
                 of: tenant,
                 on: master,
+                editor: master.editor,
                 lateness: master.settings.timings.overdueWork
             )
         } catch {

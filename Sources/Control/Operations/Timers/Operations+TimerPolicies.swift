@@ -20,8 +20,8 @@ extension Operations {
         for (index, manifest) in zip(steps.indices, manifests)
         where steps[index].edit?.key.kind == .policy {
             let policy = PolicySpec(lenient: manifest["spec"] ?? .null)
-            let kinds = policy.kindsWithoutTimers.map(\.rawValue).joined(separator: ", ")
-            guard !kinds.isEmpty else { continue }
+            let settings = policy.settingsWithoutTimers.joined(separator: ", ")
+            guard !settings.isEmpty else { continue }
             let edits = steps.compactMap(\.edit).filter { $0.key.kind == .job }
             let edited = Set(edits.map(\.key.name))
             let brought = edits.first { edit in
@@ -31,7 +31,7 @@ extension Operations {
                 !edited.contains($0) && policy.coversTimers(of: $0, $1)
             }
             guard let job = brought?.key ?? stored.jobs.first?.record.key else { continue }
-            steps[index].warnings.append(Reasons.warnings.policyMissesTimers(kinds, job.name))
+            steps[index].warnings.append(Reasons.warnings.policyMissesTimers(settings, job.name))
         }
     }
 }

@@ -125,7 +125,11 @@ package struct AlertMachine: Sendable {
             known.facts = incident.facts
             known.codedReason = incident.codedReason
             // An incident of 0.3.0 does not say which causes it was sent for.
-            if !new.isEmpty, !known.causes.isEmpty { known.progress = [:] }
+            if !new.isEmpty, !known.causes.isEmpty {
+                known.progress = [:]
+                known.lastCauseAt = now
+                known.isAcknowledged = false
+            }
             known.causes += new
         }
         if !new.isEmpty {

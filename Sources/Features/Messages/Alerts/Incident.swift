@@ -69,6 +69,8 @@ package struct Incident: Equatable, Sendable {
     var codedReason: Value?
     /// The causes that it has had, each of which was worth an alert.
     var causes: [String] = []
+    /// When it last got a further cause, which no earlier acknowledgement covers.
+    var lastCauseAt: Instant?
     package var labels: [String] = []
     /// How often it has occurred in a row.
     package var count = 1
@@ -222,6 +224,7 @@ extension Incident: Document {
         Field("failures", \.failures, .map(of: .anyInteger, count: .max), help: "By schedule."),
         Field("coded", \.codedReason, .data, help: "Its reason, with code and values."),
         Field("causes", \.causes, .anyTexts, help: "Those that it has had."),
+        Field("last_cause", \.lastCauseAt, .instant, help: "When it last got a further one."),
         Field("recalls", \.recalls, .anyInteger, help: "How often it was told again."),
         Field("acknowledged", \.isAcknowledged, .flag, help: "Whether tools were told so."),
     ]

@@ -117,9 +117,9 @@ package final class IncidentReasons: Catalogue {
         of it by this job
         """
     )
-    package let timersLate = Sentence<Instant>(
+    package let timersLate = Sentence<Instant, String?>(
         "timers-late",
-        "timers are due since {since}, and have not started"
+        "timers are due since {since}, and have not started[[ ({wait})]]"
     )
 }
 

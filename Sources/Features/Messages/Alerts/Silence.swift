@@ -29,6 +29,7 @@ package struct Silence: Equatable, Sendable {
             return false
         }
         if subject.map(incident.topic.subject.fits) == true { return true }
+        if let since, since < incident.lastCauseAt ?? since { return false }
         // Every outage of all nodes has the same id, on which masters agree without a store.
         if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {
             return true
