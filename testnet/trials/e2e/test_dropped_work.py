@@ -31,6 +31,7 @@ def test_a_restore_lists_what_it_has_dropped(tmp_path: Path) -> None:
         tenant.rota("cluster", "backup", backup)
     with Cluster() as tenant.cluster:
         tenant.rota("cluster", "restore", backup)
+        assert "a restore has dropped" in tenant.rota("status", codes=tuple(ANY_EXIT))
         for words in "the waiting starts of second", "at which ticking came due", "the open incidents of failing":
             await_status(tenant, words)
         assert "nothing was due" not in tenant.rota("why", "second", "--at", time, codes=tuple(ANY_EXIT))

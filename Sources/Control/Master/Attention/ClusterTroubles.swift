@@ -34,6 +34,12 @@ struct ClusterTroubles {
             let view = AttentionView(.restore, restore.reason, hint: restore.hint)
             entries.append(entry(.restore, "restore", view))
         }
+        for (owner, reason) in try await master.operations.droppedWork()
+        where tenant ?? owner == owner {
+            let subject = DroppedWork.topic(in: owner).subject
+            let view = AttentionView(.restore, reason, hint: "rota incident ack \(subject)")
+            entries.append(entry(.restore, subject, view, of: owner))
+        }
         // That there is no courier without a node goes without saying.
         for trouble in try await master.courierTroubles(of: tenant)
         where trouble.tenant != nil || master.nodeWatch.trouble == nil {

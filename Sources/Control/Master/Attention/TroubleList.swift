@@ -267,7 +267,6 @@ extension Incident {
             return topic.kind == .approval ? "rota run show \(run)" : "rota run logs \(run)"
         case .app: return "rota worker list"
         case .channel: return "rota channel test \(topic.subject)"
-        case .cluster where topic.kind == .restore: return "rota incident ack \(topic.subject)"
         case .member, .cluster: return "rota doctor"
         }
     }

@@ -25,11 +25,13 @@ package struct DroppedWork: Document {
     package static let table = FieldTable<Self>([
         Field("tenant", \.tenant, .anyText, help: "Whose jobs they are.").demanded,
         Field("kind", \.kind, .word, help: "What they have lost.").demanded,
+        Field("since", \.since, .instant, help: "From when scheduled times were lost."),
         Field("jobs", \.jobs, .anyTexts, help: "The first by name; one more than are shown."),
     ])
 
     fileprivate var tenant = ""
     private var kind = Kind.waitingStarts
+    private var since = Instant.epoch
     private var jobs: [String] = []
 
     /// The topic of the incident that lists all that `tenant` has lost.
@@ -47,6 +49,7 @@ package struct DroppedWork: Document {
     static func entries(
         _ kind: Kind,
         of jobs: [ObjectKey],
+        since: Instant = .epoch,
         addedTo ledger: Ledger
     ) async throws(Problem) -> [LedgerEntry] {
         var entries: [LedgerEntry] = []
@@ -56,6 +59,7 @@ package struct DroppedWork: Document {
             var work = Self()
             work.tenant = tenant
             work.kind = kind
+            work.since = Instant(unixSeconds: since.unixSeconds)
             work.jobs = Array(Set(former + own.map(\.name)).sorted().prefix(nameLimit + 1))
             entries.append(LedgerEntry(key: key, value: JSON.bytes(work.written)))
         }
@@ -68,7 +72,7 @@ package struct DroppedWork: Document {
             + (jobs.count > Self.nameLimit ? ", …" : "")
         return switch kind {
         case .waitingStarts: Reasons.overdue.droppedStarts(names)
-        case .scheduledTimes: Reasons.overdue.droppedTimes(names)
+        case .scheduledTimes: Reasons.overdue.droppedTimes(names, since)
         case .incidents: Reasons.overdue.droppedIncidents(names)
         }
     }

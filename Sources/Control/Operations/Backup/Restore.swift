@@ -156,12 +156,12 @@ package struct Restore: Sendable {
         } catch {
             throw error.naming(largestOf: objects.map { Piece($0) })
         }
-        try await noteMissedTimes(of: objects)
+        try await noteMissedTimes(of: objects, since: backup.madeAt)
         return taken
     }
 
     /// Lists the jobs that have come due since they were saved; their calendars must be restored.
-    private func noteMissedTimes(of objects: [SavedObject]) async throws(Problem) {
+    private func noteMissedTimes(of objects: [SavedObject], since: Instant) async throws(Problem) {
         guard objects.contains(where: { $0.record.key.kind == .job }) else { return }
         _ = await operations.tailer.catchUp()
         let schedules = JobSchedules(
@@ -179,7 +179,12 @@ package struct Restore: Sendable {
         }
         guard !missed.isEmpty else { return }
         try await add(
-            DroppedWork.entries(.scheduledTimes, of: missed, addedTo: Ledger(operations.store))
+            DroppedWork.entries(
+                .scheduledTimes,
+                of: missed,
+                since: since,
+                addedTo: Ledger(operations.store)
+            )
         )
     }
 

@@ -60,12 +60,12 @@ package final class OverdueReasons: Catalogue {
     )
     package let droppedByRestore = Sentence<[Reason]>(
         "dropped-by-restore",
-        "a restore has dropped {what/; }. See rota why JOB, and start what is still needed"
+        "a restore has dropped {what/; }. Start what is still needed before you clear this"
     )
     package let droppedStarts = Sentence<String>("dropped-starts", "the waiting starts of {jobs}")
-    package let droppedTimes = Sentence<String>(
+    package let droppedTimes = Sentence<String, Instant>(
         "dropped-times",
-        "the times since the backup at which {jobs} came due"
+        "the times at which {jobs} came due (rota job backfill JOB --from {since} --again)"
     )
     package let droppedIncidents = Sentence<String>(
         "dropped-incidents",
