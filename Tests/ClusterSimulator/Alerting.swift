@@ -53,7 +53,7 @@ final class Alerting {
         }
         let kinds = Value.of(Incident.Kind.standard.map(\.rawValue))
         let escalation: Value = [["after": "15m", "channel": "phone"]]
-        // The judge asks for waits of minutes, which its policies do not call late.
+        // Under a judge, `late_by` is that of the first channel's policy.
         let policy: Value =
             world.judge == nil ? ["when": kinds] : ["when": kinds, "late_by": "15m"]
         add(.policy, "tools", policy.with(["channel": .string(Self.hook), "escalate": escalation]))
