@@ -5,6 +5,8 @@ The judge knows only what it has ordered, and which files the tasks have written
 
 import json
 import re
+import subprocess
+import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -14,7 +16,8 @@ from pathlib import Path
 import pytest
 import requests
 
-from cluster import ROOT, Cluster, eventually
+from cluster import ROOT, Cluster, eventually, free_port
+from recorded_kubernetes import Kubernetes
 from troubles import ANY_EXIT, PATIENCE_SECONDS, first_tenant
 from watched import Document, Tenant
 
@@ -100,6 +103,35 @@ class Judge:
         (self.folder / "scheduled").unlink(missing_ok=True)
         self.owed = ["scheduled"] + [name for name, is_accepted in zip(orders, accepted) if is_accepted]
 
+    def order_recovery(self) -> None:
+        """Adds what is needed more rarely: a takeover, restarts, a catch-up, and the loops of optional features."""
+        tenant, cluster = self.tenant, self.tenant.cluster
+        done = f"touch {self.folder}/$ROTA_JOB"
+        repeated = f"if test $ROTA_ATTEMPT -gt 1; then {done}; else {done}.began; sleep 900; fi"
+        tenant.add(repeated={"shell": repeated, "node_loss": "retry(3)"})
+        tenant.add(caught_up={"shell": done, "schedule": f"@at {in_seconds(8)}"})
+        tenant.rota("window", "add", "caught_up", "--for", "10s", "--catch-up")
+        tenant.start("repeated")
+        eventually((self.folder / "repeated.began").exists)
+        self.owed += ["repeated", "caught_up"]
+        (rule := cluster.folder / "host.rule").write_text(Kubernetes(cluster.folder).rule)
+        cluster.add_flags("n2", "--compat", "ping", "--host-rule", rule)
+        cluster.add_flags("n1", "--otlp-endpoint", f"http://127.0.0.1:{free_port()}")
+        # The second node's runner lives on, so that it resumes its session.
+        subprocess.run(["pkill", "-KILL", "--full", "--", f"{cluster.folder}/n1"], check=True)
+        (cluster.folder / "n1/session").unlink()
+        for node in "n1", "n2":
+            cluster.testnet("kill", node, may_fail=True)
+            # Under the fault, it may not get ready.
+            threading.Thread(target=cluster.testnet, args=("start", node), kwargs={"may_fail": True}).start()
+
+    def await_verdict(self, case: str, since: float) -> None:
+        patiently(
+            lambda: not self.undone() or self.alerts() and not self.is_called_well(),
+            lambda: f"undone {self.undone()}, alerts {self.alerts()}, called well: {self.is_called_well()}",
+        )
+        print(f"{case} after {time.monotonic() - since:.0f} s: {len(self.owed)} owed, undone {self.undone()}, alerts {self.alerts()}")
+
     def is_accepted(self, method: str, path: str, body: Document) -> bool:
         cluster = self.tenant.cluster
         try:
@@ -135,12 +167,14 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path) -> No
         (unreached := faults / f"{activity}.unreached").touch()
         ordered = time.monotonic()
         judge.order()
-        patiently(
-            lambda: not judge.undone() or judge.alerts() and not judge.is_called_well(),
-            lambda: f"undone {judge.undone()}, alerts {judge.alerts()}, called well: {judge.is_called_well()}",
-        )
-        seconds = time.monotonic() - ordered
-        print(f"{activity} {fault} after {seconds:.0f} s: {len(judge.owed)} owed, undone {judge.undone()}, alerts {judge.alerts()}")
+        judge.await_verdict(f"{activity} {fault}", ordered)
+        if unreached.exists():
+            ordered = time.monotonic()
+            judge.order_recovery()
+            judge.await_verdict(f"{activity} {fault}, in a recovery,", ordered)
+        # Without HTTPS there is no certificate to renew.
+        if activity in loops() and activity != "certificates":
+            eventually(lambda: not unreached.exists(), what="the loop meets its fault")
         if unreached.exists():
             print(f"{activity} {fault}: the work has not needed it")
         elif activity in loops() and not (fault == "hang" and loops()[activity]):
