@@ -295,7 +295,9 @@ extension AlertMachine {
         )
         for (name, failures) in failing where known[name]?.state != .failed {
             var seen: Set<String> = []
-            let reasons = failures.filter {
+            // Of a member that has stopped, it only counts that it is back and cannot be reached.
+            let current = known[name]?.state == .left ? failures.filter(\.isOfPorts) : failures
+            let reasons = current.filter {
                 !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.name).inserted
             }.map(\.reason)
             guard !reasons.isEmpty else { continue }

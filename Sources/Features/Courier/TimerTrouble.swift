@@ -70,7 +70,8 @@ package struct TimerTrouble: Equatable, Sendable {
         reason = reasons.dropFirst().reduce(first) { Reasons.general.withNote($0, $1) }
         causes =
             reasons.map(\.code)
-            + (failure.map { ["\($0.state.rawValue) \($0.exit?.description ?? "")"] } ?? [])
+            + (failure.map { [$0.exit?.description ?? $0.ending.reason?.code ?? $0.state.rawValue] }
+                ?? [])
         since = found.first { $0.reason != nil }?.since ?? now
     }
 }

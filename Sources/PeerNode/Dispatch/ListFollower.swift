@@ -54,7 +54,9 @@ package struct ListFollower: Sendable {
         var cursor: FeedCursor?
         await monitor.loop("job-list", every: .zero) {
             if let current = cursor {
-                if try await !follow(current) { cursor = nil }
+                // One that has thrown would only repeat its error.
+                cursor = nil
+                if try await follow(current) { cursor = current }
                 return
             }
             let start = try await loader.load()

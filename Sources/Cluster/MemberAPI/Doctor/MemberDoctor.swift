@@ -74,6 +74,8 @@ package struct MemberDoctor: Sendable {
 
     /// Reports the one loop that cannot report itself.
     private func watchSelfCheck() async {
+        // Under a name of its own, so that the last report of the self-check stays.
+        let reporter = NodeName("\(settings.name)/watch")
         var rounds = 0
         await monitor.loop("self-check-watch", every: settings.timings.selfCheck) {
             let isBroken = monitor.faults[.loop("self-check")] != nil
@@ -83,7 +85,7 @@ package struct MemberDoctor: Sendable {
             let findings = isBroken && former > 0 ? monitor.findings : []
             try await store.report(
                 findings.compactMap { $0.failure(foundBy: settings.name) },
-                by: settings.name,
+                by: reporter,
                 at: SystemClock.wall
             )
             rounds = isBroken ? former + 1 : 0

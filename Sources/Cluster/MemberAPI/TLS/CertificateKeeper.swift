@@ -94,7 +94,10 @@ package final class CertificateKeeper: CertificateSource {
                     // Gossip needs a moment to find a master: try again soon, and complain later.
                     failures += 1
                     pause = min(pause, .milliseconds(100) * failures)
-                    if failures >= 10 { throw error }
+                    // The doctor's check of the certificate says when this becomes a problem.
+                    if failures % 360 == 10 {
+                        log.warning("certificate.not-renewed", ["why": "\(error)"])
+                    }
                 }
             }
             if let life = certificate?.life, life > .zero { pause = min(pause, life / 12) }

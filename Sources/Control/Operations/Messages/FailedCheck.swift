@@ -26,6 +26,8 @@ package struct FailedCheck: Equatable, Sendable {
     /// Its name in `rota doctor`.
     package var name: String { check.rawValue }
 
+    package var isOfPorts: Bool { check == .ports }
+
     /// Whether it also fails for a problem that the member's gossip flags tell.
     package var mayBeGossiped: Bool {
         ![.certificate, .settings, .tzdata, .ports, .courier].contains(check)
