@@ -970,7 +970,7 @@ export default {
   'overdue-pod': '运行 {run} 的 Pod 卡在机器 {machine} 上；请查看 rota why {job}',
   'dropped-by-restore': '恢复备份时丢弃了：{what/；}。请先启动仍然需要的运行，再确认此项',
   'dropped-starts': '{jobs} 等待中的启动',
-  'dropped-times': '{jobs} 自 {since} 以来到期的计划时间（rota job backfill JOB --from {since} --again）',
+  'dropped-times': '{jobs} 自 {since} 以来到期的计划时间（rota job backfill JOB --from {since} --to {until} --again）',
   'dropped-incidents': '{jobs} 未结束的事件',
   'overdue-ping': '它的 Ping 没有到达，且没有成员记录这一点；需要有成员设置 compat: ping',
   'timer-retried': '定时器正在重试；最早的 {key} 自 {since} 起已到期[[：{why}]]',

@@ -26,12 +26,14 @@ package struct DroppedWork: Document {
         Field("tenant", \.tenant, .anyText, help: "Whose jobs they are.").demanded,
         Field("kind", \.kind, .word, help: "What they have lost.").demanded,
         Field("since", \.since, .instant, help: "From when scheduled times were lost."),
+        Field("until", \.until, .instant, help: "Up to when no restored job has run."),
         Field("jobs", \.jobs, .anyTexts, help: "The first by name; one more than are shown."),
     ])
 
     fileprivate var tenant = ""
     private var kind = Kind.waitingStarts
     private var since = Instant.epoch
+    private var until = Instant.epoch
     private var jobs: [String] = []
 
     /// The topic of the incident that lists all that `tenant` has lost.
@@ -50,17 +52,20 @@ package struct DroppedWork: Document {
         _ kind: Kind,
         of jobs: [ObjectKey],
         since: Instant = .epoch,
+        until: Instant = .epoch,
         addedTo ledger: Ledger
     ) async throws(Problem) -> [LedgerEntry] {
         var entries: [LedgerEntry] = []
         for (tenant, own) in Dictionary(grouping: jobs, by: \.tenant) {
             let key = kind.key(in: tenant)
-            let former = try await ledger.value(key).flatMap { Self(whole: $0) }?.jobs ?? []
+            let former = try await ledger.value(key).flatMap { Self(whole: $0) } ?? blank
             var work = Self()
             work.tenant = tenant
             work.kind = kind
-            work.since = Instant(unixSeconds: since.unixSeconds)
-            work.jobs = Array(Set(former + own.map(\.name)).sorted().prefix(nameLimit + 1))
+            work.since = since
+            // The jobs of earlier pages have been running since their page was restored.
+            work.until = former.since == since ? former.until : until
+            work.jobs = Array(Set(former.jobs + own.map(\.name)).sorted().prefix(nameLimit + 1))
             entries.append(LedgerEntry(key: key, value: JSON.bytes(work.written)))
         }
         return entries
@@ -72,7 +77,7 @@ package struct DroppedWork: Document {
             + (jobs.count > Self.nameLimit ? ", …" : "")
         return switch kind {
         case .waitingStarts: Reasons.overdue.droppedStarts(names)
-        case .scheduledTimes: Reasons.overdue.droppedTimes(names, since)
+        case .scheduledTimes: Reasons.overdue.droppedTimes(names, since, until)
         case .incidents: Reasons.overdue.droppedIncidents(names)
         }
     }

@@ -148,6 +148,7 @@ package struct Restore: Sendable {
             let job = record.key.kind == .job ? JobDocument.salvage(record.body)?.job : nil
             edits.append(object.edit(from: backup, gate: job.map { JobGate($0) }))
         }
+        let now = operations.clock.now
         // Unchecked: a job that nobody could read in the old cluster must not keep the others out.
         do throws(Problem) {
             if !edits.isEmpty {
@@ -156,12 +157,16 @@ package struct Restore: Sendable {
         } catch {
             throw error.naming(largestOf: objects.map { Piece($0) })
         }
-        try await noteMissedTimes(of: objects, since: backup.madeAt)
+        try await noteMissedTimes(of: objects, since: backup.madeAt, until: now)
         return taken
     }
 
     /// Lists the jobs that have come due since they were saved; their calendars must be restored.
-    private func noteMissedTimes(of objects: [SavedObject], since: Instant) async throws(Problem) {
+    private func noteMissedTimes(
+        of objects: [SavedObject],
+        since: Instant,
+        until: Instant
+    ) async throws(Problem) {
         guard objects.contains(where: { $0.record.key.kind == .job }) else { return }
         _ = await operations.tailer.catchUp()
         let schedules = JobSchedules(
@@ -183,6 +188,7 @@ package struct Restore: Sendable {
                 .scheduledTimes,
                 of: missed,
                 since: since,
+                until: until,
                 addedTo: Ledger(operations.store)
             )
         )

@@ -63,9 +63,12 @@ package final class OverdueReasons: Catalogue {
         "a restore has dropped {what/; }. Start what is still needed before you clear this"
     )
     package let droppedStarts = Sentence<String>("dropped-starts", "the waiting starts of {jobs}")
-    package let droppedTimes = Sentence<String, Instant>(
+    package let droppedTimes = Sentence<String, Instant, Instant>(
         "dropped-times",
-        "the times at which {jobs} came due (rota job backfill JOB --from {since} --again)"
+        """
+        the times at which {jobs} came due (rota job backfill JOB --from {since} --to {until} \
+        --again)
+        """
     )
     package let droppedIncidents = Sentence<String>(
         "dropped-incidents",
