@@ -55,14 +55,14 @@ package struct TimerTrouble: Equatable, Sendable {
         let found: [(reason: Reason?, since: Instant?)] = [
             (
                 timers.counts[.failed].map {
-                    words.timersFailed($0, failure?.ending.reason?.text.cut(to: 200))
+                    Reasons.overdue.timersFailed($0, failure?.ending.reason?.cut(to: 300))
                 },
                 timers.oldest[.failed]
             ),
             (expired.map { words.timersExpired($0) }, timers.oldest[.expired]),
             (failing == nil ? nil : retried?.retryReason, failing),
             (stranded.map { Reasons.overdue.timersStranded($0) }, stranded),
-            (late.map { words.timersLate($0, wait?.text.cut(to: 200)) }, late),
+            (late.map { Reasons.overdue.timersLate($0, wait) }, late),
             (full.map { words.timersFull($0, timers.total) }, nil),
         ]
         let reasons = found.compactMap(\.reason)

@@ -102,10 +102,6 @@ package final class IncidentReasons: Catalogue {
         "store-refuses-writes",
         "{member} cannot write to it, and starts no run: {error}"
     )
-    package let timersFailed = Sentence<Int, String?>(
-        "timers-failed",
-        "timers that have failed: {count}[[ (for example: {why})]]"
-    )
     package let timersExpired = Sentence<Int>(
         "timers-expired",
         "timers that have expired without a start: {count}"
@@ -116,10 +112,6 @@ package final class IncidentReasons: Catalogue {
         new timers and webhooks are refused: the tenant's quota timers={limit} is used up, {count} \
         of it by this job
         """
-    )
-    package let timersLate = Sentence<Instant, String?>(
-        "timers-late",
-        "timers are due since {since}, and have not started[[ ({wait})]]"
     )
 }
 

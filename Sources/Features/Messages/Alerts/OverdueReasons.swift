@@ -47,6 +47,14 @@ package final class OverdueReasons: Catalogue {
         "overdue-given-back",
         "nodes keep giving it back[[ ({why})]]"
     )
+    package let timersFailed = Sentence<Int, Reason?>(
+        "timers-failed",
+        "timers that have failed: {count}[[ (for example: {why})]]"
+    )
+    package let timersLate = Sentence<Instant, Reason?>(
+        "timers-late",
+        "timers are due since {since}, and have not started[[ ({wait})]]"
+    )
     package let timerRetried = Sentence<String, Instant, Reason?>(
         "timer-retried",
         "timers are being retried; the oldest, {key}, has been due since {since}[[: {why}]]"
