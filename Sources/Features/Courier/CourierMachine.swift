@@ -192,6 +192,7 @@ package struct CourierMachine {
 
     private mutating func hear(_ office: Office, at now: Moment) {
         hasRead()
+        health.saw(office)
         guard !isStopping, candidacy.takes(office, at: now.monotonic, wall: now.wall) else {
             isBeatDue = candidacy.isVacant
             restsUntil = now.monotonic.advanced(by: Self.retryPause)

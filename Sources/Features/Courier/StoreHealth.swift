@@ -12,16 +12,22 @@ struct StoreHealth {
 
     private var unread: Int?
     private var unwritten: Int?
+    /// For how many beats no node has had a session, so that none can be the courier.
+    private var sessionless: Int?
     private var refusal: String?
 
     mutating func beat() {
         unread = unread.map { $0 + 1 }
         unwritten = unwritten.map { $0 + 1 }
+        sessionless = sessionless.map { $0 + 1 }
     }
 
     mutating func reads() { unread = unread ?? 0 }
     mutating func writes() { unwritten = unwritten ?? 0 }
     mutating func hasRead() { unread = nil }
+    mutating func saw(_ office: Office) {
+        sessionless = office.living.isEmpty ? sessionless ?? 0 : nil
+    }
     mutating func hasRefused(_ error: String) { refusal = error }
     /// This node has written, or another.
     mutating func hasWritten() { self = Self() }
@@ -30,6 +36,9 @@ struct StoreHealth {
 
     func trouble(of node: NodeName) -> Reason? {
         guard isReadable else { return Reasons.incidents.storeAway(node) }
+        if sessionless ?? 0 >= Self.patience * 2 {
+            return Reasons.incidents.storeRefusesWrites(node, "no node can open a session")
+        }
         guard unwritten ?? 0 >= Self.patience else { return nil }
         return refusal.map { Reasons.incidents.storeRefusesWrites(node, $0) }
             ?? Reasons.incidents.storeAway(node)

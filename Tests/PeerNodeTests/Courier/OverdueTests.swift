@@ -143,4 +143,15 @@ import Vocabulary
             )
         }
     }
+
+    @Test func `is put down to the store once no node has had a session for a while`() {
+        var health = StoreHealth()
+        let rounds: [Set<String>] = [[], ["n2"], [], [], ["n2"]]
+        let isTroubled = rounds.map { living in
+            health.saw(Office(record: nil, living: living))
+            for _ in 1...8 { health.beat() }
+            return health.trouble(of: NodeName("n1")) != nil
+        }
+        #expect(isTroubled == [false, false, false, true, false])
+    }
 }

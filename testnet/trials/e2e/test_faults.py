@@ -152,8 +152,8 @@ class Judge:
         return "attention" in status and all((*item["troubles"], item["job"]) == EXPECTED for item in status["attention"])
 
 
-def patiently(condition: Callable[[], object], describe: Callable[[], object]) -> None:
-    deadline = time.monotonic() + PATIENCE_SECONDS
+def patiently(condition: Callable[[], object], describe: Callable[[], object], seconds: int = PATIENCE_SECONDS) -> None:
+    deadline = time.monotonic() + seconds
     while not condition():
         assert time.monotonic() < deadline, describe()
         time.sleep(1)
@@ -183,7 +183,9 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path) -> No
         if activity == CLAIM:
             patiently(lambda: {("overdue", "first"), ("overdue", "scheduled")} <= set(tenant.told()), tenant.told)
         (faults / f"{activity}.{fault}").unlink()
-        patiently(lambda: not judge.undone() and judge.is_called_well(), lambda: f"{judge.undone()} {tenant.rota('status')}")
+        patiently(lambda: not judge.undone(), judge.undone)
+        # A problem that has come twice stays listed until its job has been well for five minutes.
+        patiently(judge.is_called_well, lambda: tenant.rota("status"), PATIENCE_SECONDS + 300)
 
 
 def test_waiting_that_was_asked_for_is_no_problem(faults: Path) -> None:
