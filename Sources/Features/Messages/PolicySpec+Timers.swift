@@ -1,6 +1,7 @@
 // What a policy asks for in vain where timers start the runs.
 
 package import Vocabulary
+internal import Fields
 
 extension PolicySpec {
     /// The settings that have no effect on timers, as they are written.
@@ -11,10 +12,10 @@ extension PolicySpec {
         var settings = kinds.filter { !$0.isTrouble || merged.contains($0) && !hearsMerged }.map {
             "when: \($0.rawValue)"
         }
-        if hearsMerged, failuresInARow > 1 { settings.append("after") }
+        if hearsMerged, failuresInARow > 1 { settings.append(Self.name(of: \.failuresInARow)) }
         // The second of these is that of the first channel's policy, which nobody has chosen.
         if hearsMerged, ![Self.blank.lateBy, Incident.lateness].contains(lateBy) {
-            settings.append("late_by")
+            settings.append(Self.name(of: \.lateBy))
         }
         return settings
     }
