@@ -34,6 +34,13 @@ import Vocabulary
         #expect(store.unreadableEntries?.keys == keys)
     }
 
+    @Test func `is found among backfills`() async throws {
+        let key = LedgerKind.backfill.prefix + "acme 1/1"
+        try await store.post([.put(key, [1])])
+        #expect(try await store.backfills(in: "acme").isEmpty)
+        #expect(store.unreadableEntries?.keys == [key])
+    }
+
     @Test func `fails a check, except during an upgrade`() {
         #expect(Finding.unreadableEntries(0, releases: ["1"]).isEmpty)
         #expect(Finding.unreadableEntries(1, releases: ["1"]).map(\.status) == [.fail])

@@ -32,6 +32,8 @@ package struct JobSight: Sendable {
     var cursor: Instant?
     /// Whether it is owed a failed run for a ping that has not come.
     var isPingMissing = false
+    /// When that can next be the case.
+    var pingDeadline: Instant?
     package var timers: TimerTrouble?
 
     /// A job that cannot be read.
@@ -73,6 +75,13 @@ package struct JobSight: Sendable {
         overdue = first(free.filter { !$0.cause.waitsItsTurn })
         isMissed =
             !isPaused && unclaimed.map { $0.advanced(by: job.spec.startDeadline) < now } == true
+    }
+
+    /// The times at which it has to be checked again.
+    var upcomingTimes: [UpcomingTimes.Entry] {
+        [(unclaimed, true), (pingDeadline, false)].compactMap { time, isScheduled in
+            time.map { .init(job: key, uid: uid, time: $0, isScheduled: isScheduled) }
+        }
     }
 
     /// Finds out whether any of `members` may run it.

@@ -64,6 +64,7 @@ actor Lookout {
         var news = News(rules: try await rules.current())
         news.post = post
         if let events {
+            round.note(events.flatMap(\.events))
             news.batches = try await facts.batches(of: events, watching: look.watched, news.rules)
         } else {
             let batch = try await bridge(look)
@@ -71,7 +72,7 @@ actor Lookout {
             // The first courier has no place, and a new epoch is a person's act.
             news.hasLostEvents = look.place.position?.epoch == batch.place.position?.epoch
         }
-        if !news.rules.policies.isEmpty {
+        if !news.rules.policies.isEmpty || look.awaitsAcknowledgement {
             news.silences = try await MessageLog(host.store).silences(at: SystemClock.wall)
         }
         if let incidents = look.patrolled {

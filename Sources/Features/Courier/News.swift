@@ -23,6 +23,8 @@ package struct Look: Sendable {
     package let watched: Set<ObjectKey>
     /// In a round with a patrol: the incidents whose subjects are looked at.
     package let patrolled: [Incident]?
+    /// Whether an acknowledgement ends an incident, so that silences matter without any policy.
+    var awaitsAcknowledgement = false
 }
 
 /// The answer to a ``Look``.

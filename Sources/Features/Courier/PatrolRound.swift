@@ -19,6 +19,8 @@ struct PatrolRound: Sendable {
     private static let readLimit = 4
     /// So many pages of jobs that have come due are checked in one patrol.
     private static let cursorPages = 20
+    /// So many open runs are read in one patrol at most.
+    private static let runLimit = 5_000
     /// An upgrade and a restore bring failures of which no event tells.
     private static let auditPause = Duration.seconds(600)
 
@@ -27,6 +29,8 @@ struct PatrolRound: Sendable {
     private let facts: FactFinder
     private var lastJob: ObjectKey?
     private var lastRun: RunID?
+    /// How many open runs the present round has seen.
+    private var runsInRound = 0
     private var upcoming = UpcomingTimes()
     /// Up to where the edits of the list have been read.
     private var revision: Revision?
@@ -46,6 +50,13 @@ struct PatrolRound: Sendable {
         lastJob = nil
         audit = nil
         revision = nil
+    }
+
+    /// Has the next patrol look at the jobs whose runs were given back without having begun.
+    mutating func note(_ events: [RunEvent]) {
+        for case .ended(let run, _) in events where run.state == .returned {
+            upcoming.markOutdated([run.name])
+        }
     }
 
     mutating func sight(
@@ -91,10 +102,7 @@ struct PatrolRound: Sendable {
         }
         let members = try await host.workingMembers()
         sight.jobs = try await jobs(records, timers: timers, among: members, watching: watched)
-        for job in sight.jobs {
-            guard let time = job.unclaimed else { continue }
-            upcoming.add(.init(job: job.key, uid: job.uid, time: time), after: cutoff)
-        }
+        for entry in sight.jobs.flatMap(\.upcomingTimes) { upcoming.add(entry, after: cutoff) }
         var finder = ObligationFinder(
             host,
             among: members,
@@ -133,7 +141,7 @@ struct PatrolRound: Sendable {
             guard !due.isEmpty else { break }
             let cursors = try await host.store.cursors(of: Array(Set(due.map(\.uid))))
             for entry in due {
-                if cursors[entry.uid] ?? .endOfTime < entry.time {
+                if !entry.isScheduled || cursors[entry.uid] ?? .endOfTime < entry.time {
                     behind.append(entry.job)
                 } else {
                     upcoming.markOutdated([entry.job])
@@ -152,13 +160,16 @@ struct PatrolRound: Sendable {
     }
 
     /// The next page of open runs, and those of `others` that are still open.
+    ///
+    /// Pages grow during a round, so that many open runs make it only a little longer.
     private mutating func nextRuns(with others: [RunID]) async throws(StoreError) -> [RunRecord] {
         var filter = RunFilter()
         filter.states = [.open]
         filter.before = lastRun
-        filter.limit = Patrol.page
+        filter.limit = min(Self.runLimit, max(Patrol.page, runsInRound))
         var runs = try await host.store.runs(filter)
-        lastRun = runs.count == Patrol.page ? runs.last?.id : nil
+        lastRun = runs.count == filter.limit ? runs.last?.id : nil
+        runsInRound = lastRun == nil ? 0 : runsInRound + runs.count
         for id in Set(others).subtracting(runs.map(\.id)) {
             if let run = try await host.store.anyRun(id), run.state.isOpen { runs.append(run) }
         }
@@ -298,6 +309,12 @@ struct PatrolRound: Sendable {
                 job,
                 zones: host.zones,
                 by: now
+            )
+            sight.pingDeadline = try await host.store.pingDeadline(
+                of: record.uid,
+                job,
+                zones: host.zones,
+                at: now
             )
             sight.timers = timers[record.key]
             if sight.due != nil || watched.contains(record.key) { sight.place(among: members) }

@@ -64,7 +64,8 @@ struct Shift {
         Look(
             place: place,
             watched: alerts.watched,
-            patrolled: withPatrol ? patrol.turn(among: alerts) : nil
+            patrolled: withPatrol ? patrol.turn(among: alerts) : nil,
+            awaitsAcknowledgement: committer.record.lostEventsAt != nil
         )
     }
 
@@ -78,7 +79,7 @@ struct Shift {
         hasNews = true
         alerts.rules = news.rules
         committer.record.worked = now
-        if news.hasLostEvents { committer.record.lostEventsAt = now }
+        updateEventLoss(by: news, at: now)
         outbox.take(news.post)
         for alert in news.post.unanswered { alerts.unanswered(alert, at: now) }
         committer.pending.add(each: exchange(&outbox.changes, with: []))
@@ -97,6 +98,18 @@ struct Shift {
         collectByTenant(at: now)
     }
 
+    /// A loss of events stays listed until it is acknowledged in the first tenant.
+    private mutating func updateEventLoss(by news: News, at now: Instant) {
+        if news.hasLostEvents { committer.record.lostEventsAt = now }
+        guard let lostAt = committer.record.lostEventsAt,
+            let incident = alerts[.init(.checkFailed, Incident.eventsSubject, in: Tenancy.standard)]
+        else { return }
+        let isAcknowledged = news.silences.contains {
+            $0.incident != nil && lostAt <= $0.since ?? .epoch && $0.covers(incident, at: now)
+        }
+        if isAcknowledged { committer.record.lostEventsAt = nil }
+    }
+
     private mutating func take(patrolOf news: News, _ members: [Member], at now: Instant) {
         guard news.sight != nil || news.patrolError != nil else { return }
         blindPatrols = news.sight == nil ? blindPatrols + 1 : 0
@@ -106,7 +119,7 @@ struct Shift {
             let reason = Reasons.omissions.patrolFails(error.cut(to: 200))
             checks = (checks ?? []) + [.courier(on: NodeName(committer.record.node), reason)]
         }
-        if let loss = committer.record.eventLoss(at: now) {
+        if let loss = committer.record.eventLoss {
             // No member has this name, so the incident outlasts a hand-over and never recovers.
             checks?.append(.courier(on: NodeName(Incident.eventsSubject), loss))
         }

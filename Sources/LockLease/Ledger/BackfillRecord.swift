@@ -83,10 +83,10 @@ package struct BackfillRecord: Equatable, Sendable {
     }
 
     /// The backfills that `entries` are the pieces of, the newest first.
-    fileprivate static func all(in entries: [LedgerEntry]) -> [Self] {
+    fileprivate static func all(in entries: [LedgerEntry], of store: some LeaseStore) -> [Self] {
         let values = Dictionary(entries.map { ($0.key, $0.value) }) { $1 }
         let pieces = entries.filter { !$0.key.hasSuffix(cancellation) }
-            .compactMap { entry in ifValid { try Self(entry.value) } }
+            .compactMap { entry in store.decoded(entry.value, at: entry.key) { try Self($0) } }
         return Dictionary(grouping: pieces, by: \.id).values.compactMap { pieces in
             guard var whole = pieces.min(by: { $0.created < $1.created }) else { return nil }
             whole.starts = pieces.flatMap(\.starts).sorted { $0.instant < $1.instant }
@@ -106,6 +106,6 @@ extension LeaseStore {
         id: String? = nil
     ) async throws(StoreError) -> [BackfillRecord] {
         let entries = try await ledger(under: BackfillRecord.place(id, in: tenant))
-        return await jobNames.applied(to: BackfillRecord.all(in: entries))
+        return await jobNames.applied(to: BackfillRecord.all(in: entries, of: self))
     }
 }

@@ -477,18 +477,10 @@ import Vocabulary
         #expect(office.arrived.count == 1 && codes == [[], ["patrol-fails"]])
     }
 
-    @Test func `lists a loss of unread events for an hour`() {
-        let office = PostOffice(policy: ["when": "failed"])
-        office.hasLostEvents = true
-        office.pass(seconds: 45)
-        #expect(office.incidents.map(\.reason.code) == ["events-lost"])
-        let record = CourierRecord(office.ledger[MessageKeys.courier])
-        #expect(record.eventLoss(at: office.now) != nil)
-        #expect(record.eventLoss(at: office.now.advanced(by: .seconds(3_600))) == nil)
-    }
-
     @Test(arguments: ["a hand-over", "failing patrols"])
-    func `keeps one incident for lost events, which ends without recovery, despite`(what: String) {
+    func `keeps one incident for lost events, until it is acknowledged, despite`(
+        what: String
+    ) throws {
         let office = PostOffice(nodes: 2, policy: ["when": "node-down"])
         office.hasLostEvents = true
         office.pass(seconds: 45)
@@ -498,6 +490,15 @@ import Vocabulary
             office.patrolError = "no such table"
         }
         office.pass(seconds: 3_700)
+        let loss = try #require(office.incidents.first { $0.reason.code == "events-lost" })
+        #expect(loss.closed == nil)
+        var acknowledgement = Silence(incident: loss.id)
+        acknowledgement.tenant = loss.topic.tenant
+        acknowledgement.since = office.now
+        acknowledgement.until = .endOfTime
+        office.silences = [acknowledgement]
+        office.pass(seconds: 70)
+        #expect(CourierRecord(office.ledger[MessageKeys.courier]).eventLoss == nil)
         let told = office.arrived.map(\.message).filter {
             $0.alert?.subject == Incident.eventsSubject
         }

@@ -269,6 +269,7 @@ extension Incident {
             return topic.kind == .approval ? "rota run show \(run)" : "rota run logs \(run)"
         case .app: return "rota worker list"
         case .channel: return "rota channel test \(topic.subject)"
+        case .member where topic.subject == Incident.eventsSubject: return "rota incident ack \(id)"
         case .member, .cluster: return "rota doctor"
         }
     }

@@ -101,6 +101,19 @@ extension LeaseStore {
         PingState(try await Ledger(self).value(PingState.prefix + uid.text))
     }
 
+    /// The earliest time at which a ping of the job can be missing, whatever arrives after `now`.
+    package func pingDeadline(
+        of uid: UID,
+        _ job: Job,
+        zones: ZoneCatalog,
+        at now: Instant
+    ) async throws(Problem) -> Instant? {
+        guard case .ping(let task) = job.spec.task else { return nil }
+        let state = try await pingState(of: uid)
+        let origins = [now, state.started, state.due(task, of: job, zones: zones)]
+        return origins.compactMap { $0?.advanced(by: task.grace) }.filter { $0 >= now }.min()
+    }
+
     /// Whether a ping of the job was missing by `time`, and no run has been started for that.
     package func isPingMissing(
         of uid: UID,

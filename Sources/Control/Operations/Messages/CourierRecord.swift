@@ -122,12 +122,8 @@ package struct CourierRecord: Sendable {
         return stored.with([name(of: \.omissions): .object(omissions)])
     }
 
-    /// That events were lost, for as long as an omission is shown.
-    package func eventLoss(at now: Instant) -> Reason? {
-        lostEventsAt.flatMap {
-            $0.duration(to: now) < Self.omissionTerm ? Reasons.courier.eventsLost($0) : nil
-        }
-    }
+    /// That events were lost, until somebody has acknowledged it.
+    package var eventLoss: Reason? { lostEventsAt.map { Reasons.courier.eventsLost($0) } }
 
     /// What needs somebody, where a courier has been needed `since` some time.
     package func troubles(since: Instant, at now: Instant) -> [CourierTrouble] {

@@ -1,4 +1,4 @@
-// The scheduled times that come due before the patrol reaches their jobs again.
+// The times that come due before the patrol reaches their jobs again.
 
 internal import Vocabulary
 
@@ -10,12 +10,16 @@ struct UpcomingTimes: Sendable {
         let job: ObjectKey
         let uid: UID
         let time: Instant
+        /// Whether the job's cursor says if the time was met; otherwise the job is read again.
+        var isScheduled = true
     }
 
     /// Later times are left to a later round.
     private static let horizon = Duration.seconds(3_600)
 
     private var bySecond: [Int64: Set<Entry>] = [:]
+    /// The jobs that wait for a time that is not scheduled; a later look adds no second entry.
+    private var rechecks: [UID: Instant] = [:]
     /// Jobs whose next time is not known: they were edited, or their last time has its verdict.
     private var outdated: Set<ObjectKey> = []
 
@@ -31,6 +35,10 @@ struct UpcomingTimes: Sendable {
     /// Remembers `entry`, unless it was due by `cutoff` and so has been judged already.
     mutating func add(_ entry: Entry, after cutoff: Instant) {
         guard cutoff < entry.time, entry.time <= cutoff.advanced(by: Self.horizon) else { return }
+        if !entry.isScheduled {
+            guard entry.time < rechecks[entry.uid] ?? .endOfTime else { return }
+            rechecks[entry.uid] = entry.time
+        }
         bySecond[entry.time.unixSeconds, default: []].insert(entry)
     }
 
@@ -44,6 +52,7 @@ struct UpcomingTimes: Sendable {
             if bySecond[second]?.isEmpty == true { bySecond[second] = nil }
             due += part
         }
+        for entry in due where rechecks[entry.uid] == entry.time { rechecks[entry.uid] = nil }
         return due
     }
 }

@@ -181,7 +181,7 @@ package struct AlertWords {
                 say("It was acknowledged, or replaced by a later request.", "已被确认，或已被之后的请求取代。")
             case .ended where topic.kind == .restore: say("It was acknowledged.", "已被确认。")
             case .ended where topic.subject == Incident.eventsSubject:
-                say("No more events were lost. Missed alerts are not sent.", "此后未再丢失事件。漏发的告警不会补发。")
+                say("It was acknowledged. Missed alerts are not sent.", "已被确认。漏发的告警不会补发。")
             case .ended where topic.kind == .checkFailed:
                 say("The member can no longer be checked.", "已无法再检查该成员。")
             case .ended:
