@@ -312,6 +312,9 @@ package protocol LeaseStore: Sendable {
         limit: Int
     ) async throws(StoreError) -> [RunEventBatch]?
 
+    /// The same store for periodic upkeep, whose calls then do not queue up with claims.
+    var forUpkeep: any LeaseStore { get }
+
     /// Removes closed runs, skips, dead sessions, tombstones and commits beyond `retention`.
     ///
     /// Never removes an open run, re-opens an instant or lets a fence go back. Answers about how
@@ -357,6 +360,9 @@ extension LeaseStore {
     package var timerLimit: Int? { nil }
 
     package var jobNames: JobNames { .stored }
+
+    /// For a store that keeps upkeep out of the way by itself.
+    package var forUpkeep: any LeaseStore { self }
 
     /// For a store that knows nothing of processes.
     package func holdFile(of session: SessionID) async -> String? { nil }

@@ -80,10 +80,11 @@ package enum LogStoreURL: Equatable, Sendable {
 
 extension SchemaAddress {
     /// Reads a `postgres://` setting of a log store.
-    init(log text: String) throws(LogError) {
+    init(log text: String, reread: (@Sendable () -> String?)? = nil) throws(LogError) {
         let application = "rota-log@\(Machine.hostName)/\(Machine.processID)"
         do throws(PostgresError) {
             try self.init(text, schema: "rota_logs", application: application)
+            self.reread = reread
         } catch {
             throw .misconfigured("log: \(error.message)")
         }

@@ -78,20 +78,24 @@ extension NodeParts {
         }
     }
 
+    /// One node does this for all.
     func pruneStore() async {
         await monitor.loop("prune", every: settings.retention.interval, isSlow: true) {
-            guard TailerChoice.includes(name, among: members.aliveNodes.map(\.name)) else { return }
+            guard TailerChoice.includes(name, among: members.aliveNodes.map(\.name), count: 1)
+            else { return }
+            let store = store.forUpkeep
             // A full store takes no sums, and must be pruned all the more.
             let steps: [() async throws -> Void] = [
-                { try await store.addUpRuns() }, { try await pruneRecords() },
-                { try await store.pruneTotals(at: SystemClock.wall) }, { try await pruneTimers() },
+                { try await store.addUpRuns() }, { try await pruneRecords(in: store) },
+                { try await store.pruneTotals(at: SystemClock.wall) },
+                { try await pruneTimers(in: store) },
                 { try await store.pruneNodeProfiles() },
             ]
             try await steps.attemptEach { try await $0() }
         }
     }
 
-    private func pruneRecords() async throws(StoreError) {
+    private func pruneRecords(in store: any LeaseStore) async throws(StoreError) {
         var retention = StoreRetention()
         do throws(StoreError) {
             let read = CourierRecord(try await store.ledger(MessageKeys.courier)).place.position
@@ -104,7 +108,7 @@ extension NodeParts {
         if rows > 0 { log.info("pruned", ["rows": "\(rows)"]) }
     }
 
-    private func pruneTimers() async throws {
+    private func pruneTimers(in store: any LeaseStore) async throws {
         let jobs = try await readableJobs(Array(store.timerCensus().jobs.keys))
         _ = try await store.pruneTimers { uid, state in
             jobs[uid]?.spec.retention(ofTimersIn: state)

@@ -11,7 +11,7 @@ package import Vocabulary
 package struct WitnessedStore: LeaseStore {
     package let unreadableEntries: UnreadableEntries? = UnreadableEntries()
     package fileprivate(set) var jobNames = JobNames.stored
-    private let store: any LeaseStore
+    private var store: any LeaseStore
     private let witness: HistoryWitness
     private let monitor: ActivityMonitor?
 
@@ -21,6 +21,12 @@ package struct WitnessedStore: LeaseStore {
         self.monitor = monitor
         self.store = store
         self.witness = witness
+    }
+
+    package var forUpkeep: any LeaseStore {
+        var copy = self
+        copy.store = store.forUpkeep
+        return copy
     }
 
     /// Makes a call that changes nothing.

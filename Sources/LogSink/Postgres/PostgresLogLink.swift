@@ -1,9 +1,9 @@
-// One connection to the server that keeps logs: made when needed, given up when lost.
+// One thread's access to the server that keeps logs.
 
 internal import Postgres
 internal import Vocabulary
 
-/// A connection that comes and goes.
+/// Borrows a connection for each call.
 ///
 /// Confine it to one thread: it blocks, for no longer than ``callLimit``.
 final class PostgresLogLink {
@@ -15,16 +15,17 @@ final class PostgresLogLink {
     private static let silence = Duration.milliseconds(250)
 
     let url: SchemaAddress
-    private var connection: Connection?
+    private let pool: ConnectionPool
     private var failure: (error: LogError, until: Connection.Deadline)?
 
-    init(_ url: SchemaAddress) {
+    init(_ url: SchemaAddress, pool: ConnectionPool) {
         self.url = url
+        self.pool = pool
     }
 
-    func close() {
-        connection?.close()
-        connection = nil
+    /// A pool for the links of one process, which holds no connection while nothing is logged.
+    static func pool(for url: SchemaAddress) -> ConnectionPool {
+        ConnectionPool(limit: url.connections ?? 1, keeping: 0)
     }
 
     /// Sends `steps`, which are done all or not at all, however often they arrive.
@@ -48,25 +49,30 @@ final class PostgresLogLink {
     /// Sends `steps`, which are done all or not at all, and never again by itself.
     func once(_ steps: [Step]) throws(LinkFailure) -> [Rows] {
         let deadline = ContinuousClock.now.advanced(by: Self.callLimit)
-        let connection = try ready(until: deadline)
+        let entry = try pool.borrow(.normal, until: deadline) { () throws(LinkFailure) in
+            try connect(until: deadline)
+        }
+        guard let entry else {
+            throw .refused(.unavailable("\(url.address): no connection became free in time"))
+        }
+        defer { pool.giveBack(entry) }
+        let connection = entry.connection
         do throws(PostgresError) {
             return try connection.run(steps, until: deadline)
         } catch {
             if error.kind == .refused, error.code == .undefinedTable {
                 // Somebody has dropped the schema; it is made again with the next connection.
-                close()
+                connection.close()
             }
             let said = LogError(error, at: url)
             throw connection.isOpen ? .refused(said) : .lost(said)
         }
     }
 
-    private func ready(until deadline: Connection.Deadline) throws(LinkFailure) -> Connection {
-        if let connection, connection.isOpen { return connection }
+    private func connect(until deadline: Connection.Deadline) throws(LinkFailure) -> Connection {
         if let failure, ContinuousClock.now < failure.until { throw .refused(failure.error) }
         do throws(LogError) {
             let opened = try open(until: deadline)
-            connection = opened
             failure = nil
             return opened
         } catch {
@@ -78,7 +84,7 @@ final class PostgresLogLink {
     private func open(until deadline: Connection.Deadline) throws(LogError) -> Connection {
         do throws(PostgresError) {
             let opened = try Connection(
-                to: url.address,
+                to: url.currentAddress(),
                 within: Self.connectLimit,
                 until: deadline
             )

@@ -24,12 +24,13 @@ package actor PostgresLogReader: LogReader {
     /// A reader of `url`: `postgres://user@host:port/database?schema=rota_logs`.
     ///
     /// - Throws: ``LogError/misconfigured(_:)`` for a URL that makes no sense.
-    package init(url: String) throws(LogError) {
-        self.init(try SchemaAddress(log: url))
+    package init(url text: String, reread: (@Sendable () -> String?)? = nil) throws(LogError) {
+        let url = try SchemaAddress(log: text, reread: reread)
+        self.init(url, pool: PostgresLogLink.pool(for: url))
     }
 
-    init(_ url: SchemaAddress) {
-        link = PostgresLogLink(url)
+    init(_ url: SchemaAddress, pool: ConnectionPool) {
+        link = PostgresLogLink(url, pool: pool)
         loop = EventLoop(name: "rota-log-read")
     }
 

@@ -20,34 +20,41 @@ struct PostgresLogSchema {
     }
 
     /// Brings the schema to this release, and has the connection use it.
+    ///
+    /// After a failure the connection has to be closed, which undoes what was begun.
     func prepare() throws(PostgresError) {
-        let hasTenants = try has(table: "log_tenant")
-        if try number() != Self.version || !hasTenants {
-            // Whoever waits here for another's making of the tables makes none then.
-            try ask("SELECT pg_advisory_lock(1383036002, hashtext($1))", [.text(schema)])
-            defer {
-                bestEffort {
-                    try ask(
-                        "SELECT pg_advisory_unlock(1383036002, hashtext($1))",
-                        [.text(schema)]
-                    )
-                }
-            }
-            let found = try number()
-            guard found <= Self.version else {
-                throw refusal(
-                    """
-                    the schema \(schema) has log tables of number \(found), and this release \
-                    knows \(Self.version). Run the newer release
-                    """
-                )
-            }
-            if found == 0 { try make() } else if found < Self.version { try renew() }
-            try ask("CREATE TABLE IF NOT EXISTS \(schema).\(LogShares.table)", [])
-        }
-        try ask("SELECT set_config('search_path', $1, false)", [.text(schema)])
         // A crash of the server may take the last second, as that of a host would.
-        try ask("SELECT set_config('synchronous_commit', 'off', false)", [])
+        let settings = [
+            "synchronous_commit": "'off'", "idle_in_transaction_session_timeout": "'5s'",
+        ]
+        try connection.configure(schema: schema, settings: settings, until: deadline)
+        if try has(table: "log_tenant"), try number() == Self.version { return }
+        // Whoever waits here for another's making of the tables makes none then.
+        let lock = Step.once(
+            "SELECT pg_advisory_xact_lock(1383036002, hashtext($1))",
+            [.text(schema)]
+        )
+        _ = try connection.run([.begin, lock], until: deadline)
+        // Even with IF NOT EXISTS this needs a right that the owner of a schema may not have.
+        if try ask("SELECT 1 FROM pg_namespace WHERE nspname = $1", [.text(schema)]).first == nil {
+            try ask("CREATE SCHEMA \(schema)", [])
+        }
+        switch try number() {
+        case 0: try make()
+        case 1: try connection.execute(Self.second, until: deadline)
+        case Self.version: break
+        case let found:
+            throw refusal(
+                """
+                the schema \(schema) has log tables of number \(found), and this release \
+                knows \(Self.version). Run the newer release
+                """
+            )
+        }
+        _ = try connection.run(
+            [.once("CREATE TABLE IF NOT EXISTS \(LogShares.table)"), .commit],
+            until: deadline
+        )
     }
 
     private func make() throws(PostgresError) {
@@ -68,39 +75,7 @@ struct PostgresLogSchema {
                 """
             )
         }
-        do throws(PostgresError) {
-            // Even with IF NOT EXISTS this needs a right that the owner of a schema may not have.
-            let isThere = try ask(
-                "SELECT count(*) > 0 FROM pg_namespace WHERE nspname = $1",
-                [.text(schema)]
-            ).first?.flag(0)
-            let making = isThere == true ? "" : "CREATE SCHEMA \(schema);"
-            let path = "SET LOCAL search_path = \(schema);"
-            try connection.execute(
-                "BEGIN; \(making) \(path) \(Self.tables) COMMIT;",
-                until: deadline
-            )
-        } catch {
-            if connection.isOpen {
-                bestEffort { try connection.execute("ROLLBACK", until: deadline) }
-            }
-            throw error
-        }
-    }
-
-    /// Brings tables of an earlier release to this one.
-    private func renew() throws(PostgresError) {
-        do throws(PostgresError) {
-            try connection.execute(
-                "BEGIN; SET LOCAL search_path = \(schema); \(Self.second) COMMIT;",
-                until: deadline
-            )
-        } catch {
-            if connection.isOpen {
-                bestEffort { try connection.execute("ROLLBACK", until: deadline) }
-            }
-            throw error
-        }
+        try connection.execute(Self.tables, until: deadline)
     }
 
     /// The number of the tables that are there; 0: none.

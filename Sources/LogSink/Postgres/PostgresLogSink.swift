@@ -32,12 +32,14 @@ package actor PostgresLogSink: LogSink {
     /// - Throws: ``LogError/misconfigured(_:)`` for a URL that makes no sense.
     package init(
         url text: String,
+        reread: (@Sendable () -> String?)? = nil,
         clock: @escaping @Sendable () -> Instant = { SystemClock.wall }
     ) throws(LogError) {
-        let url = try SchemaAddress(log: text)
+        let url = try SchemaAddress(log: text, reread: reread)
+        let pool = PostgresLogLink.pool(for: url)
         self.clock = clock
-        link = PostgresLogLink(url)
-        reader = PostgresLogReader(url)
+        link = PostgresLogLink(url, pool: pool)
+        reader = PostgresLogReader(url, pool: pool)
         loop = EventLoop(name: "rota-log")
     }
 

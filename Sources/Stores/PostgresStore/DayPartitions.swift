@@ -95,7 +95,7 @@ extension DayPartitions {
             try link.prepare(until: deadline)
             let answers = try link.round(
                 [
-                    ServerLink.begin,
+                    Step.begin,
                     .once("LOCK TABLE \(name) IN ACCESS EXCLUSIVE MODE"),
                     .once(
                         "SELECT count(*), count(*) FILTER (WHERE \(isKept)) FROM \(name)",

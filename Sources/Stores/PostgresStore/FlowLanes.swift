@@ -1,4 +1,4 @@
-// The connections on which flows wait for their tenant's lock.
+// The threads on which flows wait for their tenant's lock.
 
 internal import LockLease
 internal import Synchronization
@@ -6,7 +6,7 @@ internal import Synchronization
 /// Lanes that are made when calls of several tenants are under way at once.
 ///
 /// A tenant's calls share a lane, since they would wait for each other anyway. Tenants share one
-/// only beyond `limit`, which bounds what a member takes of the server's connections.
+/// only beyond `limit`.
 final class FlowLanes<Lane: Sendable>: Sendable {
     private struct Entry {
         let lane: Lane

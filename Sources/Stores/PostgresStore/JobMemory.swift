@@ -35,7 +35,7 @@ struct JobMemory {
     private var clock: (reading: Instant, at: ContinuousClock.Instant)?
     private var requestCount = 0
 
-    /// Forgets everything if `generation` is another: what answers on a new connection may be a
+    /// Forgets everything if `generation` is another: what answers after a loss may be a
     /// restored store, whose turns are counted anew.
     mutating func join(_ generation: Int) {
         guard generation != self.generation else { return }

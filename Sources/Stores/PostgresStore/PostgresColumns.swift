@@ -62,12 +62,13 @@ struct ColumnList {
 }
 
 /// The types of rows that statements take, by their names.
-struct RowTypes {
+struct RowTypes: Equatable {
     private var types: [String: RowType] = [:]
 
     static let query = """
         SELECT typname, oid::int8, typarray::int8 FROM pg_type
-        WHERE typnamespace=$1::regnamespace AND typtype='c'
+        WHERE typnamespace=$1::regnamespace
+        AND (SELECT relkind FROM pg_class WHERE pg_class.oid=typrelid)='c'
         """
 
     init() {}

@@ -15,14 +15,6 @@ extension PostgresError {
         }
     }
 
-    /// What is wrong with a pooler, and what to do.
-    static func poolingAdvice(at place: String) -> String {
-        """
-        a pooler in transaction mode is between here and \(place). Use session mode \
-        (pool_mode = session), or name the server itself in the URL
-        """
-    }
-
     /// Whether the server is not, or no longer, one that can be written to.
     var isOfAnotherServer: Bool {
         switch code {
@@ -68,8 +60,6 @@ extension StoreError {
                 to make it: GRANT CREATE ON DATABASE \(url.address.database ?? "") TO it
                 """
             )
-        case .duplicateStatement, .unknownStatement:
-            self = .incompatible(PostgresError.poolingAdvice(at: address))
         case .notInThisState where error.message.contains("WAL control functions"):
             self = .incompatible(
                 """

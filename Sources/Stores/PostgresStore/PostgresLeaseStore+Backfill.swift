@@ -36,7 +36,7 @@ extension PostgresLeaseStore {
         // Open runs before closed ones: what ends in between is seen twice rather than not at all.
         let answers = try link.round(
             [
-                ServerLink.begin,
+                Step.begin,
                 Step(SliceQuery.shareList, [lockSpace]),
                 Step(
                     """

@@ -76,7 +76,7 @@ extension PostgresLeaseStore {
     ) throws(LinkFailure) -> Slice {
         var steps: [Step] = []
         if holding == .locking {
-            steps.append(ServerLink.begin)
+            steps.append(Step.begin)
             if items.contains(where: { !$0.calendars.isEmpty }) {
                 steps.append(Step(SliceQuery.shareList, [lockSpace]))
             }

@@ -63,7 +63,7 @@ extension PostgresLeaseStore {
             of: "SELECT epoch, (SELECT last_value FROM event_number) FROM meta"
         )
         var writers = try eventWriters()
-        // Claims share this connection, so it is asked ever more seldom, some 500 ms in all.
+        // Claims share this thread, so it is asked ever more seldom, some 500 ms in all.
         for pause in [2, 4, 8, 16, 32, 64, 128, 256] where !writers.isEmpty {
             do { try await Task.sleep(for: .milliseconds(pause)) } catch { return nil }
             writers.formIntersection(try eventWriters())

@@ -38,7 +38,7 @@ extension PostgresLeaseStore {
     ) throws(LinkFailure) -> Slice {
         let ids = Parameter.texts(runs)
         let isTheirs = "uid IN (SELECT uid FROM open_run WHERE id=ANY($1))"
-        let begin = holding == .locking ? [ServerLink.begin] : []
+        let begin = holding == .locking ? [Step.begin] : []
         let answers = try link.round(
             begin + [
                 Step(SliceQuery.cursors(where: isTheirs, holding), [ids]),
@@ -166,7 +166,7 @@ extension PostgresLeaseStore {
         _ deadline: Connection.Deadline
     ) throws(LinkFailure) -> Parameter {
         let sql = "SELECT DISTINCT uid FROM open_run WHERE \(condition)"
-        let answers = try link.round([ServerLink.begin, Step(sql, values)], until: deadline)
+        let answers = try link.round([Step.begin, Step(sql, values)], until: deadline)
         let uids = try link.decoding { () throws(StoreError) in
             try answers[1].all("a run") { $0.text() }
         }

@@ -40,7 +40,7 @@ extension PostgresLeaseStore {
             var slice = Slice(settings: settings)
             slice.setClock(
                 try link.round(
-                    [ServerLink.begin, Step("SELECT \(SliceQuery.clock(1))", [clock])],
+                    [Step.begin, Step("SELECT \(SliceQuery.clock(1))", [clock])],
                     until: deadline
                 )[1]
             )

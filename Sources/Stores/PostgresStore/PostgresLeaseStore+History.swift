@@ -48,7 +48,7 @@ extension PostgresLeaseStore {
             // Everybody has to wait here, those too who need no lock of the list.
             let rows = try link.round(
                 [
-                    ServerLink.begin,
+                    Step.begin,
                     Step(SliceQuery.lockList, [lockSpace]),
                     Step("LOCK TABLE cursor, session, tally, open_run, pending IN EXCLUSIVE MODE"),
                     Step("SELECT \(SliceQuery.clock(1))", [clock]),

@@ -28,7 +28,7 @@ extension PostgresLeaseStore {
         let deadline = link.deadline()
         let call = WriteCall(counter: .store, writes: writes) { model, _ in model.count() }
         try write(call, until: deadline) { _ throws(LinkFailure) in
-            _ = try link.round([ServerLink.begin], until: deadline)
+            _ = try link.round([Step.begin], until: deadline)
             return Slice(settings: settings)
         }
     }

@@ -45,7 +45,7 @@ extension PostgresLeaseStore {
         ]
         let answers = try link.round(
             [
-                ServerLink.begin,
+                Step.begin,
                 Step(SliceQuery.lockList, [lockSpace]),
                 Step(Self.state, [.text(id.text), clock]),
                 Step(Self.objects, keys),

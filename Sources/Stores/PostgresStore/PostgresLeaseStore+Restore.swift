@@ -13,7 +13,7 @@ extension PostgresLeaseStore {
         try write(call, until: deadline) { _ throws(LinkFailure) in
             let answers = try link.round(
                 [
-                    ServerLink.begin,
+                    Step.begin,
                     // A job that is not there has no row to lock, and must not arrive meanwhile.
                     Step(SliceQuery.lockList, [lockSpace]),
                     Step("SELECT \(SliceQuery.clock(1))", [clock]),

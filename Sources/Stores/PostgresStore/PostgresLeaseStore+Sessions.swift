@@ -44,7 +44,7 @@ extension PostgresLeaseStore {
         _ deadline: Connection.Deadline
     ) throws(LinkFailure) -> Slice {
         let clock = Step("SELECT \(SliceQuery.clock(1))", [clock])
-        let answers = try link.round([ServerLink.begin] + steps + [clock], until: deadline)
+        let answers = try link.round([Step.begin] + steps + [clock], until: deadline)
         return try link.decoding { () throws(StoreError) in
             var slice = Slice(settings: settings)
             try slice.addSessions(answers[1])

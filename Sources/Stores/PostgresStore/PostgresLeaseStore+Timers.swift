@@ -70,7 +70,7 @@ extension PostgresLeaseStore {
     ) throws(LinkFailure) -> Slice {
         let jobs = Parameter.texts([order.job])
         var steps = [
-            ServerLink.begin,
+            Step.begin,
             Step(SliceQuery.shareList, [lockSpace]),
             Step(SliceQuery.cursors(where: "uid=ANY($1)", .looking), [jobs]),
             Step(Self.values, [.texts([Acceptance.key])]),

@@ -38,7 +38,7 @@ extension PostgresLeaseStore {
             """
         let answers = try link.round(
             [
-                ServerLink.begin,
+                Step.begin,
                 Step(SliceQuery.shareList, [lockSpace]),
                 Step(
                     """
@@ -151,7 +151,7 @@ extension PostgresLeaseStore {
         return try write(call, until: deadline) { _ throws(LinkFailure) in
             let answers = try link.round(
                 [
-                    ServerLink.begin,
+                    Step.begin,
                     Step("SELECT \(SliceQuery.clock(1))", [clock]),
                     Step(SliceQuery.cursors(where: "uid=$1", .locking), [.text(job)]),
                     Step(
@@ -195,7 +195,7 @@ extension PostgresLeaseStore {
         let isNext = "uid IN \(job) AND cause IN ('retry', 'node-loss', 'manual')"
         let answers = try link.round(
             [
-                ServerLink.begin,
+                Step.begin,
                 Step(SliceQuery.cursors(where: "uid IN \(job)", .locking), values),
                 Step(SliceQuery.openRuns(where: "id=$1"), values),
                 Step(SliceQuery.closedRuns, [.texts([run.text])]),

@@ -174,8 +174,8 @@ extension PostgresLeaseStore {
 
     /// Takes ids for `new` triggers in a row, or for a session.
     ///
-    /// A sequence and not a row, whose lock would last until the commit. Its lock here is held only
-    /// while the server does these three statements, so that nobody's numbers come in between.
+    /// A sequence and not a row, whose lock would last until the commit. The lock here keeps others'
+    /// numbers from coming in between; the rollback releases it, and leaves the sequence as it is.
     private func number(
         _ new: (triggers: Int64, sessions: Int64),
         _ slice: inout Slice,
@@ -183,25 +183,18 @@ extension PostgresLeaseStore {
     ) throws(LinkFailure) {
         if new.triggers > 0 {
             let take = [
-                Step("SELECT pg_advisory_lock($1::int4, -1)", [lockSpace]),
+                Step("SELECT pg_advisory_xact_lock($1::int4, -1)", [lockSpace]),
                 Step(
                     "SELECT setval('trigger_id', nextval('trigger_id') + $1 - 1)",
                     [.integer(new.triggers)]
                 ),
-                Step("SELECT pg_advisory_unlock($1::int4, -1)", [lockSpace]),
             ]
-            let rows: [Rows]
-            do throws(LinkFailure) {
-                rows = try link.round(take, until: deadline)
-            } catch {
-                // The lock may have been taken, and outlives the transaction.
-                link.rollBack()
-                bestEffort {
-                    try link.round([Step("SELECT pg_advisory_unlock_all()")], until: deadline)
-                }
-                throw error
-            }
-            slice.model.counters.triggers = (rows[1].first?.integer(0) ?? 0) - new.triggers
+            let steps: [Step] =
+                link.isInTransaction
+                ? [Step("SAVEPOINT ids")] + take + [Step("ROLLBACK TO ids"), Step("RELEASE ids")]
+                : [.begin] + take + [.rollback]
+            let rows = try link.round(steps, until: deadline)
+            slice.model.counters.triggers = (rows[2].first?.integer(0) ?? 0) - new.triggers
         }
         if new.sessions > 0 {
             let next = Step("SELECT nextval('session_id')")

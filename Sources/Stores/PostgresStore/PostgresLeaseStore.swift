@@ -3,6 +3,7 @@
 package import LockLease
 internal import Platform
 internal import Postgres
+internal import Synchronization
 package import Vocabulary
 
 /// A store on a PostgreSQL server, for any number of hosts.
@@ -23,8 +24,8 @@ package import Vocabulary
 /// own row.
 ///
 /// Runs on a thread of its own, since it waits for the server; renewals and notifications have one
-/// each, and so has each of the ``FlowLanes``. Between BEGIN and COMMIT nothing suspends. The
-/// server is reached at the first call.
+/// each, and so has each of the ``FlowLanes``. They share a small pool of connections. Between
+/// BEGIN and COMMIT nothing suspends. The server is reached at the first call.
 package actor PostgresLeaseStore: LeaseStore {
     let link: ServerLink
     let settings: PostgresStoreSettings
@@ -35,37 +36,39 @@ package actor PostgresLeaseStore: LeaseStore {
     var eventHoldUp: (writer: EventWriter, since: MonotonicInstant)?
     private let renewals: PostgresRenewalLane
     private let loop: EventLoop
-    private let url: SchemaAddress
     private let line: StoreLine
     private let flowLanes = FlowLanes<PostgresLeaseStore>(limit: 4)
     private let timerLanes = FlowLanes<PostgresLeaseStore>(limit: 3)
+    private let upkeepLane = Mutex<PostgresLeaseStore?>(nil)
     /// The jobs whose timers this lane has found in a pool or under a quota, with their tenants.
     var limitedTimers: [UID: String] = [:]
 
     /// A store at `url`: `postgres://user@host:port,host:port/database?schema=rota`.
     ///
+    /// `reread` is asked for the present URL at each new connection, for its credentials.
+    ///
     /// - Throws: ``StoreError/incompatible(_:)`` for a URL that makes no sense.
     package init(
         url text: String,
+        reread: (@Sendable () -> String?)? = nil,
         settings: PostgresStoreSettings = PostgresStoreSettings()
     ) throws(StoreError) {
-        let url = try SchemaAddress(store: text)
-        let line = StoreLine()
-        self.url = url
+        var url = try SchemaAddress(store: text)
+        url.reread = reread
+        let line = StoreLine(url, settings)
         self.line = line
         self.settings = settings
-        link = ServerLink(url, settings, line)
-        renewals = PostgresRenewalLane(ServerLink(url, settings, line))
-        pulses = PulseLane(url, settings, line)
+        link = ServerLink(line, priority: .normal)
+        renewals = PostgresRenewalLane(ServerLink(line, priority: .urgent))
+        pulses = PulseLane(line)
         loop = EventLoop(name: "store")
     }
 
-    /// The same store with a connection and a thread of its own, and all else in common.
+    /// The same store with a thread of its own, and all else in common.
     private init(beside other: PostgresLeaseStore) {
-        url = other.url
         line = other.line
         settings = other.settings
-        link = ServerLink(other.url, other.settings, other.line)
+        link = ServerLink(other.line, priority: .background)
         renewals = other.renewals
         pulses = other.pulses
         loop = EventLoop(name: "store-flows")
@@ -81,10 +84,7 @@ package actor PostgresLeaseStore: LeaseStore {
 
     /// Closes the connections, as the end of the process would; the next call opens them again.
     package func disconnect() async {
-        link.close()
-        for lane in flowLanes.all + timerLanes.all { await lane.disconnect() }
-        await renewals.disconnect()
-        await pulses.disconnect()
+        line.pool.closeAll()
     }
 
     /// The value that stands in for the server's clock, if there is one.
@@ -105,7 +105,7 @@ package actor PostgresLeaseStore: LeaseStore {
         return try await call(lane)
     }
 
-    /// Makes `call` on a connection for timers; calls of the same `kind` share one.
+    /// Makes `call` in a lane for timers; calls of the same `kind` share one.
     nonisolated func inTimerLane<Answer>(
         for kind: String,
         _ call: (PostgresLeaseStore) async throws(StoreError) -> Answer
@@ -115,15 +115,23 @@ package actor PostgresLeaseStore: LeaseStore {
         return try await call(lane)
     }
 
-    package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
+    package nonisolated var forUpkeep: any LeaseStore {
+        upkeepLane.withLock { kept in
+            let lane = kept ?? PostgresLeaseStore(beside: self)
+            kept = lane
+            return lane
+        }
+    }
+
+    package nonisolated func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
         try await renewals.renew(session)
     }
 
-    package func pulse() async throws(StoreError) -> StorePulse {
+    package nonisolated func pulse() async throws(StoreError) -> StorePulse {
         try await pulses.pulse()
     }
 
-    package func pulse(
+    package nonisolated func pulse(
         after seen: StorePulse,
         within limit: Duration
     ) async throws(StoreError) -> StorePulse {

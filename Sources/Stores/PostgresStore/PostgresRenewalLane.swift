@@ -1,4 +1,4 @@
-// Renewals on a thread and a connection of their own.
+// Renewals on a thread of their own, which is the first to get a connection.
 
 internal import LockLease
 internal import Platform
@@ -26,10 +26,6 @@ actor PostgresRenewalLane {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    func disconnect() {
-        link.close()
-    }
-
     private static let raise = """
         UPDATE session SET beat=beat+1, writes=writes+1 WHERE id=$1 AND live
         RETURNING beat + (SELECT beats FROM tally WHERE session=$1)
@@ -42,15 +38,12 @@ actor PostgresRenewalLane {
     )
 
     func renew(_ session: SessionID) throws(StoreError) -> Renewal {
-        let deadline = link.deadline()
         let answers: [Rows]
         do throws(LinkFailure) {
-            try link.prepare(until: deadline)
             let id: [Parameter] = [.integer(session)]
             let steps = [Step(Self.raise, id), Step(Self.orders, id), Step(Self.state)]
-            answers = try link.commit(steps, until: deadline)
+            answers = try link.write(steps)
         } catch {
-            link.rollBack()
             throw link.inStoreWords(error)
         }
         guard let beat = answers[0].first?.integer(0) else { throw .sessionLost }

@@ -22,23 +22,15 @@ actor PulseLane {
 
     private let link: ServerLink
     private let channel: String
-    private let interval: Duration
     private let loop: EventLoop
     private var waiters: [Waiter] = []
     private var waiterCount = 0
-    private var watched: Int32 = -1
     private var isHintDue = false
 
-    init(_ url: SchemaAddress, _ settings: PostgresStoreSettings, _ line: StoreLine) {
-        channel = "rota_\(url.schema)"
-        interval = settings.pulseInterval
+    init(_ line: StoreLine) {
+        channel = "rota_\(line.url.schema)"
         loop = EventLoop(name: "store-pulses")
-        link = ServerLink(
-            url,
-            settings,
-            line,
-            greeting: [Step.once("LISTEN \(channel)")]
-        )
+        link = ServerLink(line, priority: .normal)
     }
 
     deinit {
@@ -47,12 +39,6 @@ actor PulseLane {
 
     nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
-    }
-
-    func disconnect() {
-        unwatch()
-        link.close()
-        wakeAll()
     }
 
     // MARK: Waiting
@@ -70,7 +56,6 @@ actor PulseLane {
                 kills: columns.integer()
             )
         }
-        watch()
         guard let pulse else {
             throw .corrupt("\(link.url.address) has lost the store's own row")
         }
@@ -83,10 +68,13 @@ actor PulseLane {
     ) async throws(StoreError) -> StorePulse {
         let end = SystemClock.monotonic.advanced(by: limit)
         while true {
+            do throws(LinkFailure) {
+                try link.listen(to: channel, with: Listener(loop: loop, lane: self))
+            } catch { throw link.inStoreWords(error) }
             let found = try pulse()
             let left = SystemClock.monotonic.duration(to: end)
             guard found == seen, left > .zero, !Task.isCancelled else { return found }
-            await sleep(min(left, interval))
+            await sleep(min(left, link.settings.pulseInterval))
         }
     }
 
@@ -118,29 +106,17 @@ actor PulseLane {
 
     // MARK: The socket
 
-    /// Keeps an eye on the connection's socket, which changes whenever the connection does.
-    private func watch() {
-        guard link.descriptor != watched else { return }
-        unwatch()
-        watched = link.descriptor
-        guard watched >= 0 else { return }
-        loop.watch(watched) { [weak self] in self?.assumeIsolated { $0.readable() } }
-    }
+    private struct Listener: NotificationListener {
+        let loop: EventLoop
+        weak var lane: PulseLane?
 
-    private func unwatch() {
-        if watched >= 0 { loop.unwatch(watched) }
-        watched = -1
-    }
-
-    private func readable() {
-        do throws(StoreError) {
-            let news = try link.notifications()
-            if !news.isEmpty { wakeAll() }
-        } catch {
-            // The server is gone; whoever waits finds that out by asking.
-            unwatch()
-            wakeAll()
+        func watch(_ socket: Int32) {
+            loop.watch(socket) { lane?.assumeIsolated { $0.link.line.pool.readNotifications() } }
         }
+
+        func unwatch(_ socket: Int32) { loop.unwatch(socket) }
+
+        func notify() { loop.call { lane?.assumeIsolated { $0.wakeAll() } } }
     }
 
     // MARK: Telling
@@ -164,6 +140,5 @@ actor PulseLane {
         // hand the setting to somebody else.
         let sql = "SELECT set_config('synchronous_commit', 'off', true), pg_notify($1, '')"
         bestEffort { try link.read(sql, [.text(channel)]) }
-        watch()
     }
 }

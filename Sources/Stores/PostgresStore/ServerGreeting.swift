@@ -4,85 +4,104 @@ internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// What a server answers about itself, after our settings have been made there.
+/// Which tables on which server a connection has reached.
+struct ServerIdentity: Equatable, Sendable {
+    /// Changes with a restart, a promotion, and a restore of the server, database or tables.
+    let mark: String
+    /// The first half of this store's advisory locks: the schema's number.
+    let lockSpace: Int64
+    let types: RowTypes
+    let isPooled: Bool
+}
+
+/// A new connection, while it is checked and its schema is prepared.
 struct ServerGreeting {
     /// The oldest server whose behaviour is known to be what the store needs.
-    static let oldestVersion = 130_000
+    private static let oldestVersion = 130_000
 
-    let mark: ServerMark
-    private let isStandby: Bool
-    private let hasSync: Bool
-    private let version: Int
+    let url: SchemaAddress
+    let settings: PostgresStoreSettings
+    let connection: Connection
+    private let deadline: Connection.Deadline
 
-    /// Makes the settings that the store relies on, for this connection alone, and asks.
+    /// Connects, with the settings that the store relies on.
     ///
-    /// `SET` and not the connection string's `options`, which poolers do not pass on. A transaction
-    /// whose process was stopped must not hold its locks for ever; a commit must last; what
-    /// is sent without BEGIN must write and see what is committed; and plans are to stay with the
-    /// indexes however empty a table is when they are made.
+    /// A transaction whose process was stopped must not hold its locks for ever; a commit must
+    /// last; and plans are to stay with the indexes however empty a table is when they are made.
     init(
-        on connection: Connection,
-        schema: String,
+        _ url: SchemaAddress,
         _ settings: PostgresStoreSettings,
         until deadline: Connection.Deadline
-    ) throws(PostgresError) {
-        let make = """
-            SELECT set_config('search_path', $1, false),
-            set_config('lock_timeout', $2, false),
-            set_config('idle_in_transaction_session_timeout', $3, false),
-            set_config('statement_timeout', '0', false), set_config('jit', 'off', false),
-            set_config('default_transaction_isolation', 'read committed', false),
-            set_config('default_transaction_read_only', 'off', false),
-            set_config('enable_seqscan', 'off', false),
-            set_config('plan_cache_mode', 'force_generic_plan', false),
-            set_config('synchronous_commit', CASE current_setting('synchronous_commit')
-                WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, false)
-            """
-        let ask = """
-            SELECT (SELECT system_identifier FROM pg_control_system()),
-            CASE WHEN pg_is_in_recovery() THEN ''
-                ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END,
-            (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::int8,
-            pg_is_in_recovery(), current_setting('fsync') = 'on'
-            """
-        let limits = [settings.lockLimit, settings.idleLimit].map {
-            Parameter.text("\($0.milliseconds)ms")
-        }
-        let answers = try connection.run(
-            [Step.once(make, [.text(schema)] + limits), Step.once(ask)],
-            until: deadline
-        )
-        guard let row = answers[1].first, let systemID = row.integer(0),
-            let timeline = row.text(1), let startedAt = row.integer(2),
-            let isStandby = row.flag(3), let hasSync = row.flag(4)
-        else {
-            throw PostgresError(
-                kind: .lost,
-                message: "the server does not say who it is",
-                work: "greeting \(connection.place)"
+    ) throws(StoreError) {
+        self.url = url
+        self.settings = settings
+        self.deadline = deadline
+        let values = [
+            "lock_timeout": "'\(settings.lockLimit.milliseconds)ms'",
+            "idle_in_transaction_session_timeout": "'\(settings.idleLimit.milliseconds)ms'",
+            "statement_timeout": "'0'",
+            "jit": "'off'",
+            "enable_seqscan": "'off'",
+            "plan_cache_mode": "'force_generic_plan'",
+            "synchronous_commit": """
+            CASE current_setting('synchronous_commit')
+            WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END
+            """,
+        ]
+        do throws(PostgresError) {
+            connection = try Connection(
+                to: url.currentAddress(),
+                within: settings.connectLimit,
+                until: deadline
             )
-        }
-        mark = ServerMark(
-            systemID: String(systemID),
-            timeline: timeline,
-            startedAt: startedAt
+            try connection.configure(schema: url.schema, settings: values, until: deadline)
+        } catch { throw StoreError(error, at: url, isCommitSent: false) }
+    }
+
+    /// Brings the schema to this release, and says what was reached.
+    func identify() throws(StoreError) -> ServerIdentity {
+        try checkServer()
+        let lockSpace = try StoreTables(server: self).prepare()
+        let mark = """
+            SELECT concat_ws(' ', system_identifier, left(pg_walfile_name(pg_current_wal_lsn()), 8),
+                \(Connection.serverStart), pg_database.oid, 'meta'::regclass::oid)
+            FROM pg_control_system(), pg_database WHERE datname=current_database()
+            """
+        return ServerIdentity(
+            mark: try ask(.once(mark)).first?.text(0) ?? "",
+            lockSpace: lockSpace,
+            types: try RowTypes(ask(.once(RowTypes.query, [.text(url.schema)]))),
+            isPooled: connection.isPooled
         )
-        self.isStandby = isStandby
-        self.hasSync = hasSync
-        version = connection.serverVersion
+    }
+
+    @discardableResult
+    func ask(_ step: Step) throws(StoreError) -> Rows {
+        do { return try connection.run([step], until: deadline)[0] } catch {
+            throw StoreError(error, at: url, isCommitSent: false)
+        }
+    }
+
+    func execute(_ script: String) throws(StoreError) {
+        do { try connection.execute(script, until: deadline) } catch {
+            throw StoreError(error, at: url, isCommitSent: false)
+        }
     }
 
     /// Refuses a server that a store cannot be on.
-    func check(at place: String) throws(StoreError) {
+    private func checkServer() throws(StoreError) {
+        let (place, version) = (connection.place, connection.serverVersion)
         guard version >= Self.oldestVersion else {
             throw .incompatible(
                 "\(place) is PostgreSQL \(version / 10_000); a store needs 13 or newer"
             )
         }
-        guard !isStandby else {
+        let state = try ask(.once("SELECT pg_is_in_recovery(), current_setting('fsync') = 'on'"))
+            .first
+        guard state?.flag(0) == false else {
             throw .unavailable("\(place) is a standby: name the primary in the URL as well")
         }
-        guard hasSync else {
+        guard state?.flag(1) == true else {
             throw .incompatible(
                 """
                 \(place) runs with fsync = off: after a power loss it would have forgotten runs, \

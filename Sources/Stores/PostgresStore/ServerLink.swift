@@ -1,4 +1,4 @@
-// One lane's connection to the server: made when needed, given up when lost, and never waited for.
+// One lane's round trips to the server, on connections that it borrows for each transaction.
 
 internal import LockLease
 internal import Postgres
@@ -23,45 +23,29 @@ enum LinkFailure: Error {
     }
 }
 
-/// A connection that comes and goes; what it throws is in the store's words.
+/// A lane's access to the store's connections; what it throws is in the store's words.
 ///
 /// Confine it to one thread: it blocks, for no longer than the deadline of each call.
 final class ServerLink {
-    let url: SchemaAddress
-    let settings: PostgresStoreSettings
     let line: StoreLine
-    private var connection: Connection?
-    private var mark: ServerMark?
-    private var failures = 0
-    private var silentUntil: Connection.Deadline?
-    private var lastFailure: StoreError?
-    /// The first half of this store's advisory locks: the schema's number.
-    private(set) var lockSpace: Int64 = 0
-    /// Another one for each connection.
+    private let priority: PoolPriority
+    /// Held between round trips only while a transaction is open.
+    private var borrowed: ConnectionPool.Entry?
+    /// The line's generation in which the present call began.
     private(set) var generation = 0
-    /// The numbers of this schema's types.
-    private(set) var types = RowTypes()
-    /// What runs once on each new connection, for a lane that wants more than to ask.
-    private let greeting: [Step]
     /// Go right behind the BEGIN with which the next round starts.
     var opening: [Step] = []
 
-    init(
-        _ url: SchemaAddress,
-        _ settings: PostgresStoreSettings,
-        _ line: StoreLine,
-        greeting: [Step] = []
-    ) {
-        self.url = url
-        self.settings = settings
+    init(_ line: StoreLine, priority: PoolPriority) {
         self.line = line
-        self.greeting = greeting
+        self.priority = priority
     }
 
-    func close() {
-        connection?.close()
-        connection = nil
-    }
+    var url: SchemaAddress { line.url }
+    var settings: PostgresStoreSettings { line.settings }
+    var lockSpace: Int64 { line.server?.lockSpace ?? 0 }
+    var types: RowTypes { line.server?.types ?? RowTypes() }
+    var isInTransaction: Bool { borrowed != nil }
 
     /// The deadline of a call that begins now.
     func deadline(_ limit: Duration? = nil) -> Connection.Deadline {
@@ -70,26 +54,23 @@ final class ServerLink {
 
     // MARK: Round trips
 
-    /// Makes sure that there is a connection to begin something on.
+    /// Begins a call, whose round trips all go to the same server or fail.
     func prepare(until deadline: Connection.Deadline) throws(LinkFailure) {
-        do throws(StoreError) {
-            _ = try ready(until: deadline)
-        } catch {
-            throw .away(error)
-        }
+        generation = line.generation
+        do throws(StoreError) { try line.check(generation) } catch { throw .away(error) }
+        guard line.server == nil else { return }
+        _ = try connection(until: deadline)
+        release()
     }
 
-    /// Sends `steps`, none of which lasts by itself, on the connection that was prepared.
-    ///
-    /// Never on another one: what was begun there is not to go on here.
+    /// Sends `steps`, none of which lasts by itself.
     func round(
         _ steps: [Step],
         until deadline: Connection.Deadline
     ) throws(LinkFailure) -> [Rows] {
         let opening = exchange(&opening, with: [])
-        guard let connection, connection.isOpen else {
-            throw .store(.unavailable("the connection was lost"))
-        }
+        let connection = try connection(until: deadline)
+        defer { release() }
         do throws(PostgresError) {
             guard !opening.isEmpty else { return try connection.run(steps, until: deadline) }
             var answers = try connection.run(
@@ -116,9 +97,8 @@ final class ServerLink {
 
     /// Lets the others go first.
     func pause(_ milliseconds: Int64) {
-        guard let connection, connection.isOpen else { return }
         let sql = "SELECT pg_sleep($1::float8 / 1000)"
-        bestEffort { try connection.run([Step(sql, [.integer(milliseconds)])], until: deadline()) }
+        bestEffort { try round([Step(sql, [.integer(milliseconds)])], until: deadline()) }
     }
 
     /// Sends `steps`, and COMMIT where a transaction is open; else they are one by themselves.
@@ -132,13 +112,12 @@ final class ServerLink {
         _ steps: [Step],
         until deadline: Connection.Deadline
     ) throws(LinkFailure) -> [Rows] {
-        guard let connection, connection.isOpen else {
-            throw .store(.unavailable("the connection was lost"))
-        }
+        let connection = try connection(until: deadline)
+        defer { release() }
         _ = connection.takeNotices()
         let answers: [Rows]
         do throws(PostgresError) {
-            let end = connection.isInTransaction ? [Self.end] : []
+            let end = connection.isInTransaction ? [Step.commit] : []
             answers = Array(try connection.run(steps + end, until: deadline).prefix(steps.count))
         } catch {
             throw failure(error, isCommitSent: true)
@@ -154,9 +133,10 @@ final class ServerLink {
 
     /// Ends a transaction that is not to last; one that cannot be ended goes with its connection.
     func rollBack() {
-        guard let connection, connection.isOpen, connection.isInTransaction else { return }
+        guard let connection = borrowed?.connection else { return }
+        defer { release() }
         do {
-            _ = try connection.run([Step("ROLLBACK")], until: deadline())
+            _ = try connection.run([.rollback], until: deadline())
         } catch {
             lose(error.message)
         }
@@ -170,7 +150,7 @@ final class ServerLink {
     /// Reads one unchanging state by several statements.
     func read(_ steps: [Step]) throws(StoreError) -> [Rows] {
         let isOne = steps.count == 1
-        let all = isOne ? steps : [Self.beginReading] + steps + [Self.end]
+        let all = isOne ? steps : [.beginReading] + steps + [.commit]
         do throws(LinkFailure) {
             let deadline = deadline()
             try prepare(until: deadline)
@@ -182,127 +162,78 @@ final class ServerLink {
         }
     }
 
-    static let begin = Step("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE")
-    private static let beginReading = Step("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
-    private static let end = Step("COMMIT")
-
-    // MARK: Connecting
-
-    /// The connection, made anew if need be.
-    ///
-    /// - Throws: ``StoreError/unavailable(_:)`` at once while the last failure is fresh.
-    func ready(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
-        try line.check()
-        if let connection, connection.isOpen {
-            guard mark.map({ line.admits($0) }) != true else { return connection }
-            close()
-        }
-        let opened = try connect(until: deadline)
-        guard let mark, line.admits(mark) else {
-            let reason = "another server answers at \(opened.place) than before"
-            lose(reason)
-            throw .unavailable(reason)
-        }
-        return opened
+    /// Does `steps` in one transaction of their own.
+    func write(_ steps: [Step], within limit: Duration? = nil) throws(LinkFailure) -> [Rows] {
+        let deadline = deadline(limit)
+        try prepare(until: deadline)
+        return try commit(steps, until: deadline)
     }
+
+    /// Has `listener` told of notifications on `channel`, unless a pooler would lose them.
+    func listen(to channel: String, with listener: any NotificationListener) throws(LinkFailure) {
+        let deadline = deadline()
+        try prepare(until: deadline)
+        guard line.server?.isPooled == false, !line.pool.isListening else { return }
+        let connection = try connection(until: deadline)
+        defer { release() }
+        do throws(PostgresError) {
+            _ = try connection.run([.once("LISTEN \(channel)")], until: deadline)
+        } catch { throw failure(error, isCommitSent: false) }
+        if let borrowed { line.pool.attach(listener, to: borrowed) }
+    }
+
+    // MARK: Connections
 
     /// Makes the store's present server the one that is meant, with all lanes.
     func identify(until deadline: Connection.Deadline) throws(StoreError) {
-        if let connection, connection.isOpen, let mark {
+        defer { release() }
+        let connection = try borrow(until: deadline)
+        do throws(PostgresError) {
             // One that was lost without our noticing shows it now.
-            do throws(PostgresError) {
-                _ = try connection.run([Step("SELECT 1")], until: deadline)
-                line.identify(mark)
-                return
-            } catch {
-                close()
-            }
+            _ = try connection.run([Step("SELECT 1")], until: deadline)
+        } catch {
+            lose(error.message)
+            release()
+            _ = try borrow(until: deadline)
         }
-        _ = try connect(until: deadline)
-        if let mark { line.identify(mark) }
+        line.resume()
     }
 
-    private func connect(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
-        if let silentUntil, ContinuousClock.now < silentUntil, let lastFailure {
-            throw lastFailure
-        }
+    /// The connection of the open transaction, or else any.
+    private func connection(until deadline: Connection.Deadline) throws(LinkFailure) -> Connection {
+        if let borrowed { return borrowed.connection }
         do throws(StoreError) {
-            let opened = try open(until: deadline)
-            failures = 0
-            silentUntil = nil
-            return opened
+            let connection = try borrow(until: deadline)
+            try line.check(generation)
+            return connection
         } catch {
-            close()
-            wait(after: error)
+            release()
+            throw .away(error)
+        }
+    }
+
+    private func borrow(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
+        do throws(StoreError) {
+            borrowed = try line.pool.borrow(priority, until: deadline) { () throws(StoreError) in
+                try line.connect(until: deadline)
+            }
+        } catch {
             if case .unavailable(let reason) = error { line.sever(reason) }
             throw error
         }
+        guard let borrowed else {
+            throw .unavailable("\(url.address): all connections of this member are waiting for it")
+        }
+        return borrowed.connection
     }
 
-    /// Full jitter: all nodes that lost one server must not come back in step.
-    private func wait(after failure: StoreError) {
-        let (first, longest) = settings.retryLimits
-        let most = min(longest, first * (1 << min(failures, 12)))
-        failures += 1
-        lastFailure = failure
-        silentUntil = ContinuousClock.now.advanced(by: most * Double.random(in: 0...1))
-    }
-
-    private func open(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
-        let opened = try inStoreWords { () throws(PostgresError) in
-            try Connection(to: url.address, within: settings.connectLimit, until: deadline)
-        }
-        connection = opened
-        generation += 1
-        let greeted = try inStoreWords { () throws(PostgresError) in
-            try ServerGreeting(on: opened, schema: url.schema, settings, until: deadline)
-        }
-        try greeted.check(at: opened.place)
-        try checkPooling(opened, until: deadline)
-        mark = greeted.mark
-        lockSpace = try StoreTables(link: self, on: opened, until: deadline).prepare()
-        let found = try inStoreWords { () throws(PostgresError) in
-            try opened.run([.once(RowTypes.query, [.text(url.schema)])], until: deadline)
-        }
-        types = try RowTypes(found[0])
-        if !greeting.isEmpty {
-            _ = try inStoreWords { () throws(PostgresError) in
-                try opened.run(greeting, until: deadline)
-            }
-        }
-        return opened
-    }
-
-    /// Refuses a pooler that gives each transaction another server process: settings, statements
-    /// and locks would be somebody else's from one to the next.
-    private func checkPooling(
-        _ connection: Connection,
-        until deadline: Connection.Deadline
-    ) throws(StoreError) {
-        var process: Int64?
-        for _ in 0..<3 {
-            let found = try inStoreWords { () throws(PostgresError) in
-                try connection.run([.once("SELECT pg_backend_pid()::int8")], until: deadline)
-            }[0].first?.integer(0)
-            guard process == nil || found == process else {
-                throw .incompatible(PostgresError.poolingAdvice(at: connection.place))
-            }
-            process = found
-        }
+    private func release() {
+        guard let entry = borrowed, !entry.connection.isInTransaction else { return }
+        borrowed = nil
+        line.pool.giveBack(entry)
     }
 
     // MARK: Failures
-
-    /// Does `work`, of which nothing lasts by itself.
-    func inStoreWords<Result>(
-        _ work: () throws(PostgresError) -> Result
-    ) throws(StoreError) -> Result {
-        do throws(PostgresError) {
-            return try work()
-        } catch {
-            throw StoreError(error, at: url, isCommitSent: false)
-        }
-    }
 
     func inStoreWords(_ failure: LinkFailure) -> StoreError {
         switch failure {
@@ -316,13 +247,13 @@ final class ServerLink {
         if error.isCollision { return .collision(error) }
         if error.code == .lockNotAvailable { return .blocked(error) }
         let failure = StoreError(error, at: url, isCommitSent: isCommitSent)
-        if connection?.isOpen != true || error.isOfAnotherServer { lose(error.message) }
+        if borrowed?.connection.isOpen != true || error.isOfAnotherServer { lose(error.message) }
         if case .unknown = failure { line.setUnconfirmed(true) }
         return .store(failure)
     }
 
     private func lose(_ reason: String) {
-        close()
+        borrowed?.connection.close()
         line.sever(reason)
     }
 
@@ -336,9 +267,9 @@ final class ServerLink {
             AND xact_start < clock_timestamp() - $1 * interval '1 ms' AND state IS NOT NULL
             AND backend_type = 'client backend' ORDER BY xact_start LIMIT 1
             """
-        guard let connection, connection.isOpen,
+        guard
             let row = ifAvailable({
-                try connection.run(
+                try round(
                     [Step(sql, [.integer(settings.lockLimit.milliseconds)])],
                     until: deadline()
                 ).first?.first
@@ -359,23 +290,5 @@ extension Notice {
     /// `syncrep.c` of PostgreSQL 13 to 17.
     fileprivate var isOfMissingStandby: Bool {
         severity == "WARNING" && source == "SyncRepWaitForLSN"
-    }
-}
-
-// MARK: - Notifications
-
-extension ServerLink {
-    /// The connection's socket; -1 while there is none.
-    var descriptor: Int32 { connection?.descriptor ?? -1 }
-
-    /// The channels on which others have notified since the last call; never waits.
-    func notifications() throws(StoreError) -> [String] {
-        guard let connection, connection.isOpen else { return [] }
-        do throws(PostgresError) {
-            return try connection.takeNotifications()
-        } catch {
-            lose(error.message)
-            throw .unavailable("\(url.address): \(error.message)")
-        }
     }
 }

@@ -1,17 +1,8 @@
-// What the connections of one store have in common: whether it may be used, and what it owes.
+// What the lanes of one store have in common: its connections, and whether they may be used.
 
 internal import LockLease
+internal import Postgres
 internal import Synchronization
-
-/// Which server a connection has reached, and since when that one runs.
-struct ServerMark: Equatable, Sendable {
-    /// Given to a cluster when it was made; a copy and a standby share it.
-    let systemID: String
-    /// Changes when a standby is promoted or a backup is restored up to some moment.
-    let timeline: String
-    /// Changes when the server starts again, be it on files that were exchanged meanwhile.
-    let startedAt: Int64
-}
 
 /// The state that the lanes of one store share.
 ///
@@ -21,37 +12,51 @@ struct ServerMark: Equatable, Sendable {
 final class StoreLine: Sendable {
     private struct State {
         var severedBy: String?
-        var server: ServerMark?
+        var server: ServerIdentity?
+        /// Counts the losses; what was read before one says nothing about the store after it.
+        var generation = 0
         var isUnconfirmed = false
+        var failures = 0
+        var lastFailure: (error: StoreError, retryAt: Connection.Deadline)?
     }
 
+    let url: SchemaAddress
+    let settings: PostgresStoreSettings
+    let connectionLimit: Int
+    let pool: ConnectionPool
     private let state = Mutex(State())
 
-    /// Throws unless the store may be used.
-    func check() throws(StoreError) {
-        guard let reason = state.withLock({ $0.severedBy }) else { return }
-        throw .unavailable(reason)
+    init(_ url: SchemaAddress, _ settings: PostgresStoreSettings) {
+        self.url = url
+        self.settings = settings
+        connectionLimit = url.connections ?? 3
+        // With two, a claim that meets a renewal does not have to connect first.
+        pool = ConnectionPool(limit: connectionLimit, keeping: 2)
+    }
+
+    var server: ServerIdentity? { state.withLock { $0.server } }
+    var generation: Int { state.withLock { $0.generation } }
+
+    /// Throws unless the store may be used by a call that began in `generation`.
+    func check(_ generation: Int) throws(StoreError) {
+        let reason = state.withLock {
+            $0.severedBy ?? ($0.generation == generation ? nil : "the connection was lost")
+        }
+        if let reason { throw .unavailable(reason) }
     }
 
     /// Has no lane use the store until it has been identified again.
     func sever(_ reason: String) {
-        state.withLock { $0.severedBy = $0.severedBy ?? reason }
+        state.withLock { state in
+            state.severedBy = reason
+            state.generation += 1
+        }
+        pool.closeAll()
     }
 
-    /// Answers whether a connection to `server` may be used, which the first one always may.
-    func admits(_ server: ServerMark) -> Bool {
-        state.withLock { state in
-            if state.server == nil { state.server = server }
-            return state.server == server
-        }
-    }
-
-    /// Takes `server` for the one that is meant, and lets the lanes use it.
-    func identify(_ server: ServerMark) {
-        state.withLock { state in
-            state.server = server
-            state.severedBy = nil
-        }
+    /// Lets the lanes use the store again.
+    func resume() {
+        state.withLock { $0.severedBy = nil }
     }
 
     /// Whether an earlier commit of this store may not have reached every copy it was meant to.
@@ -59,5 +64,42 @@ final class StoreLine: Sendable {
 
     func setUnconfirmed(_ flag: Bool) {
         state.withLock { $0.isUnconfirmed = flag }
+    }
+
+    // MARK: Connecting
+
+    /// Opens a connection; it severs the line if another server answers than before.
+    ///
+    /// - Throws: The last failure at once, while that is fresh.
+    func connect(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
+        if let last = state.withLock({ $0.lastFailure }), ContinuousClock.now < last.retryAt {
+            throw last.error
+        }
+        do throws(StoreError) {
+            let greeting = try ServerGreeting(url, settings, until: deadline)
+            let found = try greeting.identify()
+            if server ?? found != found {
+                sever("another server answers at \(greeting.connection.place) than before")
+            }
+            state.withLock { state in
+                state.server = found
+                state.failures = 0
+                state.lastFailure = nil
+            }
+            return greeting.connection
+        } catch {
+            backOff(after: error)
+            throw error
+        }
+    }
+
+    /// Full jitter: all nodes that lost one server must not come back in step.
+    private func backOff(after failure: StoreError) {
+        let (first, longest) = settings.retryLimits
+        state.withLock { state in
+            let most = min(longest, first * (1 << min(state.failures, 12)))
+            state.failures += 1
+            state.lastFailure = (failure, .now + most * Double.random(in: 0...1))
+        }
     }
 }

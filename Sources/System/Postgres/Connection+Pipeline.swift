@@ -1,4 +1,4 @@
-// Statements in one round trip, and what comes without being asked for.
+// Statements in one round trip.
 
 internal import CPostgres
 
@@ -12,12 +12,25 @@ extension Connection {
     /// - Throws: ``PostgresError/Kind/refused`` with the first failure; a transaction that was open
     ///   is to be rolled back then.
     package func run(_ steps: [Step], until deadline: Deadline) throws(PostgresError) -> [Rows] {
+        if let pooling, !isInTransaction {
+            return try run(steps, through: pooling, until: deadline)
+        }
+        var answers: [Rows] = []
+        try pipeline(steps, into: &answers, until: deadline)
+        return answers
+    }
+
+    /// Sends exactly `steps`; `answers` gets those from before the first failure.
+    func pipeline(
+        _ steps: [Step],
+        into answers: inout [Rows],
+        until deadline: Deadline
+    ) throws(PostgresError) {
         var expected: [Expected] = []
         for step in steps { try send(step, &expected) }
         let last = steps.last.map { Work.statement($0.sql) } ?? .waiting
         let open = unsafe try open(for: last)
         guard unsafe PQpipelineSync(open) == 1 else { throw lose(last) }
-        var answers: [Rows] = []
         var failure: PostgresError?
         for one in expected {
             let result = unsafe try nextResult(one.work, until: deadline)
@@ -32,10 +45,11 @@ extension Connection {
         unsafe PQclear(sync)
         guard status == PGRES_PIPELINE_SYNC else { throw lose(last) }
         if let failure { throw failure }
-        return answers
     }
 
     /// Runs a script of several statements without values, outside of any pipeline.
+    ///
+    /// Behind a pooler, the connection's settings hold for it only within a transaction.
     package func execute(_ script: String, until deadline: Deadline) throws(PostgresError) {
         let work = Work.statement(script)
         let open = unsafe try open(for: work)
@@ -53,19 +67,6 @@ extension Connection {
         if let failure { throw failure }
     }
 
-    /// The channels on which `NOTIFY` has come in since the last call; never waits.
-    package func takeNotifications() throws(PostgresError) -> [String] {
-        let work = Work.listening
-        let open = unsafe try open(for: work)
-        guard unsafe PQconsumeInput(open) == 1 else { throw lose(work) }
-        var channels: [String] = []
-        while let note = unsafe PQnotifies(open) {
-            unsafe channels.append(String(cString: note.pointee.relname))
-            unsafe PQfreemem(note)
-        }
-        return channels
-    }
-
     // MARK: Sending
 
     private struct Expected {
@@ -79,22 +80,24 @@ extension Connection {
         let open = unsafe try open(for: work)
         let types = step.parameters.map(\.type)
         var name = ""
-        if step.isPrepared {
+        let isPrepared = step.isPrepared && pooling?.tracksStatements != false
+        if isPrepared {
             if let kept = prepared[step.sql] {
                 name = kept
             } else {
                 preparedCount += 1
-                name = "s\(preparedCount)"
+                name = "rota_\(preparedCount)"
                 // Forgotten again if the server does not get to it.
                 prepared[step.sql] = name
-                let code = unsafe PQsendPrepare(open, name, step.sql, Int32(types.count), types)
+                let sql = step.sql + (pooling?.comment ?? "")
+                let code = unsafe PQsendPrepare(open, name, sql, Int32(types.count), types)
                 guard code == 1 else { throw lose(work) }
                 expected.append(Expected(work: work, prepares: step.sql))
             }
         }
         let isSent = unsafe Values(step.parameters).withPointers { values, lengths, formats in
             let count = Int32(step.parameters.count)
-            return step.isPrepared
+            return isPrepared
                 ? unsafe PQsendQueryPrepared(open, name, count, values, lengths, formats, 1)
                 : unsafe PQsendQueryParams(
                     open,

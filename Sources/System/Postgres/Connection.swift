@@ -7,7 +7,7 @@ internal import Glibc
 ///
 /// Every call has a deadline of its own and blocks its thread for no longer than that. Once a call
 /// has thrown anything but ``PostgresError/Kind/refused``, the connection is closed and every later
-/// call throws ``PostgresError/Kind/lost``. Not `Sendable`: confine it to the actor that opened it.
+/// call throws ``PostgresError/Kind/lost``. Not `Sendable`: one thread uses it at a time.
 /// <https://www.postgresql.org/docs/15/libpq-threading.html>
 @safe
 package final class Connection {
@@ -24,6 +24,8 @@ package final class Connection {
     /// Names of the statements that the server keeps for us, by their text.
     var prepared: [String: String] = [:]
     var preparedCount = 0
+    /// What a pooler in between requires; `nil`: the server process belongs to this connection.
+    var pooling: Pooling?
 
     /// Connects to the first host of `address`, from `first` on, that takes us.
     ///
@@ -102,6 +104,23 @@ package final class Connection {
     /// The server's version, as in 150004 for 15.4.
     package var serverVersion: Int { unsafe handle.map { unsafe Int(PQserverVersion($0)) } ?? 0 }
 
+    /// Takes in what has arrived while nothing was asked, and notices if the server has hung up.
+    ///
+    /// It never waits. Returns whether there was any notification.
+    func drain() -> Bool {
+        guard let open = unsafe handle else { return false }
+        var entry = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
+        var isAlive = true
+        while isAlive, unsafe poll(&entry, 1, 0) > 0 { isAlive = unsafe PQconsumeInput(open) == 1 }
+        var isNotified = false
+        while let notification = unsafe PQnotifies(open) {
+            isNotified = true
+            unsafe PQfreemem(notification)
+        }
+        if !isAlive || takeNotices().contains(where: \.isFatal) { close() }
+        return isNotified
+    }
+
     // MARK: For the other files of this class
 
     func open(for work: Work) throws(PostgresError) -> OpaquePointer {
@@ -114,7 +133,7 @@ package final class Connection {
     /// Closes the connection and answers why, in the server's last words if it had any.
     func lose(_ work: Work) -> PostgresError {
         let words = unsafe handle.map { unsafe String(cString: PQerrorMessage($0)) } ?? ""
-        let last = buffer.notices.last { $0.severity == "FATAL" || $0.severity == "PANIC" }
+        let last = buffer.notices.last(where: \.isFatal)
         close()
         return PostgresError(
             kind: .lost,

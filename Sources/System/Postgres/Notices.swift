@@ -10,6 +10,8 @@ package struct Notice: Equatable, Sendable {
     package let message: String
     /// Which function of the server's said it; the same in every language.
     package let source: String
+
+    var isFatal: Bool { severity == "FATAL" || severity == "PANIC" }
 }
 
 /// Collects notices for the connection that it was given to.

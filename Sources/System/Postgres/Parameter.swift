@@ -153,28 +153,3 @@ extension [UInt8] {
         unsafe Swift.withUnsafeBytes(of: number.bigEndian) { unsafe append(contentsOf: $0) }
     }
 }
-
-/// One statement of a round trip, with its values.
-package struct Step: Sendable {
-    package let sql: String
-    package let parameters: [Parameter]
-    /// Whether the statement's plan is kept for the next time it is asked for.
-    package let isPrepared: Bool
-
-    package init(_ sql: String, _ parameters: [Parameter] = []) {
-        self.sql = sql
-        self.parameters = parameters
-        isPrepared = true
-    }
-
-    private init(once sql: String, _ parameters: [Parameter]) {
-        self.sql = sql
-        self.parameters = parameters
-        isPrepared = false
-    }
-
-    /// A statement whose text is seldom the same twice.
-    package static func once(_ sql: String, _ parameters: [Parameter] = []) -> Self {
-        Self(once: sql, parameters)
-    }
-}

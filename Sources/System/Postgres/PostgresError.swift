@@ -37,14 +37,12 @@ package struct PostgresError: Error, Equatable, Sendable {
 enum Work: CustomStringConvertible {
     case statement(String)
     case connecting(ServerAddress.Host)
-    case listening
     case waiting
 
     var description: String {
         switch self {
         case .statement(let sql): "running `\(Self.start(of: sql))`"
         case .connecting(let host): "connecting to \(host)"
-        case .listening: "listening"
         case .waiting: "waiting"
         }
     }
@@ -82,7 +80,6 @@ package struct SQLState: Hashable, Sendable {
     package static let uniqueViolation = Self("23505")
     package static let checkViolation = Self("23514")
     package static let readOnlyTransaction = Self("25006")
-    package static let unknownStatement = Self("26000")
     package static let invalidAuthorization = Self("28000")
     package static let invalidPassword = Self("28P01")
     package static let invalidDatabase = Self("3D000")
@@ -91,7 +88,6 @@ package struct SQLState: Hashable, Sendable {
     package static let insufficientPrivilege = Self("42501")
     package static let undefinedTable = Self("42P01")
     package static let undefinedColumn = Self("42703")
-    package static let duplicateStatement = Self("42P05")
     package static let diskFull = Self("53100")
     package static let outOfMemory = Self("53200")
     package static let tooManyConnections = Self("53300")

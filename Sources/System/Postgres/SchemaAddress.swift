@@ -1,11 +1,16 @@
 // Which server, database and schema a `postgres://` setting names.
 
-/// A `postgres://` setting, read: libpq's own URL, and `schema=` beside what libpq knows.
+/// A `postgres://` setting, read: libpq's own URL, with `schema=` and `connections=`.
 ///
 /// Several of our stores may share a database, each in a schema of its own.
-package struct SchemaAddress: Equatable, Sendable {
+package struct SchemaAddress: Sendable {
     package let address: ServerAddress
     package let schema: String
+    /// How many connections one process may have, if the setting says so.
+    package private(set) var connections: Int?
+    /// Reads the setting again, if it comes from a file; `nil` while that cannot be read.
+    package var reread: (@Sendable () -> String?)?
+    private let application: String
 
     /// Reads `text`.
     ///
@@ -20,13 +25,20 @@ package struct SchemaAddress: Equatable, Sendable {
         schema usual: String,
         application: String
     ) throws(PostgresError) {
-        var schema = usual
+        self.application = application
         let parts = text.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
-        let others = parts.dropFirst().joined().split(separator: "&").filter { item in
-            guard item.hasPrefix("schema=") else { return true }
-            schema = String(item.dropFirst(7))
-            return false
+        var others = parts.dropFirst().joined().split(separator: "&")
+        func take(_ prefix: String) -> String? {
+            defer { others.removeAll { $0.hasPrefix(prefix) } }
+            return others.last { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
         }
+        if let text = take("connections=") {
+            guard let count = Int(text), (1...16).contains(count) else {
+                throw Self.fault("?connections= in the URL must be a number from 1 to 16")
+            }
+            connections = count
+        }
+        let schema = take("schema=") ?? usual
         guard Self.isValid(schema) else {
             throw Self.fault(
                 """
@@ -48,6 +60,16 @@ package struct SchemaAddress: Equatable, Sendable {
                 """
             )
         }
+    }
+
+    /// ``address`` with the credentials that the setting has now.
+    ///
+    /// Other hosts or another database take effect only at a restart.
+    package func currentAddress() throws(PostgresError) -> ServerAddress {
+        guard let text = reread?(), text.hasPrefix("postgres") else { return address }
+        let current = try Self(text, schema: schema, application: application).address
+        return current.hosts == address.hosts && current.database == address.database
+            ? current : address
     }
 
     /// What libpq does unless the URL says otherwise.

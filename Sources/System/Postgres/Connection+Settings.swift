@@ -1,0 +1,106 @@
+// Settings that hold for our statements, and never for those of another client of a pooler.
+
+internal import CPostgres
+
+/// How statements are sent when each transaction may get another server process.
+struct Pooling {
+    /// Follows each BEGIN: it makes the settings, and fails if the server is another by now.
+    let preamble: Step
+    /// Whether the pooler prepares our statements on whichever process it chooses.
+    let tracksStatements: Bool
+    /// Such a pooler shares a plan among equal texts, so this keeps two schemas apart.
+    let comment: String
+}
+
+extension Connection {
+    /// SQL for when the server started, in microseconds.
+    package static let serverStart =
+        "(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::int8"
+
+    /// Whether a pooler is in between, so that nothing may outlast a transaction.
+    package var isPooled: Bool { pooling != nil }
+
+    /// Has all later statements run in `schema`, with `settings`, whose values are SQL.
+    ///
+    /// A pooler invents the process id that it tells its clients, since it has to route their
+    /// cancellations. If the id is the real one, the process ends with this connection, and the
+    /// settings are made once. Otherwise they are made for each transaction.
+    package func configure(
+        schema: String,
+        settings: [String: String],
+        until deadline: Deadline
+    ) throws(PostgresError) {
+        let question =
+            "SELECT pg_backend_pid()::int8, \(Self.serverStart), version() LIKE '%linux%'"
+        let server = try run([.once(question)], until: deadline)[0].first
+        let isDirect = unsafe try server?.integer(0) == Int64(PQbackendPID(open(for: .waiting)))
+        var settings = settings
+        settings["search_path"] = "'\(schema)'"
+        if serverVersion >= 140_000, server?.flag(2) == true {
+            // The server then stops a statement for which we have given up waiting.
+            settings["client_connection_check_interval"] = "'1s'"
+        }
+        if isDirect {
+            settings["default_transaction_isolation"] = "'read committed'"
+            settings["default_transaction_read_only"] = "'off'"
+        }
+        let calls = settings.map { "set_config('\($0)', \($1), \(!isDirect))" }.sorted().joined(
+            separator: ", "
+        )
+        guard !isDirect else {
+            _ = try run([.once("SELECT \(calls)")], until: deadline)
+            return
+        }
+        pooling = Pooling(
+            preamble: Step(
+                "SELECT 1 / (\(Self.serverStart) = $1)::int4, \(calls)",
+                [.integer(server?.integer(1))]
+            ),
+            tracksStatements: try poolerTracksStatements(until: deadline),
+            comment: " /* \(schema) */"
+        )
+    }
+
+    /// A pooler that tracks prepared statements gives them names of its own.
+    private func poolerTracksStatements(until deadline: Deadline) throws(PostgresError) -> Bool {
+        let sql = "SELECT name FROM pg_prepared_statements WHERE statement=$1"
+        let names = try run([.once("BEGIN"), Step(sql, [.text(sql)])], until: deadline)[1].map {
+            $0.text(0)
+        }
+        let own = prepared.removeValue(forKey: sql) ?? ""
+        let isUntracked = names.contains(own)
+        _ = try run(
+            (isUntracked ? [.once("DEALLOCATE \(own)")] : []) + [.rollback],
+            until: deadline
+        )
+        return !isUntracked
+    }
+
+    /// Runs `steps` in a new transaction, which ends with them unless they begin it themselves.
+    func run(
+        _ steps: [Step],
+        through pooling: Pooling,
+        until deadline: Deadline
+    ) throws(PostgresError) -> [Rows] {
+        let isExplicit = steps.first?.beginsTransaction == true
+        var all = isExplicit ? steps : [.begin] + steps + [.commit]
+        all.insert(pooling.preamble, at: 1)
+        var answers: [Rows] = []
+        do throws(PostgresError) {
+            try pipeline(all, into: &answers, until: deadline)
+        } catch {
+            if answers.count == 1, error.code == .divisionByZero {
+                close()
+                throw PostgresError(
+                    kind: .lost,
+                    message: "the server behind the pooler has restarted or is another",
+                    work: .waiting
+                )
+            }
+            if !isExplicit, isInTransaction { _ = try run([.rollback], until: deadline) }
+            throw error
+        }
+        answers.remove(at: 1)
+        return isExplicit ? answers : Array(answers.dropFirst().dropLast())
+    }
+}
