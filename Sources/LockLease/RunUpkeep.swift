@@ -49,3 +49,14 @@ extension RunID {
         return RunID.make(at: instant, using: &zeros).text
     }
 }
+
+extension RunFilter {
+    /// No run of ``from`` or later has a lower id, since none is claimed before it is due.
+    ///
+    /// Ten minutes allow for the clock of the node that has made the id. `nil` for the runs of one
+    /// job, which are few and by which starts are decided.
+    package var lowestID: String? {
+        guard job == nil, let from, from > Instant(unixSeconds: 600) else { return nil }
+        return RunID.first(at: from.advanced(by: .seconds(-600)))
+    }
+}
