@@ -73,7 +73,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case cycles
     /// A job keeps its uid under another name.
     case renames
-    /// The local time in templates, and a timer's key and payload in those of messages.
+    /// `fill_names`, the local time in templates, and a timer's key and payload in messages.
     case laterNames
     /// Numbers beyond 64 bits and lone surrogates in a timer's payload.
     case exactPayloads

@@ -10,17 +10,14 @@ import Vocabulary
         #expect(Array(try template.filled(with: [:]).utf8) == Array(text.utf8))
     }
 
-    @Test(arguments: [
-        ("{{ job }}", true), ("{{open}}", true), ("{{json.node}} {{", true), ("{{timer}}", false),
-        ("{{job}} {{instance}}", false), ("{{open}} {{own}}", false), ("{{", false),
-    ])
-    func `hands data to the task, and back, as it stands`(text: String, isEscaped: Bool) throws {
+    @Test(arguments: ["{{ job }}", "{{open}}", "{{json.node}} {{", "{{timer}}", "{{job}} {{own}}"])
+    func `hands data to the task, and back, as it stands`(text: String) throws {
         let spec = XXLJob.translate(["id": 1, "executorParam": .string(text)], app: "a").spec
         let stored = try #require(spec["executor"]?["param"]?.string)
         let job = JobSpec(task: .shell(ShellTask(command: "x")), schedule: nil)
-        let filled = try job.template(inData: stored)?.filled(with: ["job": "a", "node": "n"])
-        #expect((filled ?? stored) == text)
-        #expect((stored != text) == isEscaped)
+        #expect(stored == text && job.template(inData: stored) == nil)
+        // A client that saves a job again must not change whether its names are filled.
+        #expect(!XXLJob.specFields.union(DkronJob.specFields).contains("fill_names"))
         let listed = XXLJob.document(spec, id: 1, group: 1, isPaused: false)
         #expect(listed["executorParam"] == .string(text))
     }

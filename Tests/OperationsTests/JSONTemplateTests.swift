@@ -74,6 +74,7 @@ import Vocabulary
             (["command": "true", "environment": ["A": "[{{after.load.n}}]"]], "can be any text"),
             (["command": "true", "environment": ["A": "{{afer.load.n}}"]], "stands for nothing"),
             (["command": "true", "environment": ["A": "{{timer}}"]], "stands for nothing"),
+            (["command": "true", "environment": ["A": "{{job}}"]], "set fill_names"),
             ("echo {{instant}}", "use the variable ROTA_SCHEDULED_AT"),
         ] as [(Value, String)]
     )

@@ -61,21 +61,22 @@ import Workers
 
     @Test(arguments: [
         ("{{scheduled_day}} {{scheduled_time}}", "1969-12-31 20:30:00"),
-        ("{{ time_zone }} {{ own name }} {{", "{{ time_zone }} {{ own name }} {{"),
+        ("{{ time_zone }} {{ own name }} {{", "America/St_Johns {{ own name }} {{"),
         ("{{ time_zone }} {{open}}job}} {{", "America/St_Johns {{job}} {{"),
-        ("{{open}}job}} {{timer}} {{secret.S}}", "{{open}}job}} {{timer}} {{secret.S}}"),
+        ("{{open}}job}} {{timer}} {{secret.S}}", "{{job}} {{timer}} {{secret.S}}"),
     ])
     func `is offered with known names filled, and others kept`(text: String, filled: String) {
         var task = WorkerTask(app: "billing", handler: "close")
         task.payload = .string(text)
         var order = RunOrder.order(.worker(task))
         order.localTime = LocalTime(.epoch, offsetSeconds: -12_600, zone: "America/St_Johns")
-        #expect(order.offer?["payload"] == .string(filled))
+        order.spec.fillsNames = true
+        #expect(order.offer?["payload"] == .string(filled) && order.spec.hasLaterNames)
         #expect(order.offer?["local_time"] == "1969-12-31T20:30:00-03:30")
     }
 
-    @Test(arguments: ["{{ time_zone }}", "{{job}} {{json.scheduled_day}}"])
-    func `keeps the local time as text beside an older release`(text: String) {
+    @Test(arguments: ["{{ time_zone }}", "{{job}} {{json.instant}}", "{{open}}"])
+    func `keeps names as text in a job of an earlier release`(text: String) {
         var task = WorkerTask(app: "billing", handler: "close")
         task.payload = .string(text)
         let order = RunOrder.order(.worker(task))

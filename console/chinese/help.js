@@ -238,6 +238,8 @@ export default {
     '用于 token：携带令牌的请求头。默认取 Authorization 中 Bearer 之后的内容。',
   'Words to find it by, in lists and policies.': '用于在列表和告警策略中查找任务的词。',
   'It is not due before this day of its time zone, or before this exact time.': '在其时区的这一天之前，或在这一确切时间之前，不会到期。',
+  'Makes every text of its environment, payload or param a template. Otherwise only those are that name a parameter, a result or a timer.':
+    '将 environment、payload 或 param 中的每段文本都视为模板。否则只有引用了参数、结果或定时器的文本才是模板。',
   'From when an interval is counted: from first_day, or from 1970. Rota sets first-day when a job gets an interval with a first day.':
     '间隔从何时起算：从 first_day 起，或从 1970 年起。任务同时获得间隔和起始日时，Rota 会设为 first-day。',
   'It is not due after this day of its time zone, or after this exact time.': '在其时区的这一天之后，或在这一确切时间之后，不会到期。',

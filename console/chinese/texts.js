@@ -299,6 +299,7 @@ export default {
   'Find in the log': '在日志中查找',
   'Find in the logs': '在日志中查找',
   Finding: '检查结果',
+  'Fill names in all values': '填充所有值中的名称',
   'Count intervals from': '间隔的起算点',
   'First day': '起始日',
   'First delay': '首次间隔',

@@ -213,6 +213,7 @@ export const sections = () => [
       ['shards', t`Parts: a number, or nodes`],
       ['pool', t`Pool`, { names: 'pools' }],
       ['priority', t`Priority`],
+      ['fill_names', t`Fill names in all values`],
       ['parameters', t`Parameters`],
       ['parameters.*.type', t`Type`],
       ['parameters.*.description', t`Description`],

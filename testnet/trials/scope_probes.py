@@ -145,6 +145,14 @@ def secrets(job: Job) -> None:
     job.says(SECRET, job.start().wait()[0])
 
 
+@probe(True)
+def fill_names(job: Job) -> None:
+    job.text, job.shell_text = "try-{{attempt}}", "$TEXT"
+    if job.task in ("shell", "container"):
+        job.fields[job.task] = TASKS[job.task](job) | {"environment": {"TEXT": job.text}}
+    job.says("try-1", job.start().wait()[0])
+
+
 @probe("1s")
 def timeout(job: Job) -> None:
     job.act = "hang"

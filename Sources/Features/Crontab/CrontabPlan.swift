@@ -213,7 +213,7 @@ private struct CrontabSpecWriter {
         if let last, last.user == user, last.source == variables { return last.value }
         var all = ["PATH": Self.path, "USER": user].merging(variables) { $1 }
         all["LOGNAME"] = user
-        let value = Value.object(all.mapValues { .string(TaskTemplate.escaping(data: $0)) })
+        let value = Value.object(all.mapValues { .string($0) })
         last = (variables, user, value)
         return value
     }

@@ -82,7 +82,7 @@ extension DkronJob {
             ),
             "env": .string(
                 task.pairs("environment").filter { $0.name != nameVariable }
-                    .map { "\($0)=\(TaskTemplate.unescaping(data: $1))" }
+                    .map { "\($0)=\($1)" }
                     .joined(separator: ",")
             ),
             "cwd": .string(task.text("directory")), "timeout": .string(spec.text("timeout")),

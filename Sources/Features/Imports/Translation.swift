@@ -9,11 +9,6 @@ struct Translation {
     static let state = "it is state or history, not a setting"
     static let alerts = "nobody is told unless an alert policy says so; write one for rota apply"
 
-    /// The fields that take foreign text, and in which Rota would fill the names that it knows.
-    private static let dataFields = [
-        ("shell", "environment"), ("container", "environment"), ("executor", "param"),
-    ]
-
     private let source: Value
     private(set) var job: ImportedJob
 
@@ -165,10 +160,6 @@ struct Translation {
             }
         }
         for (name, member) in source.object ?? [:] { visit(member, name) }
-        for (task, field) in Self.dataFields {
-            guard let data = job.spec[task]?[field] else { continue }
-            job.spec = job.spec.setting([task[...], field[...]], to: data.escapedAsData)
-        }
         job.dropSchedulesNeverDue()
         return job
     }
@@ -205,13 +196,9 @@ extension Value {
 
     /// A text for a field that is a template, in which nothing is to be filled in.
     package static func escapingBraces(_ text: String) -> Self {
-        .string(TaskTemplate.escaping(text))
-    }
-
-    /// An environment or a `param` whose texts reach the task as they are now.
-    fileprivate var escapedAsData: Self {
-        if let object { return .object(object.mapValues(\.escapedAsData)) }
-        return string.map { .string(TaskTemplate.escaping(data: $0)) } ?? self
+        // By bytes, as templates are read: a brace with an accent on it is another `Character`.
+        let bytes = Array(text.utf8).replacing("{{".utf8, with: "{{open}}".utf8)
+        return .string(String(decoding: bytes, as: UTF8.self))
     }
 
     /// With its own members' names in small letters, as Go reads JSON into a struct.

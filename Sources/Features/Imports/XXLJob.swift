@@ -203,7 +203,7 @@ package enum XXLJob {
                 spec["shards"] == nil ? routes[task.text("pick")] ?? "FIRST" : "SHARDING_BROADCAST"
             ),
             "executorHandler": .string(task.text("handler")),
-            "executorParam": .string(TaskTemplate.unescaping(data: task.text("param"))),
+            "executorParam": .string(task.text("param")),
             "executorBlockStrategy": .string(
                 overlaps.first { $1 == spec["overlap"] ?? "forbid" }?.key ?? "SERIAL_EXECUTION"
             ),

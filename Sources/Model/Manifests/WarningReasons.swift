@@ -234,4 +234,11 @@ package final class WarningReasons: Catalogue {
         "timers-keep-no-place",
         "they stop giving way to other jobs, but no place is kept free for them"
     )
+    package let nameNeedsFilling = Sentence<String, String>(
+        "name-needs-filling",
+        """
+        {field}: {{{name}}} reaches the task as it is written; to have it filled, set fill_names \
+        to true
+        """
+    )
 }

@@ -91,10 +91,16 @@ package struct FieldTemplate: Sendable {
 }
 
 extension JobSpec {
-    /// A text of an environment, a payload or a `param`, with the names that this job can fill.
-    ///
-    /// `nil` if it has nothing in double braces.
+    /// A text of an environment, a payload or a `param`; `nil` if it is handed on as written.
     package func template(inData text: String) -> TaskTemplate? {
+        possibleTemplate(in: text).flatMap { fills($0) ? $0 : nil }
+    }
+
+    /// Up to release 0.3.0, other braces in data were text; they still are unless the job asks.
+    package func fills(_ data: TaskTemplate) -> Bool { fillsNames || data.namesInputOrTimer }
+
+    /// `text` with the names that this job could fill; `nil` if it has nothing in double braces.
+    package func possibleTemplate(in text: String) -> TaskTemplate? {
         TaskTemplate(data: text) { name in
             if let fact = RunVariable(rawValue: name) { return !fact.isOfTimer || timers != nil }
             // Release 0.1.0 had no inputs, and took any text in an environment.
@@ -108,14 +114,10 @@ extension JobSpec {
         task.program?.environment.compactMapValues(template(inData:)) ?? [:]
     }
 
-    /// The texts of its task that a run fills its inputs into.
-    package var inputTemplates: [FieldTemplate] {
+    /// The texts of its environment, payload or `param` with double braces, filled or not.
+    package var dataWithBraces: [FieldTemplate] {
         func data(_ field: String, _ texts: some Sequence<String>) -> [FieldTemplate] {
-            texts.sorted().compactMap(template(inData:))
-                .map { FieldTemplate(field: field, template: $0) }
-        }
-        func strict(_ field: String, _ texts: [String?], _ more: [String] = []) -> [FieldTemplate] {
-            texts.compactMap { text in ifValid { try TaskTemplate(text ?? "", knowing: more) } }
+            texts.sorted().compactMap(possibleTemplate)
                 .map { FieldTemplate(field: field, template: $0) }
         }
         return switch task {
@@ -124,6 +126,19 @@ extension JobSpec {
         case .container(let task): data("container.environment", task.environment.values)
         case .worker(let task): data("worker.payload", task.payload.allTexts)
         case .executor(let task): data("executor.param", [task.param])
+        case .http, .sql, .message, .approval, .ping: []
+        }
+    }
+
+    /// The texts of its task that a run fills its inputs into.
+    package var inputTemplates: [FieldTemplate] {
+        func strict(_ field: String, _ texts: [String?], _ more: [String] = []) -> [FieldTemplate] {
+            texts.compactMap { text in ifValid { try TaskTemplate(text ?? "", knowing: more) } }
+                .map { FieldTemplate(field: field, template: $0) }
+        }
+        return switch task {
+        case .shell, .pod, .container, .worker, .executor:
+            dataWithBraces.filter { fills($0.template) }
         case .http(let task):
             strict("http.body", [task.body]) + strict("http.headers", task.headers.values.sorted())
                 + strict("http.url", [task.url])
@@ -141,11 +156,9 @@ extension JobSpec {
             + task.loginTexts.compactMap { text in ifValid { try TaskTemplate(text ?? "") } }
     }
 
-    /// Whether a template of it has a name that release 0.3.0 refuses there.
+    /// Whether it asks for a name to be filled where release 0.3.0 cannot do so.
     package var hasLaterNames: Bool {
-        taskTemplates.filter { $0.fallback == nil }.flatMap(\.facts).contains(
-            where: \.isOfLocalTime
-        )
+        fillsNames || taskTemplates.flatMap(\.facts).contains(where: \.isOfLocalTime)
             || inputTemplates.filter(\.isOfMessage).flatMap(\.template.facts).contains(
                 where: \.isNewInMessages
             )

@@ -90,6 +90,8 @@ package struct JobSpec: Hashable, Sendable {
     package var task: TaskSpec
     /// Where nodes find the secrets that the task is given, by name.
     package var secrets: [String: SecretReference] = [:]
+    /// Whether every text of an environment, a payload or a `param` is a template.
+    package var fillsNames = false
     /// `nil`: the task may take as long as it likes.
     package var timeout: Duration?
     /// Between TERM and KILL.

@@ -19,8 +19,6 @@ package struct TaskTemplate: Hashable, Sendable {
     private(set) var pieces: [Piece] = []
     /// What stands in double braces in an application's data, and stays there as text.
     package private(set) var unknownNames: [String] = []
-    /// The text of data that release 0.3.0 hands on as it is; it stands in if a value is missing.
-    private(set) var fallback: String?
 
     /// Why a text is no template, with what to write instead.
     package struct Flaw: Error, Equatable, Sendable {
@@ -47,8 +45,6 @@ package struct TaskTemplate: Hashable, Sendable {
     /// Reads an application's own data, which may have braces for other purposes.
     ///
     /// `isKnown` gets each name without its `json.`. `nil` if the text has no names at all.
-    /// A text with an unknown name is another tool's template and stays whole, unless it names an
-    /// input or a timer.
     package init?(data text: String, isKnown: (String) -> Bool) {
         let (places, rest) = Self.split(text)
         guard !places.isEmpty else { return nil }
@@ -65,9 +61,6 @@ package struct TaskTemplate: Hashable, Sendable {
             }
         }
         append(text: rest)
-        guard inputs.isEmpty, !facts.contains(where: \.isOfTimer) else { return }
-        fallback = text
-        if !unknownNames.isEmpty { pieces = [.text(text)] }
     }
 
     private static func split(
@@ -132,6 +125,9 @@ package struct TaskTemplate: Hashable, Sendable {
     /// What it asks about the run itself.
     package var facts: [RunVariable] { names.compactMap(RunVariable.init) }
 
+    /// Whether it asks for a parameter, a result, or a timer's key or payload.
+    package var namesInputOrTimer: Bool { !inputs.isEmpty || facts.contains(where: \.isOfTimer) }
+
     /// All that it asks for but secrets.
     package var names: [String] {
         pieces.compactMap { if case .name(let name) = $0.bare { name } else { nil } }
@@ -162,7 +158,6 @@ package struct TaskTemplate: Hashable, Sendable {
             case .secret(let own): name = Self.secretPrefix + own
             }
             guard let value = Self.value(of: name, in: values) else {
-                if let fallback { return fallback }
                 let why =
                     Self.bare(name).hasPrefix(InputName.resultPrefix)
                     ? "for this instant: that job has to print it with ::set" : "on this node"

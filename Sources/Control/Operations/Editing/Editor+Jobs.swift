@@ -189,7 +189,7 @@ extension Editor {
         }
         let outdated = fleet.lacking(.laterNames)
         guard !outdated.isEmpty else { return }
-        let feature = "the local time in a template, or a timer in a message"
+        let feature = "fill_names, the local time in a template, or a timer in a message"
         try holdBack(feature, from: outdated, whoCannot: "fill", in: steps, isUsed: \.hasLaterNames)
         for (edit, former) in steps
         where edit.key.kind == .template && isNew(edit.body) && !isNew(former?.body) {

@@ -117,6 +117,18 @@ extension JobSpec: Document {
                 ? Reasons.jobs.secretsOfApp() : spec.pod.map { _ in Reasons.tasks.secretsOfPod() }
         },
         Field(
+            "fill_names",
+            \.fillsNames,
+            .flag,
+            [.declarableByCode],
+            help: """
+                Makes every text of its `environment`, `payload` or `param` a template. Otherwise \
+                only those are that name a parameter, a result or a timer.
+                """,
+            example: true
+        )
+        .obeyed(by: .all, tasks: [.shell, .container, .pod, .worker, .executor]),
+        Field(
             "timeout",
             \.timeout,
             .duration(in: Manifests.Limits.timeout),

@@ -53,7 +53,7 @@ extension JobSpec {
         let place = members.place[task.kind.rawValue]
         // Earlier releases fail a run whose text has an unknown name beside an input.
         for (name, template) in environmentTemplates.sorted(by: { $0.key < $1.key })
-        where !template.inputs.isEmpty || template.facts.contains(where: \.isOfTimer) {
+        where template.namesInputOrTimer {
             let text = task.program?.environment[name] ?? ""
             place[ShellTask.name(of: \.environment)][name].checkPublicTemplate(text)
         }

@@ -13,10 +13,12 @@ extension JobSpec {
         let templates = inputTemplates
         let ofJSON = templates.filter { $0.template.isJSON || declaresJSON(in: $0.field) }
             .flatMap { found in found.template.jsonPlaces.compactMap { warning($0, found.field) } }
-        let ofNames = templates.flatMap { found in
-            found.template.unknownNames.map {
-                Reasons.warnings.nameNotFilled(found.field, $0.inMessage)
-            }
+        let ofNames = dataWithBraces.flatMap { found -> [Reason] in
+            let known = fills(found.template) ? [] : found.template.names
+            return known.map { Reasons.warnings.nameNeedsFilling(found.field, $0) }
+                + found.template.unknownNames.map {
+                    Reasons.warnings.nameNotFilled(found.field, $0.inMessage)
+                }
         }
         var all =
             ofJSON + (ofNames + warningsOfPlainTexts).prefix(Self.listedNames) + warningsOfCommand
@@ -41,7 +43,7 @@ extension JobSpec {
             case .pod(let task): task.spec.allTexts.sorted()
             case .http, .sql, .approval, .message, .worker, .executor, .ping: []
             }
-        return words.compactMap(template(inData:)).flatMap(\.facts).compactMap { fact in
+        return words.compactMap(possibleTemplate).flatMap(\.facts).compactMap { fact in
             fact.variable.map { Reasons.warnings.nameInCommand(fact.rawValue, $0) }
         }
     }
@@ -54,7 +56,7 @@ extension JobSpec {
             texts.append((path.joined(separator: "."), parameter.standard))
         }
         return texts.flatMap { field, text in
-            (text.flatMap(template(inData:))?.names ?? []).map {
+            (text.flatMap(possibleTemplate)?.names ?? []).map {
                 Reasons.warnings.nameNotFilled(field, $0.inMessage)
             }
         }
