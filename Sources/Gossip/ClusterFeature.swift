@@ -77,6 +77,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case laterNames
     /// Numbers beyond 64 bits and lone surrogates in a timer's payload.
     case exactPayloads
+    /// The `#!` line of a command is obeyed.
+    case pastedScripts
 
     package var since: Release {
         switch self {
@@ -85,7 +87,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
             .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks,
             .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers:
             Release(0, 3, 0)
-        case .pauseOwners, .outageGrace, .cycles, .renames, .laterNames, .exactPayloads:
+        case .pauseOwners, .outageGrace, .cycles, .renames, .laterNames, .exactPayloads,
+            .pastedScripts:
             Release(0, 4, 0)
         }
     }
@@ -99,7 +102,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
             .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
             .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers,
-            .pauseOwners, .outageGrace, .cycles, .renames, .laterNames, .exactPayloads:
+            .pauseOwners, .outageGrace, .cycles, .renames, .laterNames, .exactPayloads,
+            .pastedScripts:
             false
         }
     }

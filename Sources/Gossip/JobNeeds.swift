@@ -53,7 +53,8 @@ extension ClusterFeature {
         case .broughtFiles: !job.brought.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty
         case .runEvents, .runQuotas, .laterQuotas, .remadeTenants, .applySets, .channelFields,
-            .troubleKinds, .plannedQuiet, .executorsByHand, .pauseOwners, .renames, .exactPayloads:
+            .troubleKinds, .plannedQuiet, .executorsByHand, .pauseOwners, .renames, .exactPayloads,
+            .pastedScripts:
             false
         }
     }

@@ -28,6 +28,7 @@ import Vocabulary
         task.environment = ["PATH": path]
         let report = try await world.run(.order(.shell(task)))
         #expect((report.state == .succeeded) == succeeds)
+        #expect((report.results["rota_interpreter"] != nil) == succeeds)
         withExtendedLifetime(folder) {}
     }
 }

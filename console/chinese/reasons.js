@@ -389,6 +389,7 @@ export default {
   'quote-in-json': '{field}：{{{name}}} 中的引号会提前结束所在的 JSON 字符串；请写 {escaped}',
   'value-in-json': '{field}：{{{name}}} 可以是任意文本，因而能改写所在的 JSON；除非信任其来源，请写 "{escaped}"',
   'name-needs-filling': '{field}：{{{name}}} 会原样传给任务；如需填充，请将 fill_names 设为 true',
+  'first-line-needs-release': '0.4.0 之前的节点会忽略其 #! 行并使用 /bin/sh；请升级 {members}，或改写为 shell.script',
   'name-not-filled': '{field}：{{{name}}} 在此处没有含义，将原样传给任务',
   'name-in-command': '命令中的 {{{name}}} 不会被替换；请使用变量 {variable}',
   'hook-body-unused': '任务不会收到 Webhook 的请求体；请将 {field} 设为 false，或使用 {template}',

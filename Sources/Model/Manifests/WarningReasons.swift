@@ -241,4 +241,11 @@ package final class WarningReasons: Catalogue {
         to true
         """
     )
+    package let firstLineNeedsRelease = Sentence<[String]>(
+        "first-line-needs-release",
+        """
+        nodes before release 0.4.0 ignore its #! line and use /bin/sh; update {members}, or write \
+        it as shell.script
+        """
+    )
 }

@@ -128,6 +128,9 @@ package actor RunnerLink {
             log.warning("runner.too-old-for-outage-grace", ["job": order.name.name])
             order.spec.flow.outageGrace = .zero
         }
+        if version < 4, let task = order.spec.task.shellTask, task.asStarted != task {
+            log.warning("runner.too-old-for-first-line", ["job": order.name.name])
+        }
         let isTooNew =
             !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || version < 3 && order.spec.needsVersion3

@@ -152,7 +152,7 @@ extension MasterParts {
             view async throws(Problem) in
             guard view.unreadable == nil else { return }
             let job = try Editor.decode(record)
-            view.status.codedWarnings += job.spec.notesOnTask
+            view.status.codedWarnings += editor.notesOnTask(of: job.spec)
             view.status.preview = try await schedules.schedule(of: record, job).map {
                 ScheduleView($0, of: job, at: clock.now)
             }

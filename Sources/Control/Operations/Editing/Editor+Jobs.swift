@@ -6,7 +6,7 @@ internal import Gossip
 internal import LockLease
 internal import Manifests
 internal import Messages
-internal import Vocabulary
+package import Vocabulary
 
 extension Editor {
     /// Refuses what `caller` may not write because their token is held to an app.
@@ -124,6 +124,18 @@ extension Editor {
         try holdBackSets(in: steps)
         try holdBackChannelFields(in: steps)
         try await holdBackSecrets(in: steps)
+    }
+
+    /// The notes on the task of a job that is saved, and who would ignore its `#!` line.
+    ///
+    /// Earlier releases have accepted such a command, so it is not held back.
+    package func notesOnTask(of spec: JobSpec) -> [Reason] {
+        guard let task = spec.task.shellTask, task.asStarted != task else {
+            return spec.notesOnTask
+        }
+        let outdated = fleet.lacking(.pastedScripts).map(\.text)
+        return spec.notesOnTask
+            + (outdated.isEmpty ? [] : [Reasons.warnings.firstLineNeedsRelease(outdated)])
     }
 
     /// Leaves out the parts of pauses and ``Era/keepsDelay`` while a member is too old for them.

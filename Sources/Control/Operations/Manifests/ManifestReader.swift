@@ -170,7 +170,7 @@ struct ManifestReader {
                 .job,
                 key.name,
                 .create,
-                warnings: spec.warnings + ignored + spec.notesOnTask,
+                warnings: spec.warnings + ignored + operations.editor.notesOnTask(of: spec),
                 edit: edit
             )
             step.preview = try await preview(of: job, uid: edit.uid)
@@ -188,7 +188,8 @@ struct ManifestReader {
                 from: ObjectDocument.spec(of: present) ?? [:],
                 to: JobDocument.encodeSpec(spec)
             ) + (pause.map { ["paused: \($0.summary)"] } ?? []),
-            warnings: spec.warnings(ofJob: present.uid) + ignored + spec.notesOnTask,
+            warnings: spec.warnings(ofJob: present.uid) + ignored
+                + operations.editor.notesOnTask(of: spec),
             edit: Editor.put(edited, as: key, expecting: .version(present.version))
         )
         step.preview = try await preview(of: edited, uid: present.uid)

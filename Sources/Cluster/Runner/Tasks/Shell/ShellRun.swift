@@ -9,6 +9,9 @@ internal import Vocabulary
 
 /// A command under way in a session of its own, and in a cgroup of its own where there are any.
 final class ShellRun: RunningTask {
+    /// The result that names the program which has run in place of that of the `#!` line.
+    private static let interpreterResult = "rota_interpreter"
+
     private let child: ChildProcess
     private let cgroup: CgroupFolder?
     private let cgroups: CgroupRoot?
@@ -36,10 +39,8 @@ final class ShellRun: RunningTask {
             let other = Self.alternativesOnPath(to: task).first(where: canStart)
                 ?? (task.isRunByShell ? written : nil)
         {
-            let note =
-                "rota: this host lacks or forbids \(task.executable), "
-                + "so \(other.executable) runs this\n"
-            loop.call { receive(.output(.err, Array(note.utf8))) }
+            let words = "\(other.executable), since this host lacks or forbids \(task.executable)"
+            loop.call { receive(.result(Self.interpreterResult, words)) }
             task = other
         }
         var command = try host.command(for: task, of: order, secrets: secrets)
