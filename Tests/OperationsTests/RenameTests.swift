@@ -54,14 +54,14 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        "object-exists", "release-lacks-edit", "rename-by-app-token", "rename-in-window",
+        "rename-name-taken", "release-lacks-edit", "rename-by-app-token", "rename-in-window",
         "rename-declared-by-code",
     ])
     func `is refused, and changes nothing`(code: String) async throws {
         var caller = Caller.editor
         if code != "rename-declared-by-code" { try await shop.make("a") }
         switch code {
-        case "object-exists": try await shop.make("b")
+        case "rename-name-taken": try await shop.make("b")
         case "release-lacks-edit": shop.fleet.outdated.withLock { $0 = [NodeName("n1")] }
         case "rename-by-app-token": caller.app = "a"
         case "rename-in-window":
@@ -184,5 +184,22 @@ import Vocabulary
         try await shop.make("a")
         let steps = try await operations.apply([renaming], as: .editor).steps
         #expect(steps.flatMap(\.warnings).map(\.code).contains("rename-both-exist"))
+    }
+
+    @Test func `can be repeated, but not with another job's name`() async throws {
+        try await shop.make("a")
+        try await shop.make("c")
+        let first = try await operations.renameJob("a", to: "b", as: .editor).record
+        #expect(try await operations.renameJob("a", to: "b", as: .editor).record == first)
+        await #expect(throws: Problem.self) {
+            try await operations.renameJob("a", to: "c", as: .editor)
+        }
+    }
+
+    @Test func `warns when a manifest brings the old name back`() async throws {
+        try await shop.make("a")
+        _ = try await operations.renameJob("a", to: "b", as: .editor)
+        let steps = try await operations.apply([manifest("a")], as: .editor).steps
+        #expect(steps.flatMap(\.warnings).map(\.code) == ["rename-old-name-reused"])
     }
 }

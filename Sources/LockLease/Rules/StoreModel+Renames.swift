@@ -20,6 +20,13 @@ extension ObjectEdit {
 extension ObjectRecord {
     /// Whether it is the tombstone that a rename has left; no object was created under its uid.
     package var isLeftByRename: Bool { isDeleted && createdAt == .epoch }
+
+    /// Whether it is the tombstone that a rename of `job` has left.
+    package func isLeft(byRenaming job: Self) -> Bool { uid == job.tombstoneUID(at: revision) }
+
+    fileprivate func tombstoneUID(at revision: Revision) -> UID {
+        UID(Hashing.digest(Array("\(uid) \(revision)".utf8)).description)
+    }
 }
 
 extension EditStamp {
@@ -53,7 +60,7 @@ extension EditStamp {
     func tombstone(for job: ObjectRecord) -> ObjectRecord {
         ObjectRecord(
             key: job.key,
-            uid: UID(Hashing.digest(Array("\(job.uid) \(revision)".utf8)).description),
+            uid: job.tombstoneUID(at: revision),
             version: Version(job.version.rawValue + 1),
             revision: revision,
             isDeleted: true,

@@ -85,4 +85,21 @@ package final class RenameRefusals: Catalogue {
         "rename-leaves-records",
         "messages, refused requests and audit entries so far stay under {old}"
     )
+    package let oldNameReused = Sentence<String>(
+        "rename-old-name-reused",
+        """
+        the former job {old} was renamed, so this job is new; if they are meant to be one, remove \
+        {old} and write the new name in its manifest
+        """
+    )
+    package let doneAlready = Sentence<String, String>(
+        "rename-done-already",
+        "{old} has been renamed to {new} already"
+    )
+    package let nameTaken = Refusal<String>(
+        "rename-name-taken",
+        .nameTaken,
+        "There is a job {new} already.",
+        hint: "Choose another name, or free this one first: rota job rename {new} OTHER"
+    )
 }

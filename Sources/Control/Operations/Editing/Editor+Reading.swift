@@ -10,9 +10,12 @@ package import Vocabulary
 extension Editor {
     /// The object as the store has it, deleted ones left out.
     package func current(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
+        try await recordOrTombstone(key).flatMap { $0.isDeleted ? nil : $0 }
+    }
+
+    func recordOrTombstone(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
         do throws(StoreError) {
-            guard let record = try await store.object(key), !record.isDeleted else { return nil }
-            return record
+            return try await store.object(key)
         } catch {
             throw Problem(error)
         }

@@ -5,14 +5,18 @@ internal import Manifests
 internal import Vocabulary
 
 extension Editor {
-    /// The stored object that `manifest` is about, and a warning if its former name has no effect.
+    /// The stored object that `manifest` is about, and a warning if a name of it may be stale.
     func target(
         of manifest: Manifest,
         _ key: ObjectKey,
         at pointer: String
     ) async throws(Problem) -> (record: ObjectRecord?, warning: Reason?) {
-        let present = try await current(key)
-        guard let name = manifest.formerName else { return (present, nil) }
+        let stored = try await recordOrTombstone(key)
+        let present = stored.flatMap { $0.isDeleted ? nil : $0 }
+        guard let name = manifest.formerName else {
+            let isStale = stored?.isLeftByRename == true
+            return (present, isStale ? Refusals.renames.oldNameReused(key.name) : nil)
+        }
         let former = try await current(ObjectKey(tenant: key.tenant, kind: .job, name: name))
         if let present {
             return (present, former == nil ? nil : Refusals.renames.bothExist(name, key.name))

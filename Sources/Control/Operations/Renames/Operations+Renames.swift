@@ -25,14 +25,19 @@ extension Operations {
     ) async throws(Problem) -> (record: ObjectRecord, warnings: [Reason]) {
         try caller.demand(.editJob)
         return try await rebased(expectation) { () async throws(Problem) in
-            let (record, job) = try await editor.job(name, tenant: caller.tenant)
-            try expectation.check(record)
             try ObjectName.check(newName)
             let key = caller.job(newName)
-            if let other = try await editor.current(key) {
-                let conflict = EditConflict(key: key, expected: .absent, current: other)
-                throw Problem(StoreError.conflict(conflict))
+            let other = try await editor.current(key)
+            // The answer to an earlier request may have been lost.
+            if let other, caller.app == nil,
+                try await editor.recordOrTombstone(caller.job(name))?.isLeft(byRenaming: other)
+                    == true
+            {
+                return (other, [Refusals.renames.doneAlready(name, newName)])
             }
+            let (record, job) = try await editor.job(name, tenant: caller.tenant)
+            try expectation.check(record)
+            guard other == nil else { throw Refusals.renames.nameTaken(newName) }
             var step = ManifestStep(.job, newName, .update, edit: nil)
             try step.rename(record, to: key)
             if let set = job.applySet { step.warnings = [Refusals.renames.inSet(set, name)] }
