@@ -36,13 +36,22 @@ struct Clause {
             case .times(let named):
                 // "Daily at 9 and 10 on Monday" may be one clause or two.
                 let sides = [phrases[..<index], phrases[index...]]
-                if named.count > 1, sides.allSatisfy({ $0.contains(where: \.saysDay) }) {
+                if named.count > 1, sides.allSatisfy({ $0.contains(where: \.saysDay) }),
+                    !Self.isEveryDayOfRange(phrases)
+                {
                     throw .unclearClauses
                 }
                 try set(&times, named)
             case .and, .comma: break
             }
         }
+    }
+
+    /// Whether "every day" is narrowed to most of the week, as in "every day at 9 mon-fri".
+    private static func isEveryDayOfRange(_ phrases: ArraySlice<Phrase>) -> Bool {
+        let named = phrases.filter(\.saysDay)
+        guard named.count == 2, case .days(.weekdays(let days)) = named[1] else { return false }
+        return named[0] == .every(.init(unit: .day)) && days.count > 3
     }
 
     /// Whether it has its own time, and leaves nothing open that `other` says.

@@ -6,9 +6,8 @@ package import Vocabulary
 /// Reads a schedule in words; pure.
 ///
 /// ``SentenceWords`` splits the text, ``PhraseReader`` finds its phrases, and these are grouped
-/// into
-/// clauses here. The schedule is the union of the clauses. No word is skipped, and a sentence with
-/// two readings is refused.
+/// into clauses here. The schedule is the union of the clauses. No word is skipped, and a sentence
+/// with two readings is refused.
 package enum ScheduleSentence {
     /// Why a sentence is refused, and what to write instead.
     package struct Fault: Error {
@@ -49,6 +48,10 @@ package enum ScheduleSentence {
         guard sentence.utf8.count <= byteLimit else { throw .tooLong }
         guard !["holiday", "假日"].contains(where: { sentence.lowercased().contains($0) }) else {
             throw Fault(reason: Reasons.sentences.holidaysNeedCalendar())
+        }
+        // Like "every 2d" and unlike "every day", this is elapsed time.
+        if sentence.lowercased().trimmed.wholeMatch(of: /every\s+(1\s*day|1?\s*d(ays)?)/) != nil {
+            return ["@every 1d"]
         }
         var reader = PhraseReader(sentence)
         var lines: [String] = []
