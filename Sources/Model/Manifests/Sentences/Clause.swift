@@ -38,6 +38,7 @@ struct Clause {
                 let sides = [phrases[..<index], phrases[index...]]
                 if named.count > 1, sides.allSatisfy({ $0.contains(where: \.saysDay) }),
                     !Self.isEveryDayOfRange(phrases)
+                        || named.dropFirst().contains(where: \.hasOwnAt)
                 {
                     throw .unclearClauses
                 }

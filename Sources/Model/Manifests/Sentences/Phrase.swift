@@ -62,6 +62,8 @@ struct ClockTime: Equatable {
     let minute: Int
     var half: Half?
     var hasLeadingZero = false
+    /// Whether "at" stands right before it, as at the beginning of a clause.
+    var hasOwnAt = false
 
     var minuteOfDay: Int {
         let isLate = half != .am && !isAfterMidnight

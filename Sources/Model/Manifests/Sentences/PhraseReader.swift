@@ -198,8 +198,10 @@ extension SentenceWords {
         var count = 0
         let times = list { words -> [ClockTime]? in
             // In "at 9 15", the second number is no hour.
-            let isSeparate = words.accept("at") || isAfterAt && words.rest.count < count
-            guard let time = words.time(in: half, mayBeBare: isSeparate) else { return nil }
+            let hasOwnAt = words.accept("at")
+            let isSeparate = hasOwnAt || isAfterAt && words.rest.count < count
+            guard var time = words.time(in: half, mayBeBare: isSeparate) else { return nil }
+            time.hasOwnAt = hasOwnAt
             (isAfterAt, count) = (true, words.rest.count)
             return [time]
         }
