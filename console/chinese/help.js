@@ -186,9 +186,10 @@ export default {
   'What its values have to be.': '参数值的类型。',
   'What the channel is for.': '渠道的用途。',
   'What the database is to do. It is no template: values come by ?.': '数据库要执行的语句。不支持模板，值通过 ? 传入。',
-  'What the handler is given. The texts in it are templates.':
-    '传给处理函数的内容。其中的文本是模板。',
-  'What the handler is given. It is a template.': '传给处理函数的内容，是一个模板。',
+  'What the handler is given. Its texts can be templates: see fill_names.':
+    '传给处理器的内容。其中的文本可以是模板：参见 fill_names。',
+  'What the handler is given. It can be a template: see fill_names.':
+    '传给处理器的内容。它可以是模板：参见 fill_names。',
   'What the job is for.': '任务的用途。',
   'What the policy is for.': '告警策略的用途。',
   'What the pool protects.': '资源池保护的对象。',

@@ -18,7 +18,7 @@ extension WorkerTask: Document {
                 \.payload,
                 .data.checked(checkPayload),
                 [.declarableByCode],
-                help: "What the handler is given. The texts in it are templates.",
+                help: "What the handler is given. Its texts can be templates: see `fill_names`.",
                 example: ["region": "eu"]
             ),
             Field(
@@ -75,7 +75,7 @@ extension ExecutorTask: Document {
                     if text.namesInput { place.checkPublicTemplate(text) }
                 },
                 [.writableInApp],
-                help: "What the handler is given. It is a template.",
+                help: "What the handler is given. It can be a template: see `fill_names`.",
                 example: "full"
             ),
             Field(
