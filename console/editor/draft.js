@@ -1,8 +1,29 @@
 // A job while it is edited: one manifest, which the form and the YAML both show. It survives a reload.
 
-import { path, send } from '../core/api.js';
+import { path, Problem, send } from '../core/api.js';
 import { tenant } from '../core/place.js';
-import { expanded, isMapping, randomUUID, withPingUUID } from './spec.js';
+import { t } from '../core/texts.js';
+import { expanded, inexactNumber, isMapping, randomUUID, withPingUUID } from './spec.js';
+
+const AS_TEXT = { accept: 'application/json' };
+
+/**
+ * Parses a job, and refuses one with a number that saving it from here would change.
+ * @param {string} json
+ */
+function parseExactly(json) {
+  const number = inexactNumber(json);
+  if (!number) return JSON.parse(json);
+  throw new Problem({ status: 422, detail: t`The browser would round ${number}. Save this job with rota instead.` });
+}
+
+/**
+ * Refuses to edit or copy a stored job whose payload has such a number.
+ * @param {Job} job
+ */
+export async function demandExactPayload({ name, spec }) {
+  if (spec.worker?.payload !== undefined) parseExactly(await send('GET', path`jobs/${name}`, undefined, AS_TEXT));
+}
 
 export class Draft {
   /**
@@ -42,7 +63,7 @@ export class Draft {
   async read() {
     const { yaml } = this;
     if (yaml === undefined) return;
-    const { name = '', spec } = await send('POST', 'manifests:convert', yaml);
+    const { name = '', spec } = parseExactly(await send('POST', 'manifests:convert', yaml, AS_TEXT));
     if (yaml === this.yaml)
       [this.name, this.spec] = [this.base?.name ?? String(name), isMapping(spec) ? expanded(spec) : {}];
   }

@@ -140,3 +140,13 @@ export const withPingUUID = (spec, before, uuid) =>
  * @returns {Mapping}
  */
 export const copyOf = spec => (spec.ping?.uuid ? withValue(spec, ['ping', 'uuid'], undefined) : spec);
+
+/**
+ * The first number in a JSON text that would lose digits by being parsed and written again.
+ * @param {string} json
+ */
+export function inexactNumber(json) {
+  const digits = (/** @type {string} */ text) => text.replace(/e.*|\D/gi, '').replace(/^0+|0+$/g, '');
+  const numbers = json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"/g, '').match(/-?\d[\d.e+-]*/gi);
+  return numbers?.find(text => digits(text) !== digits(String(Number(text))));
+}

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { RequestKeys } from '../core/repeats.js';
 import { DAY, clock, iso, wall } from '../core/time.js';
 import objects from '../editor/described-objects.js';
-import { copyOf } from '../editor/spec.js';
+import { copyOf, inexactNumber } from '../editor/spec.js';
 import { completions, factText } from '../editor/typing.js';
 import { byHour, filterOfPatterns, floorTime, isPausedAt, namedStretch, pauseReasons } from '../logic/agenda.js';
 import { CHATS, chatType, kindText, policyTexts } from '../logic/alerting.js';
@@ -254,4 +254,10 @@ test('a pause that has ended is no reason any more', () => {
     ['disk; hold', 'hold'],
   );
   equal(pauseReasons({ reason: 'unread' }, 0), 'unread');
+});
+
+test('a number that the browser would round is found', () => {
+  for (const number of ['9007199254740993', '-12345678901234567.89', '1e-999'])
+    equal(inexactNumber(`{"a\\"":[1,${number}]}`), number);
+  equal(inexactNumber('[0,100.0,1e-07,0.1,true,"9007199254740993"]'), undefined);
 });

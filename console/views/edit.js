@@ -6,7 +6,7 @@ import { Live } from '../core/live.js';
 import { choice, go, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { clock } from '../core/time.js';
-import { Draft } from '../editor/draft.js';
+import { demandExactPayload, Draft } from '../editor/draft.js';
 import { jobForm } from '../editor/fields.js';
 import { controls, faultLines, folded } from '../editor/form.js';
 import { loadPreview, showPreview } from '../editor/preview.js';
@@ -191,7 +191,11 @@ export function edit(name) {
   /** @type {(() => Child) | undefined} */
   let draw;
   const original = name || choice('copy');
-  const source = new Live(() => get(original ? path`jobs/${original}` : path`tenants/${tenant()}`));
+  const source = new Live(async () => {
+    const found = await get(original ? path`jobs/${original}` : path`tenants/${tenant()}`);
+    if (original) await demandExactPayload(found);
+    return found;
+  });
   const begin = (/** @type {Job} */ found) => {
     if (name) return editor(new Draft(found, found.spec));
     if (original) return editor(new Draft(undefined, copyOf(found.spec), `copy of ${original}`));
