@@ -39,6 +39,14 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         #expect(hook.outcome(answer).pause == seconds.map { .seconds($0) })
     }
 
+    @Test(arguments: [
+        ("<!DOCTYPE html>\n<TITLE>Not Found</TITLE><p>Sorry", "404 Not Found"),
+        ("<html><p>Sorry", "404 (a web page)"), ("<Code>7</Code>", "404 <Code>7</Code>"),
+    ])
+    func `is quoted without the markup of a web page`(body: String, quoted: String) {
+        #expect(hook.outcome(ChannelAnswer(status: 404, body: body)).answer == quoted)
+    }
+
     @Test func `is final only where a webhook is gone`() {
         let gone = ChannelAnswer(status: 410, body: "")
         #expect(hook.outcome(gone).isFinal && hook.outcome(gone).outcome == .refused)

@@ -10,7 +10,7 @@ extension Channel {
     package func outcome(_ answer: ChannelAnswer) -> Attempt {
         let body = answer.json
         let verdict = verdict(answer, body)
-        var attempt = Attempt(verdict.outcome, covered("\(answer.status) \(answer.body)"))
+        var attempt = Attempt(verdict.outcome, "\(answer.status) \(Self.gist(of: covered(answer.body)))")
         if verdict.outcome == .later {
             let asked =
                 answer.retryAfterSeconds
@@ -27,6 +27,14 @@ extension Channel {
             ]
         attempt.providerID = covered(paths.lazy.compactMap(body.text(at:)).first ?? "").cut(to: 100)
         return attempt
+    }
+
+    /// Of a web page only its title, since an answer becomes the title of an alert.
+    private static func gist(of body: String) -> String {
+        let start = body.drop(while: \.isWhitespace).prefix(20).lowercased()
+        guard start.hasPrefix("<!doctype html") || start.hasPrefix("<html") else { return body }
+        let title = body.prefix(4_096).firstMatch(of: /(?i)<title>([^<]+)</)
+        return title.map { String($0.1) } ?? "(a web page)"
     }
 
     private func verdict(_ answer: ChannelAnswer, _ body: Value) -> Verdict {
