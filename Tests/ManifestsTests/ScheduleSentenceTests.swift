@@ -101,6 +101,11 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         #expect((200..<500).contains(read))
     }
 
+    @Test func `keeps its schedules apart in Chinese`() throws {
+        let schedule = try Schedule(parsing: "0 9 * * MON | 0 11 * * SAT,SUN", in: zones)
+        #expect(schedule.explanation(at: start, in: .chinese).sentence.contains("；"))
+    }
+
     @Test func `gives its parameters to each of its schedules in a manifest`() throws {
         let entries: Value = [["cron": "at 9:30 and 17:00", "parameters": ["a": "x"]], "@daily"]
         let spec = try JobSpec(

@@ -49,7 +49,7 @@ struct ScheduleReader {
         position = word.upperBound
         skipBlanks()
         switch name {
-        case "@every": return try .every(readGrid())
+        case IntervalKeyword.elapsed.rawValue: return try .every(readGrid())
         case "@at": return try .at(readInstant(in: zone))
         case _:
             guard let pattern = try FieldPattern.named(name, at: word) else {
@@ -67,7 +67,7 @@ struct ScheduleReader {
         let start = position
         while position < end {
             let word = nextWord()
-            if count >= 5, bytes[word].elementsEqual("every".utf8) { break }
+            if count >= 5, bytes[word].elementsEqual(IntervalKeyword.cycle.rawValue.utf8) { break }
             if count < 7 { words.append(word) }
             count += 1
             position = word.upperBound

@@ -33,6 +33,7 @@ extension Phrases {
         through: "{0}至{1}",
         separator: "、",
         last: "{0}和{1}",
+        scheduleSeparator: "；",
         at: "{0}",
         minutesOfHours: "{1}的{0}",
         everyHour: "每小时",

@@ -35,6 +35,8 @@ struct Phrases: Sendable {
     var through = "{0} to {1}"
     var separator = ", "
     var last = "{0} and {1}"
+    /// Between the schedules of a list; `nil` if they are listed like anything else.
+    var scheduleSeparator: String?
 
     // MARK: Times of day
 

@@ -25,7 +25,8 @@ extension Schedule {
 
     func words(by phrases: Phrases) -> String {
         guard alternatives.isEmpty else {
-            return phrases.list(alternatives.map { $0.words(by: phrases) })
+            let parts = alternatives.map { $0.words(by: phrases) }
+            return phrases.scheduleSeparator.map { parts.joined(separator: $0) } ?? phrases.list(parts)
         }
         switch timing {
         case .fields(let pattern):

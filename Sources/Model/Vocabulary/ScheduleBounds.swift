@@ -47,16 +47,22 @@ package struct ScheduleBounds: Hashable, Sendable {
     package var isOpen: Bool { first == nil && last == nil }
 }
 
+/// The words of cron text that make a schedule count from an anchor.
+package enum IntervalKeyword: String, Sendable {
+    /// As in `@every 5m`.
+    case elapsed = "@every"
+    /// As in `0 9 * * MON every 2 weeks`.
+    case cycle = "every"
+}
+
 extension JobSpec {
-    /// Whether its schedule has `@every`, or a cycle such as `every 2 weeks`.
-    package var hasInterval: Bool { schedule?.contains("every") == true }
+    private var intervals: [IntervalKeyword] {
+        (schedule ?? "").split(whereSeparator: \.isWhitespace)
+            .compactMap { IntervalKeyword(rawValue: String($0)) }
+    }
 
     /// Whether its schedule says what releases before 0.4.0 cannot read.
-    package var hasCycleOrAnchor: Bool {
-        rules.bounds.anchor != nil
-            || hasInterval
-                && schedule?.split(whereSeparator: \.isWhitespace).contains("every") == true
-    }
+    package var hasCycleOrAnchor: Bool { rules.bounds.anchor != nil || intervals.contains(.cycle) }
 
     /// Has an interval begin at the first day, unless that would move the times of the `former`
     /// spec.
@@ -73,5 +79,5 @@ extension JobSpec {
     /// Whether it counts from 1970 only because it was saved before there were anchors.
     package var lacksAnchor: Bool { canBeAnchored && rules.bounds.anchor == nil }
 
-    package var canBeAnchored: Bool { hasInterval && rules.bounds.first != nil }
+    package var canBeAnchored: Bool { rules.bounds.first != nil && !intervals.isEmpty }
 }
