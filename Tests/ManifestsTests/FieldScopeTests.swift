@@ -39,6 +39,7 @@ import Vocabulary
     @Test(
         arguments: [
             (["env": ["A": "b"]], "shell.environment"), (["backoff": "1s"], "retries.backoff"),
+            (["skip": "holidays"], "calendar.except"),
             (["schedule": "daily except holidays"], "calendar import"),
             (["schedule": "friday night at 1am"], "saturday at 1am"),
         ] as [(Value, String)]

@@ -50,4 +50,22 @@ import Vocabulary
         }
         #expect(error?.description.contains(advice) == true)
     }
+
+    @Test(arguments: [
+        ("run list etl", "rota run list --job JOB", true),
+        ("run list --state failed", "use --failed", true),
+        ("run list --failed", "use --failed", false),
+        ("job next etl", "skips these times until it is resumed", true),
+        ("job pause etl --until 06:00", "pause with --zone UTC", true),
+        ("job pause etl --for 2h", "pause with --zone", false),
+    ])
+    func `gets a hint where it may mislead`(line: String, hint: String, isGiven: Bool) async {
+        let pause = #""paused":{"since":"2026-11-20T00:00:00Z"}"#
+        let job = Canned.job("etl").replacing(#""paused":null"#, with: pause)
+        // One answer serves as the job and as an empty list.
+        let answer = Canned.json(#"{"items":[],"# + job.dropFirst())
+        let fake = FakeWorld(environment: ["TZ": "Asia/Shanghai"], answer: { _ in answer })
+        await fake.rota(line: line)
+        #expect(fake.transcript.contains(hint) == isGiven, "\(fake.transcript)")
+    }
 }

@@ -174,8 +174,11 @@ struct CommandLineReader {
             found[argument.name] = Array(taken)
             left = left.dropFirst(taken.count)
         }
-        if let extra = left.first { throw fault(.argumentUnexpected(extra)) }
-        return found
+        guard let extra = left.first else { return found }
+        guard let line = table.wishes[path.joined(separator: " ")] else {
+            throw fault(.argumentUnexpected(extra))
+        }
+        throw fault(.other("\(extra.quoted) is one word too many. Use: \(line)"))
     }
 
     private func fault(_ problem: UsageError.Problem) -> UsageError {

@@ -16,6 +16,8 @@ package struct CommandTable: Equatable, Sendable {
     /// For a word of a command or an option, what other programs call it; these are only suggested.
     let synonyms: [String: [String]]
     /// The line to type for a command or option that does not exist, such as `job add --notify`.
+    ///
+    /// Under the words of a command that exists, it is the line for an argument too many.
     let wishes: [String: String]
 
     /// - Precondition: No two commands share a path, and no words are the beginning of others.

@@ -59,6 +59,11 @@ enum RunReading {
         if runs.isEmpty, session.settings.format.isForPeople {
             await NodeNotice.tell(nodes: given.texts(nodes), session)
         }
+        if given.texts(states) == [RunState.failed.word], !given.has(failed),
+            session.settings.format.isForPeople
+        {
+            session.note("To include runs that timed out or were lost, use --failed.")
+        }
         for setting in trimming.sorted() {
             let words = setting.split(separator: "=").joined(separator: " is ")
             session.note("Older runs are no longer kept: \(words).")

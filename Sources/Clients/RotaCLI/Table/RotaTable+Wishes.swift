@@ -17,7 +17,7 @@ extension RotaTable {
             ["add --calendar"]: "rota job set JOB \(calendar)=NAME, once the job is added",
             ["set --calendar"]: "rota job set JOB \(calendar)=NAME",
         ]
-        var wishes: [String: String] = [:]
+        var wishes = ["run list": "rota run list --job JOB"]
         for (option, edit) in editsByOption {
             wishes["job set --\(option)"] = "rota job set JOB \(edit)"
         }
