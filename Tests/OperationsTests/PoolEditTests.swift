@@ -13,7 +13,10 @@ import Vocabulary
             _ = try await shop.operations.apply([pool], as: .editor)
         }
         func start(_ name: String, priority: Value) async throws -> Trigger {
-            let job = try await shop.make(name, ["shell": "true", "pool": "db", "priority": priority])
+            let job = try await shop.make(
+                name,
+                ["shell": "true", "pool": "db", "priority": priority]
+            )
             _ = try await shop.store.trigger(job.key, id: .random, author: "li")
             let waiting = await shop.waiting().filter { $0.name == job.key }
             return try #require(waiting.first)

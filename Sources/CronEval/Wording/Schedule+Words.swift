@@ -26,7 +26,8 @@ extension Schedule {
     func words(by phrases: Phrases) -> String {
         guard alternatives.isEmpty else {
             let parts = alternatives.map { $0.words(by: phrases) }
-            return phrases.scheduleSeparator.map { parts.joined(separator: $0) } ?? phrases.list(parts)
+            return phrases.scheduleSeparator.map { parts.joined(separator: $0) }
+                ?? phrases.list(parts)
         }
         switch timing {
         case .fields(let pattern):

@@ -128,7 +128,7 @@ package actor RunnerLink {
             log.warning("runner.too-old-for-outage-grace", ["job": order.name.name])
             order.spec.flow.outageGrace = .zero
         }
-        if version < 4, let task = order.spec.task.shellTask, task.asStarted != task {
+        if version < 4, case .shell(let task) = order.spec.task, task.asStarted != task {
             log.warning("runner.too-old-for-first-line", ["job": order.name.name])
         }
         let isTooNew =

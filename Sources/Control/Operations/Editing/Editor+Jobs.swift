@@ -130,7 +130,7 @@ extension Editor {
     ///
     /// Earlier releases have accepted such a command, so it is not held back.
     package func notesOnTask(of spec: JobSpec) -> [Reason] {
-        guard let task = spec.task.shellTask, task.asStarted != task else {
+        guard case .shell(let task) = spec.task, task.asStarted != task else {
             return spec.notesOnTask
         }
         let outdated = fleet.lacking(.pastedScripts).map(\.text)

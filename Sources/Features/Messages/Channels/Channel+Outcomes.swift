@@ -10,7 +10,10 @@ extension Channel {
     package func outcome(_ answer: ChannelAnswer) -> Attempt {
         let body = answer.json
         let verdict = verdict(answer, body)
-        var attempt = Attempt(verdict.outcome, "\(answer.status) \(Self.gist(of: covered(answer.body)))")
+        var attempt = Attempt(
+            verdict.outcome,
+            "\(answer.status) \(Self.gist(of: covered(answer.body)))"
+        )
         if verdict.outcome == .later {
             let asked =
                 answer.retryAfterSeconds
