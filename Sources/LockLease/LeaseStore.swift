@@ -74,6 +74,9 @@ package protocol LeaseStore: Sendable {
     /// - Throws: ``StoreError/corrupt(_:)`` if the store is damaged.
     func examine() async throws(StoreError) -> [Reason]
 
+    /// What the store's server allows; `nil` where connections are not scarce.
+    func connectionBudget() async throws(StoreError) -> ConnectionBudget?
+
     // MARK: Sessions
 
     /// Opens a session; at most one lives per node name.
@@ -369,6 +372,8 @@ extension LeaseStore {
 
     /// For a store whose health is somebody else's business.
     package func examine() async throws(StoreError) -> [Reason] { [] }
+
+    package func connectionBudget() async throws(StoreError) -> ConnectionBudget? { nil }
 
     /// For a store that cannot tell when something moves.
     package func pulse(

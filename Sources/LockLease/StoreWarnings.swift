@@ -51,4 +51,15 @@ package final class StoreWarnings: Catalogue {
         100 % it takes no more writes: defragment it, keep less, or raise --quota-backend-bytes
         """
     )
+    package let connectionRefused = Sentence<String>(
+        "store-connection-refused",
+        "this member works with fewer connections, because it could not open another: {error}"
+    )
+    package let fewConnections = Sentence<Int, Int>(
+        "store-few-connections",
+        """
+        the members use up to {needed} connections when they are busy, and the server has \
+        {available} for them
+        """
+    )
 }

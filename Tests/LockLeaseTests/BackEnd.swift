@@ -15,6 +15,10 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
     case postgres
     case etcd
 
+    /// A run through a pooler has nothing new to say of the other stores.
+    static let allCases: [Self] =
+        PostgresServer.isPooled ? [.postgres] : [.model, .sqlite, .postgres, .etcd]
+
     /// All that are compared with the model.
     static let real = allCases.filter { $0 != .model }
 

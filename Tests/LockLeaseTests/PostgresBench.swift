@@ -43,7 +43,7 @@ struct PostgresBench {
     }
 
     static func connection(to url: String) throws -> Connection {
-        let plain = String(url.split(separator: "?")[0])
+        let plain = PostgresServer.direct(String(url.split(separator: "?")[0]))
         let connection = try Connection(
             to: ServerAddress(plain, defaults: ["application_name": "rota@elsewhere/7"]),
             within: .deadline,

@@ -138,8 +138,10 @@ import Vocabulary
 
     @Test(.tags(.integration))
     func `tells those who wait that something has moved`() async throws {
-        // Without a notification, each of these waits would hang.
-        let bench = try PostgresBench { $0.pulseInterval = .forever }
+        // Without a notification, each of these waits would hang; a pooler passes none on.
+        let bench = try PostgresBench {
+            if !PostgresServer.isPooled { $0.pulseInterval = .forever }
+        }
         let job = try await bench.put()
         let seen = try await bench.store.pulse()
         #expect(try await bench.store.pulse(after: seen, within: .milliseconds(50)) == seen)
@@ -152,53 +154,5 @@ import Vocabulary
         let waiting = Task { try await bench.store.pulse(after: later, within: .forever) }
         waiting.cancel()
         #expect(try await waiting.value == later)
-    }
-
-    @Test(.tags(.integration)) func `drops a day of runs and skips as a whole`() async throws {
-        let bench = try PostgresBench()
-        let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), keep: 1_000))
-        let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
-        #expect(try await bench.other.prune(StoreRetention()) == 0)
-        // Two days on, there is a partition for what happens today.
-        bench.clock.advance(by: .seconds(2 * 86_400))
-        var random = SeededGenerator(seed: 1)
-        let at = bench.clock.now
-        let run = RunID.make(at: at, using: &random)
-        let item = ClaimItem(
-            job: job.uid,
-            revision: job.revision,
-            subject: .instants(
-                from: Bench.start,
-                to: at,
-                runs: [PlannedRun(instant: at, run: run, cause: .schedule)],
-                skips: [SkipRange(from: Bench.start, through: at, count: 7, reason: .misfire)]
-            )
-        )
-        let won = try await bench.other.claim(session, id: RequestID("1"), items: [item])
-        let grant = try won[0].grant()
-        let completion = Completion(
-            run: run,
-            fence: grant.fence,
-            state: .succeeded,
-            exit: .code(0),
-            ending: .unexplained,
-            retryDelay: .zero
-        )
-        let connection = try bench.connection()
-        let place = Step("SELECT tableoid::regclass::text FROM closed_run")
-        // While it is open it is nowhere that is ever dropped.
-        bench.clock.advance(by: .seconds(86_400))
-        _ = try await bench.other.finish(session, completions: [completion])
-        let day = at.unixMilliseconds / 86_400_000
-        #expect(try connection.run([place], until: soon)[0].first?.text(0) == "closed_run_\(day)")
-        #expect(try await bench.other.run(run)?.state == .succeeded)
-        bench.clock.advance(by: .seconds(31 * 86_400))
-        // The run and its skip, each with its table.
-        #expect(try await bench.other.prune(StoreRetention()) == 2)
-        #expect(try await bench.other.run(run) == nil)
-        let left = Step(
-            "SELECT to_regclass('closed_run_\(day)') IS NULL AND to_regclass('skip_\(day)') IS NULL"
-        )
-        #expect(try connection.run([left], until: soon)[0].first?.flag(0) == true)
     }
 }

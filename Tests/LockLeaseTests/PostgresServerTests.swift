@@ -24,14 +24,15 @@ import Vocabulary
     func `is down is away at once, and looked at when it is back`() async throws {
         // A call that waited for its limit would hang.
         let bench = try PostgresBench(on: url) {
-            $0.callLimit = .forever
+            // A pooler makes its clients wait for a server.
+            $0.callLimit = PostgresServer.isPooled ? $0.callLimit : .forever
             $0.connectLimit = .forever
         }
         let job = try await bench.put()
         let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
         try await PostgresServer.run(["stop", folder])
         await expectFailure(\.isUnavailable) { try await bench.other.sessions() }
-        for _ in 0..<20 {
+        for _ in 0..<(PostgresServer.isPooled ? 1 : 20) {
             await expectFailure(\.isUnavailable) { try await bench.other.renew(session) }
             await expectFailure(\.isUnavailable) { try await bench.other.identify() }
         }

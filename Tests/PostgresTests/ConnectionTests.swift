@@ -176,20 +176,6 @@ private func process(of connection: Connection) throws -> Int64 {
         #expect(connection.takeNotices().isEmpty)
     }
 
-    @Test(.tags(.integration))
-    func `hears notifications without asking for them`() async throws {
-        let (connection, other) = (try connect(), try connect())
-        _ = try connection.run([.once("LISTEN news")], until: soon())
-        #expect(try connection.takeNotifications().isEmpty)
-        _ = try other.run([Step("SELECT pg_notify('news', '')")], until: soon())
-        var heard: [String] = []
-        try await requireEventually {
-            heard += try connection.takeNotifications()
-            return !heard.isEmpty
-        }
-        #expect(heard == ["news"])
-    }
-
     @Test(.tags(.integration)) func `runs scripts between its round trips`() throws {
         let connection = try connect()
         try connection.execute(

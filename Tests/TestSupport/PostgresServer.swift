@@ -15,6 +15,14 @@ package enum PostgresServer {
         try TestChild.outputHoldingThread(of: [script, "start", folder(), "--while", "\(getpid())"])
     }
 
+    /// Whether the URLs lead through PgBouncer, as `ROTA_TEST_POOLER` asks.
+    package static let isPooled = ProcessInfo.processInfo.environment["ROTA_TEST_POOLER"] != nil
+
+    /// The URL that leads past the pooler, if there is one.
+    package static func direct(_ url: String) -> String {
+        isPooled ? url.replacing("@127.0.0.1:", with: "@127.0.0.2:") : url
+    }
+
     /// The server's URL, without a schema.
     package static func url() throws -> String { try started.get() }
 

@@ -1275,6 +1275,8 @@ export default {
   'store-long-transaction': '[[{program}||某个程序]]（服务器进程 {process}）的事务已打开 {minutes} 分钟：期间被覆盖的数据不断堆积，会拖慢存储。请结束它',
   'store-prepared-transaction': '预备事务 {name} 阻碍了服务器的清理。请移除它',
   'store-unused-slot': '未使用的复制槽 {name} 阻碍了服务器的清理。请移除它',
+  'store-connection-refused': '该成员无法再打开连接，正以较少的连接工作：{error}',
+  'store-few-connections': '各成员繁忙时最多使用 {needed} 个连接，而服务器只为它们提供 {available} 个',
   'store-no-standby': 'synchronous_standby_names 中没有已连接的备库：每次写入都在等待。请恢复一个备库，或将其从该列表中移除',
   'store-wraparound': '服务器已用掉 {percent}% 的事务号且未冻结：达到 100% 时将拒绝写入。请确认 autovacuum 已开启并能完成',
   'store-compaction-refused': 'etcd 不允许此用户压缩，新版本只允许 root。请用 --auto-compaction-mode=periodic --auto-compaction-retention=10m 启动 etcd，否则空间会耗尽',

@@ -223,6 +223,10 @@ extension WitnessedStore {
         await store.holdFile(of: session)
     }
 
+    package func connectionBudget() async throws(StoreError) -> ConnectionBudget? {
+        try await reading { store async throws(StoreError) in try await store.connectionBudget() }
+    }
+
     package func examine() async throws(StoreError) -> [Reason] {
         try await reading(isSlow: true) { store async throws(StoreError) in
             try await store.examine()

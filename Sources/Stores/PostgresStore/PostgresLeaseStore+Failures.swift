@@ -1,4 +1,4 @@
-// Jobs whose newest run failed, found without reading their other runs.
+// Jobs whose newest run failed, found without looking at the other jobs.
 
 package import LockLease
 internal import Postgres
@@ -9,31 +9,56 @@ extension PostgresLeaseStore {
     private static let jobsAtOnce = 1_000
 
     package func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord] {
+        let candidates = try hasFailureTable() ? "failure" : "cursor"
         var found: [RunRecord] = []
         var last = ""
         while true {
             let jobs = try link.read(
                 """
-                SELECT uid FROM cursor WHERE tenant=$1 AND deleted_at IS NULL AND uid>$2
+                SELECT DISTINCT uid FROM \(candidates) WHERE tenant=$1 AND uid>$2
                 ORDER BY uid LIMIT \(Self.jobsAtOnce)
                 """,
                 [.text(tenant), .text(last)]
             ).all("a job") { UID($0.text()) }
+            guard let next = jobs.last else { break }
             found += try link.read(
-                Self.lastFailure,
-                [.texts(jobs), .texts(RunState.troubles.map(\.rawValue))]
-            ).all("a run") { StoredRun(&$0)?.record }
-            guard let next = jobs.last, jobs.count == Self.jobsAtOnce else { break }
+                "SELECT \(StoredRun.postgresColumns.names()) \(Self.lastFailure)",
+                [.texts(jobs)]
+            )
+            .all("a run") { StoredRun(&$0)?.record }
+            guard jobs.count == Self.jobsAtOnce else { break }
             last = next.text
             await Task.yield()
         }
         return found.sorted { $0.id > $1.id }
     }
 
-    /// One step in the index of closed runs for each job and day that has any.
+    /// Removes the failures that a newer run has followed, or that are no longer kept.
+    func forgetPastFailures() throws(StoreError) {
+        guard try hasFailureTable() else { return }
+        let sql = """
+            DELETE FROM failure WHERE id IS DISTINCT FROM (SELECT id FROM closed_run
+                WHERE \(Self.newestRuns(of: "failure.uid")) LIMIT 1)
+            """
+        try link.sweep([Step(sql)])
+    }
+
+    /// After pruning, an older failure may be the newest run that one of `jobs` has left.
+    func noteFailures(of jobs: [String]) throws(StoreError) {
+        guard try hasFailureTable() else { return }
+        let sql =
+            "INSERT INTO failure SELECT tenant, uid, id \(Self.lastFailure) ON CONFLICT DO NOTHING"
+        try link.sweep([Step(sql, [.texts(jobs)])])
+    }
+
+    /// The table is complete once ``HistoryTables`` has merged all partitions.
+    private func hasFailureTable() throws(StoreError) -> Bool {
+        try link.read("SELECT \(HistoryTables.isMerged)").first?.flag(0) == true
+    }
+
     private static let lastFailure = """
-        SELECT \(StoredRun.postgresColumns.names()) FROM unnest($1::text[]) AS job(wanted),
-        LATERAL (SELECT * FROM closed_run WHERE uid=wanted ORDER BY id DESC LIMIT 1) AS run
-        WHERE state=ANY($2)
+        FROM (SELECT uid FROM cursor WHERE uid=ANY($1) AND deleted_at IS NULL) AS job(wanted),
+        LATERAL (SELECT * FROM closed_run WHERE \(newestRuns(of: "wanted")) LIMIT 1) AS run
+        WHERE state IN (\(HistoryTables.troubles))
         """
 }

@@ -22,8 +22,34 @@ extension PostgresLeaseStore {
         if let share = rows[3].first?.integer(0), share >= 50 {
             warnings.append(words.wraparound(Int(share)))
         }
+        if let refusal = link.line.recentRefusal {
+            warnings.append(words.connectionRefused("\(refusal)"))
+        }
         return warnings
     }
+
+    package func connectionBudget() async throws(StoreError) -> ConnectionBudget? {
+        try link.read(Self.connections).first("the server's limits") { columns in
+            link.line.server?.isPooled == true
+                ? .pooled
+                : .direct(
+                    available: Int(columns.integer()),
+                    perMember: link.line.connectionLimit,
+                    hasLogs: columns.flag()
+                )
+        }
+    }
+
+    /// The least of three limits; what other users hold now is taken off the server's.
+    private static let connections = """
+        SELECT least(current_setting('max_connections')::int8
+                - current_setting('superuser_reserved_connections')::int8
+                - (SELECT count(*) FROM pg_stat_activity
+                    WHERE usename <> session_user AND datname IS NOT NULL),
+            nullif(rolconnlimit, -1), nullif(datconnlimit, -1)),
+            EXISTS (SELECT FROM pg_class WHERE relname = 'log_version')
+        FROM pg_roles, pg_database WHERE rolname = session_user AND datname = current_database()
+        """
 
     private static let longTransactions = """
         SELECT application_name, pid::int8, extract(epoch FROM now() - xact_start)::int8

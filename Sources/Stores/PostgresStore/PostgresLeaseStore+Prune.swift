@@ -8,15 +8,13 @@ extension PostgresLeaseStore {
     package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
         let reading = try link.read("SELECT \(SliceQuery.clock(1))", [clock]).first?.integer(0)
         let now = Instant(unixMilliseconds: reading ?? 0)
-        let days = DayPartitions(link: link, now: now)
-        var count = try days.dropOld(skips: retention.skips)
-        count += try await pruneRuns(at: now)
-        count += try sweep([
-            Step(
-                "DELETE FROM skip WHERE at<$1",
-                [.instant(now.advanced(by: .zero - retention.skips))]
-            )
-        ])
+        try HistoryTables(link: link).merge()
+        var count = try await pruneRuns(at: now)
+        count += try sweepAll(
+            "(uid, through) IN (SELECT uid, through FROM skip WHERE at<$1 LIMIT $2)",
+            from: "skip",
+            before: now.advanced(by: .zero - retention.skips)
+        )
         _ = try sweep([Self.forgetEvents(before: now.advanced(by: .zero - retention.events))])
         count += try pruneSessions(now.advanced(by: .zero - deadSessionMemory))
         count += try pruneTombstones(now.advanced(by: .zero - retention.tombstones))
@@ -24,7 +22,7 @@ extension PostgresLeaseStore {
         let forgotten = now.advanced(by: .zero - settings.requestMemory)
         _ = try sweep([Self.forgetRequests(before: forgotten, limit: 100_000)])
         if count > 0 { _ = try sweep([Step("UPDATE meta SET writes=writes+1")]) }
-        days.makeNext()
+        try forgetPastFailures()
         return count
     }
 
@@ -52,24 +50,34 @@ extension PostgresLeaseStore {
 
     /// Does `steps` in one transaction; answers how many rows the last one changed.
     private func sweep(_ steps: [Step]) throws(StoreError) -> Int {
-        let deadline = link.deadline(settings.sweepLimit)
-        do throws(LinkFailure) {
-            try link.prepare(until: deadline)
-            return try link.commit(steps, until: deadline)[steps.count - 1].changed
-        } catch {
-            link.rollBack()
-            throw link.inStoreWords(error)
-        }
+        try link.sweep(steps)[steps.count - 1].changed
     }
 
-    /// Removes closed runs beyond what their job keeps, those of some jobs at a time, between which
-    /// claims get on.
+    /// Deletes rows in batches; `condition` gets `oldest` as `$1` and the size of a batch as `$2`.
+    private func sweepAll(
+        _ condition: String,
+        from table: String,
+        before oldest: Instant
+    ) throws(StoreError) -> Int {
+        let step = Step.once(
+            "DELETE FROM \(table) WHERE \(condition)",
+            [.instant(oldest), .integer(RunUpkeep.page)]
+        )
+        var count = 0
+        while case let removed = try sweep([.planByValues, step]), removed > 0 { count += removed }
+        return count
+    }
+
+    /// Removes closed runs beyond what their job keeps, those of some jobs at a time.
     private func pruneRuns(at now: Instant) async throws(StoreError) -> Int {
         let since = runUpkeep.begin(at: now)
-        let active = try link.read(
-            "SELECT DISTINCT uid FROM closed_run WHERE id>=$1",
-            [.text(RunID.first(at: since))]
-        ).all("a job") { $0.text() }
+        let active = try link.sweep([
+            .planByValues,
+            Step(
+                "SELECT DISTINCT uid FROM closed_run WHERE id>=$1",
+                [.text(RunID.first(at: since))]
+            ),
+        ])[1].all("a job") { $0.text() }
         let slice = try link.read(
             "SELECT uid FROM cursor WHERE uid>$1 ORDER BY uid LIMIT \(RunUpkeep.slice)",
             [.text(runUpkeep.last)]
@@ -86,15 +94,15 @@ extension PostgresLeaseStore {
             """
         var count = 0
         for jobs in runUpkeep.advance(over: slice, active: active) {
-            let ids = try link.read(sql, [.instant(now), .texts(Array(jobs))])
+            let ids = try link.sweep([Step(sql, [.instant(now), .texts(Array(jobs))])])[0]
                 .all("a run") { $0.text() }
             for start in stride(from: 0, to: ids.count, by: RunUpkeep.page) {
                 let some = Array(ids[start..<min(start + RunUpkeep.page, ids.count)])
                 count += try sweep([
                     Step("DELETE FROM closed_run WHERE id=ANY($1)", [.texts(some)])
                 ])
-                await Task.yield()
             }
+            if !ids.isEmpty { try noteFailures(of: Array(jobs)) }
             await Task.yield()
         }
         return count
@@ -112,17 +120,9 @@ extension PostgresLeaseStore {
             counted AS (DELETE FROM tally USING gone WHERE session=id
                 RETURNING tally.writes + gone.writes AS writes, triggers, kills)
             UPDATE meta SET \(sum("writes")), \(sum("triggers")), \(sum("kills"))
-            RETURNING (SELECT count(*) FROM gone)
+            WHERE EXISTS (SELECT FROM gone) RETURNING (SELECT count(*) FROM gone)
             """
-        let deadline = link.deadline()
-        do throws(LinkFailure) {
-            try link.prepare(until: deadline)
-            let step = Step(sql, [.instant(oldest)])
-            return Int(try link.commit([step], until: deadline)[0].first?.integer(0) ?? 0)
-        } catch {
-            link.rollBack()
-            throw link.inStoreWords(error)
-        }
+        return Int(try link.sweep([Step(sql, [.instant(oldest)])])[0].first?.integer(0) ?? 0)
     }
 
     /// Removes what is left of jobs and objects that were deleted long ago.
@@ -132,6 +132,15 @@ extension PostgresLeaseStore {
     private func pruneTombstones(_ oldest: Instant) throws(StoreError) -> Int {
         let old = "(SELECT uid FROM cursor WHERE deleted_at<$1 AND open=0)"
         let values: [Parameter] = [.instant(oldest)]
+        let isDue =
+            "SELECT EXISTS \(old) OR EXISTS (SELECT FROM object WHERE deleted AND updated_at<$1)"
+        guard try link.read(isDue, values).first?.flag(0) == true else { return 0 }
+        // Beforehand, so that the locks below are held only for a moment.
+        _ = try sweepAll(
+            "id=ANY(ARRAY(SELECT id FROM closed_run WHERE uid IN \(old) LIMIT $2))",
+            from: "closed_run",
+            before: oldest
+        )
         return try sweep([
             Step(SliceQuery.shareList, [lockSpace]),
             Step(SliceQuery.cursors(where: "deleted_at<$1 AND open=0", .locking), values),

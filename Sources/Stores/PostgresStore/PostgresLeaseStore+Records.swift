@@ -31,28 +31,40 @@ extension PostgresLeaseStore {
         require("instant>=", filter.from.map { .instant($0) })
         require("instant<=", filter.through.map { .instant($0) })
         require("id<", filter.before.map { .text($0.text) })
-        if !filter.states.isEmpty {
-            values.append(.texts(filter.states.map(\.rawValue)))
-            conditions.append("state=ANY($\(values.count))")
-        }
-        let isWanted = conditions.isEmpty ? "" : "WHERE \(conditions.joined(separator: " AND "))"
-        let wantsOpen = filter.states.isEmpty || filter.states.contains(.open)
-        let wantsClosed = filter.states != [.open]
+        require("id>=", filter.lowestID.map { .text($0) })
         let columns = StoredRun.postgresColumns.names()
-        let parts = [wantsOpen ? "open_run" : nil, wantsClosed ? "closed_run" : nil]
-            .compactMap { $0 }.map { table in
-                "(SELECT \(columns) FROM \(table) \(isWanted) ORDER BY id DESC LIMIT $1)"
-            }
+        let parts = Self.sources(of: filter.states).map { table, state in
+            let isWanted = (conditions + [state]).joined(separator: " AND ")
+            return "(SELECT \(columns) FROM \(table) WHERE \(isWanted) ORDER BY id DESC LIMIT $1)"
+        }
         let sql = """
             SELECT \(columns) FROM (\(parts.joined(separator: " UNION ALL "))) AS run
             ORDER BY id DESC LIMIT $1
             """
-        return try link.read([.once(sql, values)])[0].all("a run") { StoredRun(&$0)?.record }
+        return try link.read([.planByValues, .once(sql, values)])[1].all("a run") {
+            StoredRun(&$0)?.record
+        }
+    }
+
+    /// Each state is read by itself, so that an index has its runs in the order of their ids.
+    private static func sources(of states: Set<RunState>) -> [(table: String, condition: String)] {
+        guard !states.isEmpty else { return [("open_run", "true"), ("closed_run", "true")] }
+        return RunState.allCases.filter(states.contains).map {
+            $0.isOpen ? ("open_run", "true") : ("closed_run", "state='\($0.rawValue)'")
+        }
+    }
+
+    /// SQL for the closed runs of `job`, newest first, in an order that only the jobs' index has.
+    ///
+    /// Given `uid=` and few jobs, the planner walks back through the runs of all jobs instead.
+    static func newestRuns(of job: String) -> String {
+        "uid>=\(job) AND uid<=\(job) ORDER BY uid DESC, id DESC"
     }
 
     private static let newestClosed = """
         SELECT \(StoredRun.postgresColumns.names()) FROM unnest($1::text[]) AS job(wanted),
-        LATERAL (SELECT * FROM closed_run WHERE uid=wanted ORDER BY id DESC LIMIT $2) AS run
+        LATERAL (SELECT * FROM closed_run
+            WHERE \(newestRuns(of: "wanted")) LIMIT $2) AS run
         """
 
     /// One round trip.
@@ -75,10 +87,15 @@ extension PostgresLeaseStore {
     ) throws(StoreError) -> [SkipRange] {
         try link.read(
             """
-            SELECT since, through, count, reason FROM skip
+            SELECT DISTINCT ON (through) since, through, count, reason FROM skip
             WHERE uid=$1 AND through>=$2 AND since<$3 ORDER BY through LIMIT $4
             """,
             [.text(job), .instant(from), .instant(through), .integer(bounded(limit))]
         ).all("a skip") { SkipRange(&$0) }
     }
+}
+
+extension Step {
+    /// For statements whose best index depends on their values.
+    static let planByValues = setLocal("plan_cache_mode", to: "force_custom_plan")
 }

@@ -37,6 +37,13 @@ final class StoreLine: Sendable {
     var server: ServerIdentity? { state.withLock { $0.server } }
     var generation: Int { state.withLock { $0.generation } }
 
+    /// Why the last attempt to connect has failed, if that was within the last minutes.
+    var recentRefusal: StoreError? {
+        state.withLock {
+            $0.lastFailure.flatMap { .now < $0.retryAt + .seconds(120) ? $0.error : nil }
+        }
+    }
+
     /// Throws unless the store may be used by a call that began in `generation`.
     func check(_ generation: Int) throws(StoreError) {
         let reason = state.withLock {

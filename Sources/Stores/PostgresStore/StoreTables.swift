@@ -53,6 +53,8 @@ struct StoreTables {
             )
         }
         if try !hasAdditions() { try server.execute(Migration.additions) }
+        // An existing store may be locked by a dump, so there this is left to upkeep.
+        if done == 0 { try server.execute(HistoryTables.conversion) }
     }
 
     /// The schema's number, or `nil` if there is no such schema.

@@ -242,6 +242,10 @@ extension Connection {
             guard mark.count == 5, rest.dropFirst(5).hasPrefix(": ") else { continue }
             code = SQLState(String(mark))
         }
+        // PgBouncer has one code for all its refusals, and only English words.
+        if code == SQLState("08P01"), words.contains("authentication failed") {
+            code = .invalidPassword
+        }
         return PostgresError(kind: .lost, code: code, message: words.onOneLine, work: work)
     }
 

@@ -71,7 +71,9 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path, monke
         judge.order()
         judge.await_verdict(f"{activity} {fault}", ordered)
         ordered = time.monotonic()
-        if activity in ACTIONS:
+        if activity == "connectionBudget()":
+            tenant.rota("doctor", codes=tuple(ANY_EXIT))
+        elif activity in ACTIONS:
             ACTIONS[activity](judge)
             judge.await_verdict(f"{activity} {fault}, with its action,", ordered)
         elif unreached.exists() and activity not in PERIODIC:

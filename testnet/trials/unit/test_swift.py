@@ -1,5 +1,7 @@
 """The Swift tests, a process or a few for each module; of the cluster tests, only the one that kills nodes on each store."""
 
+import os
+
 import pytest
 
 import swift_tests
@@ -30,3 +32,12 @@ def test_module(name: str, module: str, files: list[str], subtests: pytest.Subte
 @pytest.mark.slow
 def test_a_cluster_on_each_store(subtests: pytest.Subtests) -> None:
     swift_tests.run("EverySecondTests", "ClusterTests", ["EverySecondTests.swift"], subtests, side_by_side=True)
+
+
+@pytest.mark.parametrize("module", ["LockLeaseTests", "LogSinkTests"])
+def test_through_a_pooler(module: str, subtests: pytest.Subtests, monkeypatch: pytest.MonkeyPatch, pytestconfig: pytest.Config) -> None:
+    """Without --full, the comparison with the model is left to the run on a direct connection."""
+    monkeypatch.setenv("ROTA_TEST_POOLER", os.environ.get("ROTA_TEST_POOLER", "pgbouncer"))
+    omitted = ("Etcd", "Gateway", "SQLite") + (() if pytestconfig.getoption("--full") else ("Equivalence",))
+    files = [file for file in swift_tests.files_of(module) if not file.startswith(omitted)]
+    swift_tests.run(f"{module}-pooled", module, files, subtests)

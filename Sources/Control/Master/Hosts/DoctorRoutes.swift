@@ -133,7 +133,18 @@ struct DoctorRoutes: Sendable {
             try await master.store.examine().map {
                 Finding.warn(.store, $0, mend: Self.storeAdvice)
             } + storeDisk()
-        return findings.isEmpty ? [.ok(.store, "the store reports no trouble")] : findings
+        let members = await master.listedMembers().filter(\.isPresent)
+        let connections = try await master.store.connectionBudget().map {
+            [
+                FleetFindings.connections(
+                    $0,
+                    members: members.count,
+                    nodes: members.count { $0.role == .node }
+                )
+            ]
+        }
+        return (findings.isEmpty ? [.ok(.store, "the store reports no trouble")] : findings)
+            + (connections ?? [])
     }
 
     private func storeDisk() throws -> [Finding] {

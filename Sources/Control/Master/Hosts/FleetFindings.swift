@@ -2,6 +2,7 @@
 
 internal import API
 internal import Gossip
+internal import LockLease
 internal import MemberAPI
 internal import Membership
 internal import Vocabulary
@@ -104,5 +105,27 @@ enum FleetFindings {
         let mend = "timedatectl set-ntp true"
         return offset.magnitude > MemberSight.clockLimit
             ? .fail(.clock, detail, mend: mend) : .warn(.clock, detail, mend: mend)
+    }
+}
+
+extension FleetFindings {
+    /// Compares the connections that a busy cluster takes with what the store's server allows.
+    static func connections(_ budget: ConnectionBudget, members: Int, nodes: Int) -> Finding {
+        guard case .direct(let available, let perMember, let hasLogs) = budget else {
+            return .ok(
+                .store,
+                "a pooler is in between, so members use gossip and polling instead of LISTEN"
+            )
+        }
+        let needed = members * perMember + (hasLogs ? nodes : 0)
+        guard needed > available else {
+            return .ok(.store, "the members use up to \(needed) of \(available) connections")
+        }
+        return .warn(
+            .store,
+            Reasons.store.fewConnections(needed, available),
+            mend: "raise max_connections or the CONNECTION LIMIT, use PgBouncer, "
+                + "or add connections=1 to the store's URL"
+        )
     }
 }

@@ -1,0 +1,127 @@
+// The tables of closed runs and skips, and the way to them from daily partitions.
+
+internal import LockLease
+internal import Postgres
+internal import Vocabulary
+
+/// Merges the daily partitions of releases up to 0.3.0 into one table, while all members work.
+///
+/// The partitioned table is replaced by an empty plain one, which gets the indexes and all new
+/// rows. The partitions inherit from it, so every statement of every release still sees their rows.
+/// Then rows move up a batch at a time, and each partition is dropped when it is empty.
+struct HistoryTables {
+    /// SQL for the states in ``RunState/troubles``.
+    static let troubles = RunState.troubles.map { "'\($0.rawValue)'" }.sorted().joined(
+        separator: ", "
+    )
+    /// SQL for whether no run is left in a partition.
+    static let isMerged =
+        "NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent='closed_run'::regclass)"
+
+    private static let batchSize = 1_000
+    /// For so long one round of upkeep moves rows.
+    private static let roundLimit = Duration.seconds(20)
+
+    let link: ServerLink
+
+    /// Does the next part of the merge; what is locked, as by a dump, is left to a later round.
+    func merge() throws(StoreError) {
+        let end = link.deadline(Self.roundLimit)
+        let found = try link.read([
+            Step("SELECT relkind='p' FROM pg_class WHERE oid='closed_run'::regclass"),
+            Step(
+                """
+                SELECT inhrelid::regclass::text, inhparent='skip'::regclass FROM pg_inherits
+                WHERE inhparent IN ('closed_run'::regclass, 'skip'::regclass) ORDER BY 1 DESC
+                """
+            ),
+        ])
+        if found[0].first?.flag(0) == true,
+            try link.sweepUnlessLocked([.once(Self.conversion)]) == nil
+        {
+            return
+        }
+        for (name, isOfSkips) in try found[1].all("a table", { ($0.text(), $0.flag()) }) {
+            let move = Step.once(isOfSkips ? Self.moveSkips(from: name) : Self.moveRuns(from: name))
+            repeat {
+                guard ContinuousClock.now < end, !Task.isCancelled else { return }
+            } while try link.sweep([move])[0].changed > 0
+            _ = try link.sweepUnlessLocked([.once(Self.dropIfEmpty(name))])
+        }
+    }
+
+    /// A late report changes a lost run under its job's lock, and must find the row where it was.
+    private static func moveRuns(from partition: String) -> String {
+        let columns = StoredRun.postgresColumns.names()
+        return """
+            WITH moved AS (DELETE FROM \(partition) WHERE id=ANY(ARRAY(
+                SELECT id FROM \(partition) AS run WHERE CASE
+                    WHEN state<>'lost' OR NOT EXISTS (SELECT FROM cursor WHERE uid=run.uid) THEN true
+                    ELSE EXISTS (SELECT FROM cursor WHERE uid=run.uid FOR SHARE SKIP LOCKED) END
+                ORDER BY id LIMIT \(batchSize))) RETURNING *)
+            INSERT INTO closed_run(\(columns)) SELECT \(columns) FROM moved ON CONFLICT DO NOTHING
+            """
+    }
+
+    private static func moveSkips(from partition: String) -> String {
+        """
+        WITH moved AS (DELETE FROM \(partition) WHERE ctid=ANY(ARRAY(
+            SELECT ctid FROM \(partition) ORDER BY uid, through LIMIT \(batchSize))) RETURNING *)
+        INSERT INTO skip SELECT * FROM moved ON CONFLICT DO NOTHING
+        """
+    }
+
+    private static func dropIfEmpty(_ partition: String) -> String {
+        """
+        DO $$ BEGIN IF NOT EXISTS (SELECT FROM \(partition)) THEN
+            LOCK TABLE \(partition) NOWAIT;
+            DROP TABLE \(partition);
+        END IF; END $$
+        """
+    }
+
+    /// Changes only the catalog, and drops the partitions that have never held a row.
+    ///
+    /// `failure` has every failed run that may be its job's newest. A trigger fills it, so that the
+    /// runs of earlier releases' members are there too.
+    static let conversion = """
+        DO $$ DECLARE parent text; part regclass; BEGIN
+        LOCK TABLE closed_run, skip NOWAIT;
+        IF to_regclass('failure') IS NOT NULL THEN RETURN; END IF;
+        FOREACH parent IN ARRAY ARRAY['closed_run', 'skip'] LOOP
+            EXECUTE format('ALTER TABLE %I RENAME TO former', parent);
+            EXECUTE format('CREATE TABLE %I(LIKE former INCLUDING DEFAULTS) WITH (
+                autovacuum_vacuum_scale_factor=0.05, autovacuum_vacuum_insert_scale_factor=0.05)',
+                parent);
+            FOR part IN SELECT inhrelid FROM pg_inherits
+                WHERE inhparent=to_regclass('former') AND pg_relation_size(inhrelid)>0
+            LOOP
+                EXECUTE format('ALTER TABLE former DETACH PARTITION %s', part);
+                EXECUTE format('ALTER TABLE %s INHERIT %I', part, parent);
+            END LOOP;
+            DROP TABLE former;
+        END LOOP;
+        ALTER TABLE ONLY skip ADD PRIMARY KEY(uid, through);
+        CREATE INDEX skip_age ON skip(at);
+        ALTER TABLE ONLY closed_run ADD PRIMARY KEY(id);
+        CREATE INDEX closed_run_job ON closed_run(uid, id, instant) INCLUDE (finished_at, state);
+        CREATE INDEX closed_run_tenant ON closed_run(tenant, id);
+        CREATE INDEX closed_run_node ON closed_run(node, id);
+        CREATE INDEX closed_run_instant ON closed_run(instant);
+        CREATE INDEX closed_run_state ON closed_run(state, id) WHERE state<>'succeeded';
+        CREATE INDEX closed_run_tenant_state ON closed_run(tenant, state, id)
+            WHERE state<>'succeeded';
+        CREATE TABLE failure(
+            tenant text COLLATE "C", uid text COLLATE "C", id text COLLATE "C",
+            PRIMARY KEY(tenant, uid, id)
+        ) WITH (autovacuum_vacuum_scale_factor=0.02);
+        CREATE OR REPLACE FUNCTION note_failure() RETURNS trigger LANGUAGE plpgsql AS $body$ BEGIN
+            EXECUTE format('INSERT INTO %I.failure VALUES($1, $2, $3) ON CONFLICT DO NOTHING',
+                TG_TABLE_SCHEMA) USING NEW.tenant, NEW.uid, NEW.id;
+            RETURN NULL;
+        END $body$;
+        CREATE TRIGGER note_failure AFTER INSERT ON closed_run FOR EACH ROW
+            WHEN (NEW.state IN (\(troubles))) EXECUTE FUNCTION note_failure();
+        END $$
+        """
+}

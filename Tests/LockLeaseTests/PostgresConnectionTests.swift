@@ -1,0 +1,122 @@
+// A store whose server limits its connections, closes them, and changes their password.
+
+import LockLease
+import Postgres
+import Synchronization
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import PostgresStore
+
+@Suite(.tags(.integration)) struct PostgresConnectionTests {
+    private final class Setting: Sendable { let url = Mutex("") }
+
+    private let role: String
+    private let url: String
+    private let admin: Connection
+    private var settings = PostgresStoreSettings()
+
+    init() throws {
+        let fresh = PostgresServer.direct(try PostgresServer.freshURL())
+        role = String(try #require(fresh.split(separator: "=").last))
+        url = "postgres://\(role):first@\(try #require(fresh.split(separator: "@").last))"
+        admin = try PostgresBench.connection(to: fresh)
+        settings.callLimit = .deadline
+        try execute("CREATE ROLE \(role) LOGIN PASSWORD 'first'")
+        try execute("CREATE SCHEMA AUTHORIZATION \(role)")
+    }
+
+    private func execute(_ sql: String) throws { try admin.execute(sql, until: PostgresBench.soon) }
+
+    private func dropConnections() throws {
+        try execute(
+            "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE usename='\(role)'"
+        )
+    }
+
+    @Test func `a closed connection is replaced without an error, with the new password`()
+        async throws
+    {
+        let setting = Setting()
+        let store = try PostgresLeaseStore(
+            url: url,
+            reread: { setting.url.withLock { $0 } },
+            settings: settings
+        )
+        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        try execute("ALTER ROLE \(role) PASSWORD 'second'")
+        try dropConnections()
+        setting.url.withLock { $0 = url.replacing(":first@", with: ":second@") }
+        #expect(try await store.renew(session).beat == Beat(1))
+    }
+
+    @Test func `tables that were replaced meanwhile are not used before they are identified`()
+        async throws
+    {
+        let store = try PostgresLeaseStore(url: url, settings: settings)
+        _ = try await store.identify()
+        try dropConnections()
+        try execute(
+            "ALTER TABLE meta RENAME TO old; SET ROLE \(role); CREATE TABLE meta AS TABLE old"
+        )
+        await expectFailure(\.isUnavailable) { try await store.sessions() }
+        _ = try await store.identify()
+        #expect(try await store.sessions().isEmpty)
+    }
+
+    @Test func `all lanes work on one connection if the server grants no more`() async throws {
+        try execute("ALTER ROLE \(role) CONNECTION LIMIT 1")
+        let store = try PostgresLeaseStore(url: url, settings: settings)
+        let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
+        let seen = try await store.pulse()
+        try await withThrowingDiscardingTaskGroup { group in
+            for _ in 1...10 {
+                group.addTask { _ = try await store.renew(session) }
+                group.addTask { _ = try await store.pulse(after: seen, within: .zero) }
+                group.addTask { _ = try await store.forUpkeep.prune(StoreRetention()) }
+                group.addTask { try await store.post([.put("welcomed", [1])]) }
+            }
+        }
+        #expect(try await store.sessions().map(\.beat) == [Beat(10)])
+        #expect(try await store.examine().map(\.code) == ["store-connection-refused"])
+        #expect(
+            try await store.connectionBudget()
+                == .direct(available: 1, perMember: 3, hasLogs: false)
+        )
+    }
+
+    @Test func `no other client of the server or pooler finds a setting or a lock`() async throws {
+        let benches = try [PostgresBench(), PostgresBench()]
+        for bench in benches {
+            let job = try await bench.put()
+            let start = try await bench.other.trigger(job.key, id: RequestID("1"), author: "ann")
+            #expect(start.id == TriggerID(1))
+            _ = try await bench.other.pulse(after: bench.other.pulse(), within: .zero)
+        }
+        let application = try Connection(
+            to: ServerAddress(PostgresServer.url()),
+            within: .deadline,
+            until: PostgresBench.soon
+        )
+        let leftovers = """
+            SELECT name FROM pg_settings WHERE setting<>reset_val AND source='session'
+                AND name<>'application_name'
+            UNION ALL SELECT locktype FROM pg_locks
+                WHERE locktype='advisory' AND pid=pg_backend_pid()
+            UNION ALL SELECT name FROM pg_prepared_statements WHERE name NOT LIKE 'PGBOUNCER%'
+            UNION ALL SELECT pg_listening_channels()
+            """
+        // The pooler hands out its server processes in turn.
+        for _ in 1...20 {
+            #expect(
+                try application.run([.once(leftovers)], until: PostgresBench.soon)[0].map {
+                    $0.text(0)
+                } == []
+            )
+        }
+        #expect(
+            try await (benches[0].other.connectionBudget() == .pooled) == PostgresServer.isPooled
+        )
+    }
+}

@@ -1,0 +1,73 @@
+// The daily partitions of earlier releases, while upkeep merges them.
+
+import LockLease
+import Postgres
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import PostgresStore
+
+@Suite(.tags(.integration)) struct PostgresPartitionTests {
+    @Test func `are merged without a loss, and without waiting for a dump`() async throws {
+        // Upkeep that waited for a lock would hang.
+        let bench = try PostgresBench { $0.lockLimit = .seconds(86_400) }
+        let admin = try bench.connection()
+        try admin.execute(
+            """
+            CREATE SCHEMA \(bench.schema);
+            \(Migration.first.script(storeID: "old")) INSERT INTO migration VALUES(1, now());
+            CREATE TABLE closed_run_1 PARTITION OF closed_run FOR VALUES FROM ('1') TO ('2');
+            CREATE TABLE closed_run_2 PARTITION OF closed_run FOR VALUES FROM ('a') TO ('b');
+            """,
+            until: PostgresBench.soon
+        )
+        let now = Bench.start.unixMilliseconds
+        for name in ["0", "1", "2"] {
+            _ = try await bench.put(name, gate: Bench.gate(keep: 10_000))
+        }
+        try admin.execute(
+            """
+            INSERT INTO closed_run SELECT n, 'uid-' || n % 3, \(now), 1, 1, 1, 'default', n % 3,
+                'schedule', '', false, 0, 0, n, 1, 1, 'a', 1,
+                (ARRAY['succeeded', 'lost'])[n % 2 + 1], \(now), \(now)
+            FROM generate_series(1000, 3499) AS n;
+            INSERT INTO skip VALUES('uid-0', \(now), 1, 7, 'misfire', \(now));
+            """,
+            until: PostgresBench.soon
+        )
+        var filter = RunFilter()
+        filter.limit = 10_000
+        let runs = try await bench.store.runs(filter)
+        let stages: [(sql: String, partitions: Int64)] = [
+            ("BEGIN; LOCK closed_run IN ACCESS SHARE MODE", 3),
+            ("COMMIT; \(HistoryTables.conversion); COMMIT; BEGIN; TABLE closed_run_1", 1),
+            ("COMMIT", 0),
+        ]
+        let count = Step.once(
+            "SELECT count(*) FROM pg_inherits WHERE inhparent='closed_run'::regclass"
+        )
+        for (sql, partitions) in stages {
+            try admin.execute(sql, until: PostgresBench.soon)
+            try await requireEventually {
+                #expect(try await bench.other.prune(StoreRetention()) == 0)
+                return try admin.run([count], until: PostgresBench.soon)[0].first?.integer(0)
+                    == partitions
+            }
+            #expect(try await bench.store.runs(filter) == runs && runs.count == 2_500)
+            #expect(
+                try await bench.store.lastFailures(in: "default").map(\.id.text) == [
+                    "3499", "3497",
+                ]
+            )
+            let skips = try await bench.store.skips(
+                of: UID("uid-0"),
+                from: .epoch,
+                through: Bench.start,
+                limit: 9
+            )
+            #expect(skips.map(\.count) == [7])
+        }
+        #expect(try admin.run([Step("TABLE failure")], until: PostgresBench.soon)[0].count == 2)
+    }
+}

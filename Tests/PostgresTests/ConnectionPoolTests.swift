@@ -1,0 +1,63 @@
+// Who gets a connection, and what becomes of those that nobody needs.
+
+import TestSupport
+import Testing
+
+@testable import Postgres
+
+@Suite struct `A pool of connections` {
+    private let soon = ContinuousClock.now + .deadline
+
+    private func connect() throws -> Connection {
+        try Connection(to: ServerAddress(PostgresServer.url()), within: .deadline, until: soon)
+    }
+
+    @Test(arguments: [
+        (1, ["renewal"]), (2, ["renewal", "chain"]), (3, ["renewal", "chain", "timer"]),
+        (5, ["renewal", "chain", "timer", "upkeep", "claim"]),
+    ])
+    func `serves renewals first, and the others in order`(limit: Int, expected: [String]) {
+        var queue = PoolQueue<String>()
+        for name in ["chain", "timer", "upkeep"] { queue.add(name, .background) }
+        queue.add("claim", .normal)
+        queue.add("renewal", .urgent)
+        #expect((1...6).compactMap { _ in queue.admitNext(limit: limit) } == expected)
+    }
+
+    @Test func `keeps one connection from background work, unless it has only one`() {
+        var queue = PoolQueue<String>()
+        for name in ["a", "b", "c"] { queue.add(name, .background) }
+        queue.add("claim", .normal)
+        #expect(
+            [1, 1, 3, 3, 3].map { queue.admitNext(limit: $0) } == ["a", nil, "b", "claim", nil]
+        )
+        queue.leave(.background)
+        #expect(queue.admitNext(limit: 3) == "c")
+    }
+
+    @Test(.tags(.integration)) func `closes the idle connections that it does not keep`()
+        async throws
+    {
+        let pool = ConnectionPool(limit: 3, keeping: 1, idleTimeout: .milliseconds(20))
+        let entries = try (1...3).compactMap { _ in
+            try pool.borrow(.normal, until: soon, open: connect)
+        }
+        #expect(try pool.borrow(.urgent, until: .now, open: connect) == nil)
+        let processes = try entries.map {
+            try $0.connection.run([Step("SELECT pg_backend_pid()")], until: soon)[0].first?.integer(
+                0
+            )
+        }
+        entries.forEach(pool.giveBack)
+        let observer = try connect()
+        let count = Step(
+            "SELECT count(*) FROM pg_stat_activity WHERE pid=ANY($1)",
+            [.integers(processes)]
+        )
+        try await requireEventually {
+            try observer.run([count], until: soon)[0].first?.integer(0) == 1
+        }
+        let kept = try pool.borrow(.normal, until: soon, open: connect)
+        #expect(entries.contains { $0 === kept })
+    }
+}
