@@ -22,7 +22,7 @@ enum Invitations {
                     "! The store is SQLite, which other machines cannot reach. A fleet needs"
                 )
                 session.note(
-                    "  PostgreSQL or etcd; rota cluster backup and restore move you there."
+                    "  PostgreSQL or etcd; rota-master store move takes the cluster there."
                 )
             }
             session.note("Run this as root on each new host, before \(end). Keep it secret.")

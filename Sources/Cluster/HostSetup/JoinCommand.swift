@@ -120,7 +120,7 @@ package enum JoinCommand {
     private static func demandStore(_ id: String, at url: String) async throws {
         let advice =
             url.hasPrefix("sqlite:")
-            ? "SQLite carries one host. Move to PostgreSQL or etcd: rota cluster backup --help"
+            ? "SQLite carries one host. Move to PostgreSQL or etcd: rota-master store move --help"
             : "Say where this host finds it: --store URL"
         let found: StoreIdentity
         do {

@@ -56,6 +56,7 @@ enum StoreCommands {
                 )
             ]
         ),
+        MoveCommand.command,
     ]
 
     static func run(_ invocation: Invocation) async throws -> Int32 {
@@ -67,6 +68,7 @@ enum StoreCommands {
         switch invocation.path.last {
         case "accept": return try await accept(url, isMeant: invocation.flag("yes"))
         case "backup": return try await backUp(url, to: invocation.text("to"))
+        case "move": return try await MoveCommand.run(invocation, from: url)
         case _: return try await show(url)
         }
     }

@@ -115,6 +115,7 @@ package final class HistoryWitness: Sendable {
         since view: View,
         after writes: Int64 = 0
     ) throws(StoreError) {
+        guard MoveTicket(found.storeID) == nil else { throw .unfinishedMove }
         do throws(StoreError) {
             // Its own write must not make up for one that is gone.
             let before = HistoryMark(

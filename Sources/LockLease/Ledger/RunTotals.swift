@@ -121,6 +121,19 @@ private struct TotalsMark: Equatable {
     }
 }
 
+extension LedgerFeedReader {
+    /// The reader that adds up ``RunTotals``.
+    package static let totals = LedgerFeedReader(
+        key: TotalsMark.key,
+        position: { TotalsMark($0, epoch: $1).added },
+        moved: { _, position in
+            var mark = TotalsMark(nil, epoch: position.epoch)
+            (mark.added, mark.head) = (position, position)
+            return mark.bytes
+        }
+    )
+}
+
 extension LeaseStore {
     /// Adds the events since the last call to the sums, each once, however many members call.
     ///

@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// The cursor of one job with the gate its claims are decided by.
-package struct JobCursor: Equatable {
+package struct JobCursor: Equatable, Sendable {
     package var uid: UID
     package var name: ObjectKey
     package var revision: Revision
@@ -68,7 +68,7 @@ package struct JobCursor: Equatable {
 }
 
 /// Where a run comes from: carried from attempt to attempt, so that each policy counts its own.
-package struct Lineage: Equatable {
+package struct Lineage: Equatable, Sendable {
     /// Whether the first attempt was started by hand.
     package var isByHand: Bool
     /// How many attempts followed a failure.

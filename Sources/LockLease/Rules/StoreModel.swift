@@ -9,7 +9,7 @@ package import Vocabulary
 /// clock's reading comes with each call. A back end that decides by this loads into it what the
 /// call reads, holds that still, makes the call, and writes down the ``StoreDelta``.
 package struct StoreModel {
-    package struct Session: Equatable {
+    package struct Session: Equatable, Sendable {
         package var view: SessionView
         package var endedAt: Instant?
 
@@ -142,7 +142,7 @@ package struct StoreModel {
 }
 
 /// What a store counts over all of its life; nothing here ever goes back.
-package struct StoreCounters: Equatable {
+package struct StoreCounters: Equatable, Sendable {
     /// Calls that changed anything.
     package var writes: Int64 = 0
     /// See ``StorePulse/triggers``.

@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// A run record with what only the store needs of it.
-package struct StoredRun: Equatable {
+package struct StoredRun: Equatable, Sendable {
     package var record: RunRecord
     package var lineage: Lineage
     /// The trigger its end caused.
@@ -17,7 +17,7 @@ package struct StoredRun: Equatable {
 }
 
 /// A trigger with what its run will need.
-package struct PendingTrigger: Equatable {
+package struct PendingTrigger: Equatable, Sendable {
     package var trigger: Trigger
     package var lineage: Lineage
 
@@ -28,7 +28,7 @@ package struct PendingTrigger: Equatable {
 }
 
 /// A skip with when it was written, for its retention.
-package struct StoredSkip: Equatable {
+package struct StoredSkip: Equatable, Sendable {
     package var range: SkipRange
     package var at: Instant
 

@@ -23,23 +23,27 @@ extension SQLiteLeaseStore {
                 [.integer(Int64(position.epoch)), .integer(position.commit)]
             ) { $0.integer(0) != 0 }
             guard isKept == true else { return nil }
-            let found = try file.rows(
-                "SELECT number, at, body FROM event WHERE number>? ORDER BY number LIMIT ?",
-                [.integer(position.commit), .integer(bounded(limit))]
-            ) { row -> RunEventBatch? in
-                guard let events = ifValid({ try [RunEvent](row.blob(2)) }) else { return nil }
-                return RunEventBatch(
-                    position: EventPosition(epoch: position.epoch, commit: row.integer(0)),
-                    at: Instant(unixMilliseconds: row.integer(1)),
-                    events: events
-                )
-            }
-            return try file.all(found, what: "an event")
+            return try file.events(after: position, limit: bounded(limit))
         }
     }
 }
 
 extension StoreFile {
+    func events(after position: EventPosition, limit: Int) throws(StoreError) -> [RunEventBatch] {
+        let found = try rows(
+            "SELECT number, at, body FROM event WHERE number>? ORDER BY number LIMIT ?",
+            [.integer(position.commit), .integer(limit)]
+        ) { row -> RunEventBatch? in
+            guard let events = ifValid({ try [RunEvent](row.blob(2)) }) else { return nil }
+            return RunEventBatch(
+                position: EventPosition(epoch: position.epoch, commit: row.integer(0)),
+                at: Instant(unixMilliseconds: row.integer(1)),
+                events: events
+            )
+        }
+        return try all(found, what: "an event")
+    }
+
     func put(_ events: [RunEvent], at now: Instant) throws(StoreError) {
         guard !events.isEmpty else { return }
         try run("INSERT INTO event(at, body) VALUES(?, ?)", [.instant(now), .blob(events.bytes)])

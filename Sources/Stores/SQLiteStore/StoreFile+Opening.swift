@@ -8,10 +8,12 @@ internal import Vocabulary
 extension StoreFile {
     /// Opens the store at `path`, making it if there is no file yet, and checks it.
     ///
-    /// A file that is not a store of ours is left as it is.
+    /// A file that is not a store of ours is left as it is. A store that its cluster has left opens
+    /// only for a move.
     static func open(
         path: String,
-        settings: SQLiteStoreSettings
+        settings: SQLiteStoreSettings,
+        isForMove: Bool = false
     ) throws(StoreError) -> StoreFile {
         try checkPlace(path)
         guard settings.makesStore || FileStore.exists(path) else { throw noStore(at: path) }
@@ -24,7 +26,11 @@ extension StoreFile {
             // Somebody else may have made something of the file while we waited.
             try checkKind(path, connection)
             try file.makeIfNew(settings)
-            try file.migrate()
+            if try file.retirement() == nil {
+                try file.migrate()
+            } else if !isForMove {
+                throw .incompatible("\(path): \(retiredAdvice)")
+            }
         }
         let size = "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size"
         if try file.first(size, row: { $0.integer(0) }) ?? 0 <= settings.checkedBytes {
@@ -33,7 +39,7 @@ extension StoreFile {
         return file
     }
 
-    /// A further connection to a store that ``open(path:settings:)`` has checked.
+    /// A further connection to a store that ``open(path:settings:isForMove:)`` has checked.
     static func join(
         path: String,
         settings: SQLiteStoreSettings
@@ -123,6 +129,8 @@ extension StoreFile {
         case SQLiteError.notADatabase:
             .incompatible("\(path) is not a store of Rota. Name another file")
         case SQLiteError.corrupt: .corrupt("\(path): \(error.message)")
+        case SQLiteError.busy:
+            .unavailable("\(path) is locked by another program, such as rota-master store move")
         case _: .unavailable("cannot open \(path): \(error.message)")
         }
     }

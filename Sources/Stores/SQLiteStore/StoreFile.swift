@@ -80,6 +80,19 @@ final class StoreFile {
         try work()
     }
 
+    /// Keeps all other connections out until this one closes; `false` if another is open.
+    ///
+    /// <https://www.sqlite.org/pragma.html#pragma_locking_mode>
+    func excludeOthers() throws(StoreError) -> Bool {
+        do throws(SQLiteError) {
+            try connection.execute("PRAGMA locking_mode=EXCLUSIVE; BEGIN IMMEDIATE; COMMIT")
+            return true
+        } catch {
+            guard error.primaryCode == SQLiteError.busy else { throw StoreError(error) }
+            return false
+        }
+    }
+
     /// Has ``StorePulse/triggers`` move with the running transaction.
     func moveTriggers() { hasMovedTriggers = true }
     /// Has ``StorePulse/kills`` move with the running transaction.
@@ -168,6 +181,15 @@ final class StoreFile {
     ) throws(StoreError) -> [Result] {
         do throws(SQLiteError) {
             return try connection.query(sql, values, row: row)
+        } catch {
+            throw StoreError(error)
+        }
+    }
+
+    /// The next row of a statement that is read over many calls.
+    func next<Result>(_ sql: String, row: (borrowing Row) -> Result) throws(StoreError) -> Result? {
+        do throws(SQLiteError) {
+            return try connection.next(sql, row: row)
         } catch {
             throw StoreError(error)
         }

@@ -76,6 +76,17 @@ package final class Connection {
         return results
     }
 
+    /// Reads one more row of `sql` at each call; after `nil` it begins again with the first.
+    package func next<Result>(
+        _ sql: String,
+        row: (borrowing Row) -> Result
+    ) throws(SQLiteError) -> Result? {
+        let statement = try prepare(sql)
+        if try statement.step() { return row(Row(statement)) }
+        statement.reset()
+        return nil
+    }
+
     /// Runs one statement with `values`; returns how many rows it changed.
     @discardableResult
     package func run(_ sql: String, _ values: [SQLValue] = []) throws(SQLiteError) -> Int {

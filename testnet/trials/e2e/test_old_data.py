@@ -5,6 +5,7 @@ Both must answer as the old programs did, and the work that was caught in the mi
 old_data_make.py shows what the jobs are.
 """
 
+import random
 from collections import Counter
 from collections.abc import Iterator
 from typing import Any
@@ -13,6 +14,7 @@ import pytest
 
 from cluster import PROGRAMS, STORES
 from old_data_site import DATA, OPENED_AT, Site, numbers_of, until
+from store_move import TARGETS, Move, server
 
 RELEASES = sorted(folder.name for folder in DATA.iterdir() if folder.is_dir())
 Record = dict[str, Any]
@@ -219,6 +221,32 @@ def check_starts(site: Site, record: Record, wanted: dict[str, int]) -> None:
     assert Counter(start.split("/")[1] for start in new) == wanted, new
 
 
+def check_everything_goes_on(site: Site, record: Record, release: str) -> None:
+    # Without a node nothing moves.
+    site.start("m1")
+    for path, old in record["answers"].items():
+        compare(path, old, site.observe(path))
+    check_access(site, record)
+    site.start("n1")
+    check_first_jobs_go_on(site)
+    starts = {"retried": 1, "repeated": 2, "hourly": 2, "rested": 1}
+    if numbers_of(release) >= [0, 2, 0]:
+        check_chains_go_on(site)
+        check_worker_gets_its_run(site, record)
+        check_incident_closes(site)
+        starts |= {"flaky": 1, "parts": 2, "total": 1, "tidy": 1, "release": 1, "orders": 1, "watched": 1}
+    if numbers_of(release) >= [0, 3, 0]:
+        check_timers_go_on(site)
+        check_pauses_end(site)
+        check_pauses_are_apart(site)
+        check_secret_opens(site)
+        starts |= {"remind": 1, "remind-stuck": 1, "rested-twice": 1, "passed-over": 1, "caught-up": 2, "secretive": 1}
+    check_edit_is_obeyed(site)
+    check_history(site, record)
+    assert site.ask("GET", "triggers?tenant=*")["items"] == []
+    check_starts(site, record, starts)
+
+
 @pytest.mark.parametrize("store", STORES)
 @pytest.mark.parametrize("release", RELEASES)
 def test_it_opens_in_place(release: str, store: str) -> None:
@@ -226,29 +254,26 @@ def test_it_opens_in_place(release: str, store: str) -> None:
         record = site.unpack(DATA / release / f"{store}.tar.xz")
         site.token = record["tokens"]["admin"]
         site.open_store()
-        # Without a node nothing moves.
-        site.start("m1")
-        for path, old in record["answers"].items():
-            compare(path, old, site.observe(path))
-        check_access(site, record)
-        site.start("n1")
-        check_first_jobs_go_on(site)
-        starts = {"retried": 1, "repeated": 2, "hourly": 2, "rested": 1}
-        if numbers_of(release) >= [0, 2, 0]:
-            check_chains_go_on(site)
-            check_worker_gets_its_run(site, record)
-            check_incident_closes(site)
-            starts |= {"flaky": 1, "parts": 2, "total": 1, "tidy": 1, "release": 1, "orders": 1, "watched": 1}
-        if numbers_of(release) >= [0, 3, 0]:
-            check_timers_go_on(site)
-            check_pauses_end(site)
-            check_pauses_are_apart(site)
-            check_secret_opens(site)
-            starts |= {"remind": 1, "remind-stuck": 1, "rested-twice": 1, "passed-over": 1, "caught-up": 2, "secretive": 1}
-        check_edit_is_obeyed(site)
-        check_history(site, record)
-        assert site.ask("GET", "triggers?tenant=*")["items"] == []
-        check_starts(site, record, starts)
+        check_everything_goes_on(site, record, release)
+
+
+@pytest.mark.parametrize("store", TARGETS)
+@pytest.mark.parametrize("point", [pytest.param(point, marks=() if point == 7 else pytest.mark.full) for point in range(10)])
+def test_it_survives_a_killed_move(point: int, store: str) -> None:
+    """The data of release 0.3.0 has every kind of record, and work that a crash has caught in the middle."""
+    dice = random.Random(f"{store} {point}")
+    with Site("0.3.0", "sqlite", PROGRAMS, OPENED_AT) as site, server(store, site.environment) as url:
+        record = site.unpack(DATA / "0.3.0/sqlite.tar.xz")
+        site.token = record["tokens"]["admin"]
+        site.open_store()
+        move = Move(site.folder, url, site.environment)
+        move.kill(after_bytes=point * 20 + dice.randrange(20), delay=dice.uniform(0, 0.005))
+        move.finish()
+        check_everything_goes_on(site, record, "0.3.0")
+        before, after = (site.ask("GET", f"jobs/remind/timers/{key}")["runs"][0]["fence"] for key in ("done", "due"))
+        assert after > before
+        # The old cluster had not yet added this job's events to the daily sums.
+        assert sum(day["runs"] for day in site.ask("GET", "jobs/done/stats")["days"]) == len(site.runs("done"))
 
 
 # Release 0.1.0 had no backups.

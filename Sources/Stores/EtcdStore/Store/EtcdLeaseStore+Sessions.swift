@@ -56,7 +56,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    private func hexText(_ session: SessionID) -> String {
+    func hexText(_ session: SessionID) -> String {
         keys.lastPart(keys.living(session))
     }
 

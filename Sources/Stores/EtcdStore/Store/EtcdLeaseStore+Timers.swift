@@ -164,8 +164,7 @@ extension EtcdLeaseStore {
         return conditions + [.exists(keys.living(claim.session))] + slice.quotaConditions(keys)
     }
 
-    private func steps(from before: StoreModel, to after: StoreModel, of job: UID) -> [KeyOperation]
-    {
+    func steps(from before: StoreModel, to after: StoreModel, of job: UID) -> [KeyOperation] {
         let changes = StoreDelta(from: before, to: after).timers
         var steps: [KeyOperation] =
             changes.put.contains(where: \.isNew) ? [.put(keys.timerJob(job), [])] : []

@@ -1,0 +1,145 @@
+// `rota-master store move`: from SQLite to a store that several hosts can share.
+
+internal import CommandTable
+internal import Documents
+internal import LockLease
+internal import Membership
+internal import Operations
+internal import Platform
+internal import StoreOpening
+internal import Vocabulary
+
+/// Moves a stopped cluster to another store, and points this host's members there.
+enum MoveCommand {
+    static let command = Command(
+        "store move",
+        "Moves a cluster from SQLite to PostgreSQL or etcd",
+        details: """
+            Stop all members first. The command copies the store, compares the counts, retires
+            the old store, and writes the new URL into the file that --store-file names. If it is
+            interrupted, run it again.
+            """,
+        options: MemberOptions.storeOptions + [
+            .text("to", "URL", "The new store, which must be empty"),
+            .text("to-file", "FILE", "A file with that URL, for one with a password", from: .files),
+            .text(
+                "output",
+                short: "o",
+                "FORMAT",
+                "text or json",
+                from: .choices(["text", "json"])
+            ),
+        ],
+        examples: [
+            Example(
+                "rota-master store move --to postgres://rota@db1/rota",
+                "Moves this host's cluster, and updates /etc/rota/store.url"
+            )
+        ]
+    )
+
+    private static let courier = LedgerFeedReader(
+        key: MessageKeys.courier,
+        position: { bytes, _ in CourierRecord(bytes).place.position },
+        moved: { bytes, position in
+            var record = CourierRecord(bytes)
+            record.place.position = position
+            return record.bytes(turn: RequestID.random.text)
+        }
+    )
+
+    static func run(_ invocation: Invocation, from old: String) async throws -> Int32 {
+        let new = try targetURL(invocation)
+        let target = try openMoveTarget(new)
+        let file = invocation.text("store-file")
+        var counts = Value.null
+        if case .sqlite(let path) = try StoreURL(old) {
+            // As the members' user, so that a store which they could not open fails here.
+            let owner = HostUser.ownID == 0 ? HostUser.owner(of: path) : nil
+            counts = try await (owner ?? .own).act { try await move(path, to: target) }
+            if let file { try save(new, in: file) }
+        } else if old == new {
+            // This refuses a copy that is not finished.
+            _ = try await openStore(new).identify()
+        } else {
+            throw MemberError(
+                "only a SQLite store can be moved. For another, see: rota cluster backup --help"
+            )
+        }
+        if invocation.text("output") == "json" {
+            let answer = Value.object([
+                "moved": counts, "store_file": file.map(Value.string) ?? .null,
+            ])
+            print(String(decoding: JSON.bytes(answer), as: UTF8.self))
+        } else if let file {
+            print("The cluster is in the new store, and \(file) names it.")
+            print("Start the members: systemctl start rota-master rota-node")
+        } else {
+            print("The cluster is in the new store. Start each member with its URL as --store")
+        }
+        return 0
+    }
+
+    private static func targetURL(_ invocation: Invocation) throws -> String {
+        switch (invocation.text("to"), invocation.text("to-file")) {
+        case (let url?, nil): return url
+        case (nil, let path?): return try MemberOptions.setting("to-file", in: path)
+        case _: throw MemberError("name the new store with either --to URL or --to-file FILE")
+        }
+    }
+
+    /// Returns how many records of each kind have moved.
+    private static func move(_ path: String, to target: any MoveTarget) async throws -> Value {
+        let source = try openMoveSource(path: path)
+        var shownAt = SystemClock.monotonic
+        let move = StoreMove(from: source, to: target, readers: [.totals, courier]) { progress in
+            switch progress {
+            case .copied(let kind, let count, let total):
+                let now = SystemClock.monotonic
+                guard count == total || shownAt.duration(to: now) >= .seconds(2) else { return }
+                shownAt = now
+                note("  \(kind.rawValue): \(count) of \(total)")
+            case .verified: note("✓ the copy is complete")
+            case .retired: note("✓ the old store is retired")
+            case .activated: note("✓ the new store is active")
+            }
+        }
+        do {
+            try await move.run()
+        } catch {
+            let advice =
+                try source.retirement() == nil
+                ? "The old store still works, and the move can be run again"
+                : "The old store is retired. Repeat the move that retired it"
+            throw MemberError("\(error)\n\(advice)")
+        }
+        var counts: [String: Value] = [:]
+        for kind in MovedKind.allCases {
+            counts[kind.rawValue] = .integer(Int64(try source.count(kind)))
+        }
+        return .object(counts)
+    }
+
+    /// Replaces the file in one step, and keeps its owner and mode.
+    private static func save(_ url: String, in file: String) throws {
+        let path = FileStore.realPath(file) ?? file
+        let (owner, mode) = (HostUser.owner(of: path) ?? .own, FileStore.mode(of: path) ?? 0o600)
+        let draft = path + ".moved"
+        do {
+            try FileStore.replace(draft, with: Array("\(url)\n".utf8))
+            try FileStore.give(draft, to: owner.userID, group: owner.groupID, mode: mode)
+            try FileStore.move(draft, over: path)
+        } catch {
+            FileStore.discard(draft)
+            throw MemberError(
+                "the cluster has moved, but \(file) still names the old store: \(error). "
+                    + "Write the new URL into it, and start the members"
+            )
+        }
+        if mode & 0o004 != 0 { note("! Every user can read \(file), and any password in it") }
+    }
+
+    private static func note(_ line: String) {
+        Terminal.write(Array("\(line)\n".utf8), to: .errors)
+    }
+}

@@ -1,0 +1,91 @@
+// What a move needs from the two stores.
+
+internal import Sealing
+package import Vocabulary
+
+/// Names one attempt at a move, and is the target's store id until the target is activated.
+package struct MoveTicket: Equatable, Sendable {
+    private static let prefix = "unfinished-move:"
+
+    /// The id of the store that moves.
+    package let storeID: String
+    private let attempt: String
+
+    init(for storeID: String) {
+        self.storeID = storeID
+        attempt = String(SecureRandom.seed(), radix: 16)
+    }
+
+    /// Reads a ``text``; `nil` for the id of an ordinary store.
+    package init?(_ text: String) {
+        let parts = text.split(separator: ":")
+        guard text.hasPrefix(Self.prefix), parts.count == 3 else { return nil }
+        storeID = String(parts[1])
+        attempt = String(parts[2])
+    }
+
+    package var text: String { "\(Self.prefix)\(storeID):\(attempt)" }
+}
+
+/// The part of a store that is not copied in pages.
+package struct MoveHeader: Sendable {
+    package let ticket: MoveTicket
+    /// The source's head, in the next epoch.
+    package let head: Position
+    package let counters: StoreCounters
+    package let sessions: [StoreModel.Session]
+
+    /// Begins a new attempt from a slice that has the source's id, head, counters and sessions.
+    package init(of model: StoreModel) {
+        ticket = MoveTicket(for: model.storeID)
+        let epoch = max(model.epoch, model.head.revision.epoch) + 1
+        head = Position(
+            revision: Revision(epoch: epoch, sequence: model.head.revision.sequence),
+            digest: model.head.digest
+        )
+        counters = model.counters
+        sessions = Array(model.sessions.values)
+    }
+}
+
+/// A store that a cluster leaves; no other process can use it while this value lives.
+package protocol MoveSource {
+    /// The attempt for which it was retired, if it was.
+    func retirement() throws(StoreError) -> MoveTicket?
+    func header() throws(StoreError) -> MoveHeader
+    func count(_ kind: MovedKind) throws(StoreError) -> Int
+    /// The next item of `kind`, or `nil` after the last; runs come oldest first, timers by job.
+    func next(_ kind: MovedKind) throws(StoreError) -> MovedItem?
+    func ledger(_ key: String) throws(StoreError) -> [UInt8]?
+    /// The commit of the feed that follows `position`.
+    func event(after position: EventPosition) throws(StoreError) -> RunEventBatch?
+    /// Makes programs of every release refuse this store from now on.
+    func retire(for ticket: MoveTicket) throws(StoreError)
+}
+
+/// A store that a cluster can move to.
+///
+/// Each write commits only while the store has the id that the caller expects, so a late write of
+/// an earlier attempt changes nothing.
+package protocol MoveTarget: LeaseStore {
+    /// Empties the store whose id is `id`, and writes `header`; no node can open a session then.
+    func beginMove(_ header: MoveHeader, replacing id: String) async throws(StoreError)
+    /// Writes `items`, which are all of one kind.
+    func insert(moved items: [MovedItem], for ticket: MoveTicket) async throws(StoreError)
+    func count(moved kind: MovedKind) async throws(StoreError) -> Int
+    /// Gives the store the id of its source, and lets nodes open sessions.
+    func activate(_ ticket: MoveTicket) async throws(StoreError)
+}
+
+extension StoreError {
+    package static let overtakenMove = Self.incompatible(
+        "another move has begun to write to the new store. Run only one at a time"
+    )
+
+    static let unfinishedMove = Self.incompatible(
+        """
+        the move to this store has not finished. Stop all members, and run it again: \
+        rota-master store move --store OLD-URL --to NEW-URL
+        """
+    )
+}

@@ -1,0 +1,74 @@
+// What a move carries from one store to another.
+
+package import Vocabulary
+
+/// The kinds of records that a move copies and counts, in the order in which it copies them.
+package enum MovedKind: String, CaseIterable, Sendable {
+    case objects, jobs, records, runs, starts, skips, timers
+}
+
+/// One record with everything that the store knows of it.
+package enum MovedItem: Sendable {
+    case object(ObjectRecord)
+    case job(JobCursor)
+    case record(key: String, value: [UInt8])
+    case run(StoredRun)
+    case start(PendingTrigger)
+    case skip(StoredSkip, of: UID)
+    case timer(TimerRecord)
+    /// A commit of the feed, which is always written by itself.
+    case events(RunEventBatch)
+
+    /// The job that a slice must hold before the item is inserted.
+    package var neededJob: UID? {
+        switch self {
+        case .run(let run): run.record.key.job
+        case .start(let waiting): waiting.trigger.key.job
+        case .skip(_, let job): job
+        case .object, .job, .record, .timer, .events: nil
+        }
+    }
+
+    /// The job of a timer; one write takes the timers of only one job.
+    package var timerJob: UID? {
+        if case .timer(let timer) = self { timer.id.job } else { nil }
+    }
+
+    /// The size in bytes of the part that users can make large.
+    var payloadSize: Int {
+        switch self {
+        case .object(let object): object.body.count
+        case .record(_, let value): value.count
+        case .run(let run): run.record.details.count
+        case .timer(let timer): timer.bytes.count
+        case .job, .start, .skip, .events: 0
+        }
+    }
+}
+
+extension StoreModel {
+    /// Adds `items` unchanged, so that a back end can write them as any other difference.
+    package mutating func insert(moved items: [MovedItem]) throws(StoreError) {
+        for item in items {
+            if let job = item.neededJob, jobs[job] == nil {
+                throw .corrupt("job \(job) has records and no cursor")
+            }
+            switch item {
+            case .object(let object): add(object)
+            case .job(var job):
+                // Its open runs are counted as they arrive.
+                job.open = 0
+                add(job)
+            case .record(let key, let value): ledger[key] = value
+            case .run(let run):
+                add(run)
+                if run.record.state.isOpen { jobs[run.record.key.job]?.cursor.open += 1 }
+            case .start(let waiting): add(waiting)
+            case .skip(let skip, let job): jobs[job]?.skips[skip.range.through] = skip
+            case .timer(let timer): timers[timer.id] = timer
+            case .events(let batch): events.append(batch)
+            }
+        }
+        count()
+    }
+}

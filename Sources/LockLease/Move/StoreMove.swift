@@ -1,0 +1,160 @@
+// The steps of a move, in the order that makes every interruption harmless.
+
+internal import Vocabulary
+
+/// A reader of the feed of events that keeps its position in the ledger.
+package struct LedgerFeedReader: Sendable {
+    let key: String
+    let position: @Sendable ([UInt8]?, _ epoch: UInt32) -> EventPosition?
+    let moved: @Sendable ([UInt8]?, EventPosition) -> [UInt8]
+
+    /// `position` reads the value of `key`, and `moved` gives that value another position.
+    package init(
+        key: String,
+        position: @escaping @Sendable ([UInt8]?, _ epoch: UInt32) -> EventPosition?,
+        moved: @escaping @Sendable ([UInt8]?, EventPosition) -> [UInt8]
+    ) {
+        self.key = key
+        self.position = position
+        self.moved = moved
+    }
+}
+
+/// Moves a cluster to another store: copies, verifies, retires the source, activates the target.
+///
+/// A copy is activated only if the source was retired for that very copy. Any other is replaced.
+/// See `docs/decisions/0278-a-move-retires-one-store-before-it-activates-the-other.md`.
+package struct StoreMove {
+    package enum Progress {
+        case copied(MovedKind, count: Int, of: Int)
+        case verified, retired, activated
+    }
+
+    private static let pageLimit = (items: 500, bytes: 500_000)
+
+    private let source: any MoveSource
+    private let target: any MoveTarget
+    private let readers: [LedgerFeedReader]
+    private let report: (Progress) -> Void
+
+    /// `readers` continue in the target's feed with the first event that they have not read.
+    package init(
+        from source: any MoveSource,
+        to target: any MoveTarget,
+        readers: [LedgerFeedReader],
+        report: @escaping (Progress) -> Void
+    ) {
+        self.source = source
+        self.target = target
+        self.readers = readers
+        self.report = report
+    }
+
+    /// Does whatever earlier attempts have left to do.
+    package func run() async throws(StoreError) {
+        if try source.retirement() == nil { try source.retire(for: try await copy()) }
+        let id = try await target.identify().id
+        guard let ticket = try source.retirement(), id == ticket.text || id == ticket.storeID else {
+            throw .incompatible(
+                "this cluster has moved to another store already. Name that one with --to"
+            )
+        }
+        report(.retired)
+        if id == ticket.text { try await target.activate(ticket) }
+        report(.activated)
+    }
+
+    private func copy() async throws(StoreError) -> MoveTicket {
+        let header = try source.header()
+        let found = try await target.identify()
+        if MoveTicket(found.id)?.storeID != header.ticket.storeID { try await demandUnused(found) }
+        try await target.beginMove(header, replacing: found.id)
+        // The fencing tokens of timers count from the accepted epoch, and within it by a counter
+        // that each store keeps for itself. The time stays, because no history is lost.
+        let accepted = Acceptance(try source.ledger(Acceptance.key))
+        let renewed = Acceptance(ofEpoch: header.head.revision.epoch, at: accepted.at)
+        for kind in MovedKind.allCases { try await copy(kind, header, accepted) }
+        try await write([.record(key: Acceptance.key, value: renewed.bytes)], header)
+        try await copyUnreadEvents(header)
+        report(.verified)
+        return header.ticket
+    }
+
+    private func demandUnused(_ found: StoreIdentity) async throws(StoreError) {
+        guard found.head == .start, try await target.sessions().isEmpty,
+            try await target.count(moved: .records) == 0
+        else {
+            throw .incompatible(
+                """
+                the new store holds a cluster already (\(found.id)); nothing was changed. \
+                Name an empty schema or prefix with --to
+                """
+            )
+        }
+    }
+
+    private func copy(
+        _ kind: MovedKind,
+        _ header: MoveHeader,
+        _ accepted: Acceptance
+    ) async throws(StoreError) {
+        let total = try source.count(kind)
+        var page: [MovedItem] = []
+        var (count, bytes) = (0, 0)
+        while var item = try source.next(kind) {
+            if case .timer(var timer) = item, timer.epoch >= accepted.epoch {
+                // With an older epoch it would count as part of a lost history.
+                timer.epoch = header.head.revision.epoch
+                item = .timer(timer)
+            }
+            let isFull = page.count >= Self.pageLimit.items || bytes >= Self.pageLimit.bytes
+            if let first = page.first, isFull || first.timerJob != item.timerJob {
+                try await write(page, header)
+                report(.copied(kind, count: count, of: total))
+                (page, bytes) = ([], 0)
+            }
+            page.append(item)
+            count += 1
+            bytes += item.payloadSize
+        }
+        if !page.isEmpty { try await write(page, header) }
+        let arrived = try await target.count(moved: kind)
+        guard arrived == total else {
+            throw .incompatible("the new store has \(arrived) \(kind.rawValue) instead of \(total)")
+        }
+        report(.copied(kind, count: total, of: total))
+    }
+
+    /// Each store numbers its events itself, so a reader gets its position when the copy passes it.
+    private func copyUnreadEvents(_ header: MoveHeader) async throws(StoreError) {
+        let epoch = header.head.revision.epoch - 1
+        var waiting: [(reader: LedgerFeedReader, position: EventPosition)] = []
+        for reader in readers {
+            let position = reader.position(try source.ledger(reader.key), epoch)
+            if let position, position.epoch == epoch { waiting.append((reader, position)) }
+        }
+        waiting.sort { $0.position < $1.position }
+        var copied = waiting.first?.position
+        while let position = copied {
+            let batch = try source.event(after: position)
+            while let first = waiting.first, batch.map({ first.position < $0.position }) != false {
+                let reader = waiting.removeFirst().reader
+                let head = try await target.eventHead()
+                let value = reader.moved(try source.ledger(reader.key), head)
+                try await write([.record(key: reader.key, value: value)], header)
+            }
+            if let batch { try await write([.events(batch)], header) }
+            copied = batch?.position
+        }
+    }
+
+    private func write(_ items: [MovedItem], _ header: MoveHeader) async throws(StoreError) {
+        do throws(StoreError) {
+            try await target.insert(moved: items, for: header.ticket)
+        } catch {
+            guard case .tooLarge = error, items.count > 1 else { throw error }
+            try await write(Array(items.prefix(items.count / 2)), header)
+            try await write(Array(items.dropFirst(items.count / 2)), header)
+        }
+    }
+}

@@ -1,0 +1,102 @@
+// etcd as the target of a move.
+
+package import LockLease
+internal import Vocabulary
+
+extension EtcdLeaseStore: MoveTarget {
+    package func beginMove(_ header: MoveHeader, replacing id: String) async throws(StoreError) {
+        let ticket = header.ticket.text
+        let head = HeadValue(
+            epoch: header.head.revision.epoch,
+            head: header.head,
+            floor: header.head.revision.sequence,
+            fenceFloor: header.counters.fenceFloor
+        )
+        let own: [EtcdKey: [UInt8]] = [
+            keys.identity: IdentityValue(id: ticket).bytes,
+            // It keeps the nodes of every release from opening a session.
+            keys.accepting: [],
+            keys.head: head.bytes,
+            keys.counters: CounterValue(triggers: header.counters.triggers).bytes,
+            keys.sessionCount: countBytes(header.counters.sessions),
+        ]
+        // A transaction may not delete a key that it writes, so it deletes the ranges between them.
+        var operations: [KeyOperation] = []
+        var start = keys.everything
+        for (key, value) in own.sorted(by: { $0.key < $1.key }) {
+            operations += [.deleteAll(KeyRange(start: start, end: key.bytes)), .put(key, value)]
+            start = EtcdKey(key.bytes + [0])
+        }
+        operations.append(.deleteAll(.all(under: keys.everything, from: start)))
+        try await commit(operations, ifStoreIs: id)
+        for session in header.sessions {
+            try await commit(insertion(of: session), ifStoreIs: ticket)
+        }
+    }
+
+    package func insert(moved items: [MovedItem], for ticket: MoveTicket) async throws(StoreError) {
+        let jobs = Set(items.compactMap(\.neededJob)).sorted()
+        var slice = slice()
+        try await load(jobs, everythingOf: false, into: &slice)
+        var model = slice.model
+        try model.insert(moved: items)
+        let delta = StoreDelta(from: slice.model, to: model)
+        var operations =
+            jobs.isEmpty
+            ? slice.gateWrites(delta, keys)
+            : slice.jobWrites(delta, to: model, keys).flatMap(\.operations)
+        operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
+        operations += delta.ledgerOperations(keys)
+        if let job = items.first?.timerJob {
+            operations += steps(from: slice.model, to: model, of: job)
+        }
+        if let batch = model.events.first {
+            let value = EventsValue(at: batch.at, events: batch.events)
+            operations.append(.put(keys.events(0), value.bytes))
+        }
+        try await commit(operations, ifStoreIs: ticket.text)
+    }
+
+    package func count(moved kind: MovedKind) async throws(StoreError) -> Int {
+        let prefix =
+            switch kind {
+            case .objects: keys.objects
+            case .jobs: keys.jobs
+            case .records: keys.ledger("")
+            case .runs: keys.runs
+            case .starts: keys.waiting
+            case .skips: keys.skips
+            case .timers: keys.timers
+            }
+        let count = Int(try await read([.all(under: prefix, .countOnly)]).answers[0].count)
+        // A job has a gate and a cursor.
+        return kind == .jobs ? count / 2 : count
+    }
+
+    package func activate(_ ticket: MoveTicket) async throws(StoreError) {
+        let naming = KeyOperation.put(keys.identity, IdentityValue(id: ticket.storeID).bytes)
+        try await commit([naming, .delete(keys.accepting)], ifStoreIs: ticket.text)
+    }
+
+    private func insertion(of session: StoreModel.Session) -> [KeyOperation] {
+        let view = session.view
+        var value = SessionValue(node: view.node, term: view.term, nonce: 0)
+        value.end = session.endedAt.map { SessionValue.End(beat: view.beat, at: $0, nonce: 0) }
+        guard value.end == nil else { return [.put(keys.dead(view.id), value.bytes)] }
+        return [
+            .put(keys.living(view.id), value.bytes),
+            .put(keys.node(view.node.name), Array(hexText(view.id).utf8)),
+        ]
+    }
+
+    private func commit(
+        _ operations: [KeyOperation],
+        ifStoreIs id: String
+    ) async throws(StoreError) {
+        let transaction = EtcdTransaction(
+            conditions: [.value(keys.identity, IdentityValue(id: id).bytes)],
+            success: EtcdTransaction.grouped(operations, width: 100)
+        )
+        guard try await send(transaction).isSuccess else { throw .overtakenMove }
+    }
+}

@@ -1,0 +1,131 @@
+// PostgreSQL as the target of a move.
+
+package import LockLease
+internal import Postgres
+internal import Vocabulary
+
+extension PostgresLeaseStore: MoveTarget {
+    package func beginMove(_ header: MoveHeader, replacing id: String) throws(StoreError) {
+        let (revision, counters) = (header.head.revision, header.counters)
+        let steps: [Step] = [
+            .once("TRUNCATE \(Self.tablesOfRecords.joined(separator: ", "))"),
+            .once("INSERT INTO event(at, body) VALUES(0, ''::bytea)"),
+            .once(
+                """
+                UPDATE meta SET store_id=$1, epoch=$2, head_epoch=$2, sequence=$3, floor=$3,
+                digest=$4, fence_floor=$5
+                """,
+                [
+                    .text(header.ticket.text), .epoch(revision), .sequence(revision),
+                    .digest(header.head.digest), .integer(counters.fenceFloor.rawValue),
+                ]
+            ),
+            .once(
+                "SELECT setval('session_id', $1, false), setval('trigger_id', $2, false)",
+                [.integer(counters.sessions + 1), .integer(counters.triggers + 1)]
+            ),
+            // Nodes of releases that know no moves must not open a session either.
+            Self.admitSessions,
+            .once(
+                "ALTER TABLE session ADD CONSTRAINT unfinished_move CHECK(id<=\(counters.sessions))"
+            ),
+        ]
+        try commit(steps + header.sessions.map(Self.insertion), ifStoreIs: id)
+    }
+
+    package func insert(moved items: [MovedItem], for ticket: MoveTicket) throws(StoreError) {
+        let deadline = link.deadline()
+        let jobs = Set(items.compactMap(\.neededJob)).sorted()
+        let call = WriteCall<Void>(counter: .store) { model, _ throws(StoreError) in
+            try model.insert(moved: items)
+        }
+        try write(call, until: deadline) { _ throws(LinkFailure) in
+            try begin(ifStoreIs: ticket.text, until: deadline)
+            let answers = try link.round(
+                [
+                    Step("SELECT \(SliceQuery.clock(1))", [clock]),
+                    Step(SliceQuery.cursors(where: "uid=ANY($1)", .locking), [.texts(jobs)]),
+                ],
+                until: deadline
+            )
+            return try link.decoding { () throws(StoreError) in
+                var slice = Slice(settings: settings)
+                slice.setClock(answers[0])
+                if case .events(let batch) = items.first { slice.now = batch.at }
+                try slice.addJobs(answers[1])
+                return slice
+            }
+        }
+    }
+
+    package func count(moved kind: MovedKind) throws(StoreError) -> Int {
+        let tables =
+            switch kind {
+            case .objects: ["object"]
+            case .jobs: ["cursor"]
+            case .records: ["ledger"]
+            case .runs: ["open_run", "closed_run"]
+            case .starts: ["pending"]
+            case .skips: ["skip"]
+            case .timers: ["timer"]
+            }
+        let sum = tables.map { "(SELECT count(*) FROM \($0))" }.joined(separator: " + ")
+        return Int(try link.read("SELECT \(sum)").first?.integer(0) ?? 0)
+    }
+
+    package func activate(_ ticket: MoveTicket) throws(StoreError) {
+        let naming = Step.once("UPDATE meta SET store_id=$1", [.text(ticket.storeID)])
+        try commit([Self.admitSessions, naming], ifStoreIs: ticket.text)
+    }
+
+    private static let admitSessions = Step.once(
+        "ALTER TABLE session DROP CONSTRAINT IF EXISTS unfinished_move"
+    )
+
+    /// Taken from the scripts that create them, because the schema may hold others' tables too.
+    private static var tablesOfRecords: [String] {
+        let scripts = Migration.all.map { $0.script(storeID: "") } + [Migration.additions]
+        return scripts.joined().replacing("IF NOT EXISTS ", with: "")
+            .split(separator: "CREATE TABLE ", omittingEmptySubsequences: false).dropFirst()
+            .map { String($0.prefix { $0 != "(" && !$0.isWhitespace }) }
+            .filter { $0 != "meta" && $0 != "migration" }
+    }
+
+    private static func insertion(of session: StoreModel.Session) -> Step {
+        let view = session.view
+        return Step(
+            """
+            WITH moved AS (
+                INSERT INTO session(id, node, boot_id, pid, address, term_ms, ended_at, live)
+                VALUES($1, $2, $3, $4, $5, $6, $7::int8, $7::int8 IS NULL) RETURNING id, live)
+            INSERT INTO tally(session, live) SELECT id, live FROM moved
+            """,
+            [
+                .integer(view.id), .text(view.node.name.text), .text(view.node.bootID),
+                .integer(Int64(view.node.processID)), .text(view.node.address),
+                .integer(view.term.milliseconds), .instant(session.endedAt),
+            ]
+        )
+    }
+
+    private func begin(
+        ifStoreIs id: String,
+        until deadline: Connection.Deadline
+    ) throws(LinkFailure) {
+        let lock = Step("SELECT store_id FROM meta FOR UPDATE")
+        let answers = try link.round([ServerLink.begin, lock], until: deadline)
+        guard answers[1].first?.text(0) == id else { throw .store(.overtakenMove) }
+    }
+
+    private func commit(_ steps: [Step], ifStoreIs id: String) throws(StoreError) {
+        let deadline = link.deadline()
+        do throws(LinkFailure) {
+            try link.prepare(until: deadline)
+            try begin(ifStoreIs: id, until: deadline)
+            _ = try link.commit(steps, until: deadline)
+        } catch {
+            link.rollBack()
+            throw link.inStoreWords(error)
+        }
+    }
+}

@@ -1,0 +1,120 @@
+// The embedded store as the source of a move.
+
+package import LockLease
+internal import SQLite
+internal import Vocabulary
+
+extension SQLiteLeaseStore {
+    /// Opens the store at `path` for a move, and keeps every other process out of it.
+    ///
+    /// - Throws: ``StoreError/incompatible(_:)`` while another process has it open.
+    package static func moveSource(path: String) throws(StoreError) -> any MoveSource {
+        var settings = SQLiteStoreSettings()
+        settings.makesStore = false
+        let file = try StoreFile.open(path: path, settings: settings, isForMove: true)
+        guard try file.excludeOthers() else {
+            throw .incompatible(
+                """
+                \(path) is in use; nothing was changed. Stop all members, and run this again: \
+                systemctl stop rota-node rota-master. To let long runs end first: \
+                rota node drain NAME
+                """
+            )
+        }
+        return file
+    }
+}
+
+extension StoreFile: MoveSource {
+    /// It is also an SQL literal, and so must have no apostrophe.
+    static let retiredAdvice = """
+        the cluster has moved from this store to another. Put the new URL into store.url or \
+        --store. If the move was interrupted, finish it: rota-master store move --to NEW-URL
+        """
+
+    func retirement() throws(StoreError) -> MoveTicket? {
+        let table = try first("SELECT 1 FROM sqlite_master WHERE name='retired'") { $0.integer(0) }
+        guard table != nil else { return nil }
+        return try first("SELECT ticket FROM retired") { $0.text(0) }.flatMap { MoveTicket($0) }
+    }
+
+    /// Triggers refuse the releases that do not know the table `retired`.
+    ///
+    /// Each of their commits updates `meta` or a session. They also fill an empty `event` as they
+    /// open the file, so that they fail at their start.
+    func retire(for ticket: MoveTicket) throws(StoreError) {
+        let triggers = ["UPDATE ON meta", "UPDATE ON session", "INSERT ON event"].enumerated().map {
+            """
+            CREATE TRIGGER retired_\($0.offset) BEFORE \($0.element)
+            BEGIN SELECT RAISE(ABORT, '\(Self.retiredAdvice)'); END;
+            """
+        }
+        try execute("BEGIN IMMEDIATE; CREATE TABLE retired(ticket TEXT NOT NULL) STRICT")
+        try run("INSERT INTO retired VALUES(?)", [.text(ticket.text)])
+        try execute("DELETE FROM event; \(triggers.joined()) COMMIT")
+    }
+
+    func header() throws(StoreError) -> MoveHeader {
+        var model = StoreModel(storeID: try meta().storeID, tolerance: .zero, requestMemory: .zero)
+        try loadMeta(into: &model)
+        model.counters.sessions = try newestNumber(in: "session")
+        model.counters.triggers = try newestNumber(in: "pending")
+        let sessions = try rows("SELECT \(SessionView.columns), ended_at FROM session") { row in
+            let view = SessionView(row: row)
+            let end = Instant(unixMilliseconds: row.integer(8))
+            return StoreModel.Session(view: view, endedAt: view.isLive ? nil : end)
+        }
+        for session in sessions { model.sessions[session.view.id] = session }
+        return MoveHeader(of: model)
+    }
+
+    func count(_ kind: MovedKind) throws(StoreError) -> Int {
+        try first("SELECT count(*) FROM \(kind.query.table)") { Int($0.integer(0)) } ?? 0
+    }
+
+    func next(_ kind: MovedKind) throws(StoreError) -> MovedItem? {
+        let (table, columns, order) = kind.query
+        let sql = "SELECT \(columns) FROM \(table) ORDER BY \(order)"
+        let found: [MovedItem?]? = try next(sql) { [kind.item($0)] }
+        return try all(found ?? [], what: "one of the \(kind.rawValue)").first
+    }
+
+    func event(after position: EventPosition) throws(StoreError) -> RunEventBatch? {
+        // The oldest row only tells how far back the others go.
+        let oldest = try first("SELECT min(number) FROM event") { $0.integer(0) } ?? 0
+        let start = EventPosition(epoch: position.epoch, commit: max(oldest, position.commit))
+        return try events(after: start, limit: 1).first
+    }
+}
+
+extension MovedKind {
+    fileprivate var query: (table: String, columns: String, order: String) {
+        switch self {
+        case .objects: ("object", StoreSchema.objectColumns, "rowid")
+        case .jobs: ("cursor", JobCursor.columns, "uid")
+        case .records: ("ledger", "key, value", "key")
+        case .runs: ("run", StoredRun.columns, "id")
+        case .starts: ("pending", PendingTrigger.columns, "id")
+        case .skips: ("skip", "since, through, count, reason, at, uid", "uid")
+        case .timers: ("timer INDEXED BY timer_place", "job, key, body", "job")
+        }
+    }
+
+    /// Reads a row of ``query``; `nil` if it makes no sense.
+    fileprivate func item(_ row: borrowing Row) -> MovedItem? {
+        switch self {
+        case .objects: return ObjectRecord(row: row).map(MovedItem.object)
+        case .jobs: return JobCursor(row: row).map(MovedItem.job)
+        case .records: return .record(key: row.text(0), value: row.blob(1))
+        case .runs: return StoredRun(row: row).map(MovedItem.run)
+        case .starts: return PendingTrigger(row: row).map(MovedItem.start)
+        case .skips:
+            guard let range = SkipRange(row: row) else { return nil }
+            let skip = StoredSkip(range: range, at: Instant(unixMilliseconds: row.integer(4)))
+            return .skip(skip, of: UID(row.text(5)))
+        case .timers:
+            let (id, body) = (TimerID(TimerKey(row.text(1)), of: UID(row.text(0))), row.blob(2))
+            return ifValid { try TimerRecord(id, body) }.map(MovedItem.timer)
+        }
+    }
+}

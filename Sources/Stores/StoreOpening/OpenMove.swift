@@ -1,0 +1,29 @@
+// Opens the two stores of a move.
+
+internal import EtcdStore
+package import LockLease
+internal import PostgresStore
+internal import SQLiteStore
+
+/// Opens the SQLite store at `path` for a move, and keeps every other process out of it.
+package func openMoveSource(path: String) throws(StoreError) -> any MoveSource {
+    try SQLiteLeaseStore.moveSource(path: path)
+}
+
+/// Opens the store that a cluster moves to; it is reached at the first call.
+package func openMoveTarget(_ url: String) throws(StoreError) -> any MoveTarget {
+    // No session depends on these calls, and some of them count or remove a whole history.
+    let callLimit = Duration.seconds(120)
+    switch try StoreURL(url) {
+    case .sqlite:
+        throw .incompatible("a cluster cannot move to SQLite. Write a postgres:// or etcd:// URL")
+    case .postgres(let url):
+        var settings = PostgresStoreSettings()
+        settings.callLimit = callLimit
+        return try PostgresLeaseStore(url: url, settings: settings)
+    case .etcd(let url):
+        var settings = try EtcdSettings(url: url)
+        settings.callLimit = callLimit
+        return EtcdLeaseStore(settings)
+    }
+}
