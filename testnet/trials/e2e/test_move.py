@@ -42,14 +42,15 @@ def test_the_old_cluster_runs_on_between_two_attempts(store: str) -> None:
             eventually(lambda: any(datetime.fromisoformat(run["instant"]).timestamp() > now for run in runs("tick")))
 
         gate, copy = cluster.folder / "gate", cluster.folder / "copy.db"
+        script = f"echo begun; until [ -e {gate} ]; do sleep 0.1; done; echo ended"
         cluster.add(
             {
                 "tick": {"schedule": "* * * * * *", "overlap": "allow", "misfire": "all(1000)", "shell": "true"},
-                "long": {"overlap": "queue", "outage_grace": "10m", "shell": f"echo begun; until [ -e {gate} ]; do sleep 0.1; done; echo ended"},
+                "long": {"overlap": "queue", "outage_grace": "10m", "shell": script},
                 "later": {"timers": {}, "shell": "true"},
             }
         )
-        cluster.ask("POST", "jobs/later/timers", {"items": [{"key": f"k{number}", "in": "1h"} for number in range(600)]})
+        cluster.ask("POST", "jobs/later/timers:batch", {"items": [{"key": f"k{number}", "in": "1h"} for number in range(600)]})
         cluster.ask("POST", "jobs/long/runs", {})
         (long,) = eventually(lambda: runs("long"))
         cluster.ask("POST", "jobs/long/runs", {})

@@ -269,6 +269,10 @@ def test_it_survives_a_killed_move(point: int, store: str) -> None:
         move = Move(site.folder, url, site.environment)
         move.kill(after_bytes=point * 20 + dice.randrange(20), delay=dice.uniform(0, 0.005))
         move.finish()
+        for answer in record["answers"].values():
+            if "items" in answer and "rev" in answer:
+                # The head is in the next epoch; each object keeps its revision.
+                answer["rev"] = answer["rev"].replace("1.", "2.")
         check_everything_goes_on(site, record, "0.3.0")
         before, after = (site.ask("GET", f"jobs/remind/timers/{key}")["runs"][0]["fence"] for key in ("done", "due"))
         assert after > before
