@@ -8,7 +8,7 @@ extension PostgresLeaseStore: MoveTarget {
     package func beginMove(_ header: MoveHeader, replacing id: String) throws(StoreError) {
         let (revision, counters) = (header.head.revision, header.counters)
         let steps: [Step] = [
-            .once("TRUNCATE \(Self.tablesOfRecords.joined(separator: ", "))"),
+            .once("TRUNCATE \(Self.tablesOfRecords)"),
             .once("INSERT INTO event(at, body) VALUES(0, ''::bytea)"),
             .once(
                 """
@@ -82,14 +82,11 @@ extension PostgresLeaseStore: MoveTarget {
         "ALTER TABLE session DROP CONSTRAINT IF EXISTS unfinished_move"
     )
 
-    /// Taken from the scripts that create them, because the schema may hold others' tables too.
-    private static var tablesOfRecords: [String] {
-        let scripts = Migration.all.map { $0.script(storeID: "") } + [Migration.additions]
-        return scripts.joined().replacing("IF NOT EXISTS ", with: "")
-            .split(separator: "CREATE TABLE ", omittingEmptySubsequences: false).dropFirst()
-            .map { String($0.prefix { $0 != "(" && !$0.isWhitespace }) }
-            .filter { $0 != "meta" && $0 != "migration" }
-    }
+    /// Named one by one, because the schema may hold others' tables too.
+    private static let tablesOfRecords = """
+        object, change, batch, cursor, session, tally, open_run, closed_run, pending, skip,
+        request, event, ledger, timer, timer_count
+        """
 
     private static func insertion(of session: StoreModel.Session) -> Step {
         let view = session.view
@@ -113,7 +110,7 @@ extension PostgresLeaseStore: MoveTarget {
         until deadline: Connection.Deadline
     ) throws(LinkFailure) {
         let lock = Step("SELECT store_id FROM meta FOR UPDATE")
-        let answers = try link.round([ServerLink.begin, lock], until: deadline)
+        let answers = try link.round([Step.begin, lock], until: deadline)
         guard answers[1].first?.text(0) == id else { throw .store(.overtakenMove) }
     }
 
