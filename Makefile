@@ -132,6 +132,8 @@ bench-takeover: packages ; ./Benchmarks/run/race takeover
 bench-runs: packages ; ./Benchmarks/run/race runs
 # Claims beside the bare store, in the same run.
 bench-store: packages ; ./Benchmarks/store/race bench sqlite postgres etcd
+# How late runs are on PostgreSQL while a dump holds its snapshot.
+bench-dump: packages ; ./testnet/trials/run long_dump
 # A million jobs, ten million kept runs and two hundred nodes, each beside a tenth of that.
 bench-growth: packages ; ./testnet/trials/run growth && ./Benchmarks/run/race growth
 # Ten million jobs in the scheduler's index, beside sorting as many numbers; and a node with a million.

@@ -1,0 +1,56 @@
+"""PostgreSQL behind a pooler, with few connections, and with a password that changes."""
+
+import os
+from concurrent.futures import ThreadPoolExecutor, wait
+
+import pytest
+
+from cluster import eventually
+from company_postgres import CompanyCluster, psql
+
+SETTINGS = "SELECT name, setting FROM pg_settings WHERE name <> 'application_name'"
+DROP_ALL = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename='cron'"
+
+
+def test_a_fleet_shares_a_pooler_with_an_application(is_full: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("ROTA_TEST_POOLER", os.environ.get("ROTA_TEST_POOLER", "pgbouncer"))
+    with CompanyCluster(nodes=50 if is_full else 2, max_connections=20) as cluster:
+        cluster.prepare()
+        untouched = psql(cluster.store_url.replace("@127.0.0.1", "@127.0.0.2"), SETTINGS)
+        cluster.add_work()
+        for _ in range(10 if is_full else 1):
+            cluster.await_work()
+            # The pooler hands out its fifteen connections in turn.
+            assert all(psql(cluster.store_url, SETTINGS) == untouched for _ in range(15))
+        assert {run["node"] for run in cluster.all("runs", job="everywhere")} == set(cluster.nodes)
+        cluster.check_no_time_was_missed()
+        assert "a pooler is in between" in cluster.rota("doctor", "-o", "json")
+        assert "all is well" in cluster.rota("status")
+
+
+def test_a_node_needs_few_connections_and_takes_a_new_password() -> None:
+    with CompanyCluster(nodes=1) as cluster, ThreadPoolExecutor() as threads:
+        cluster.prepare()
+        cluster.add_work()
+        # Reading a log takes a connection of its own, so no log is read here.
+        items = [{"key": f"early{number}", "in": "1s"} for number in range(200)]
+        cluster.ask("POST", "jobs/later/timers:batch", {"items": items})
+        cluster.timers += len(items)
+        busy = threads.submit(cluster.await_timers)
+        counts = []
+        while wait([busy], timeout=0.05).not_done:
+            counts.append(cluster.connections()["node"])
+        busy.result()
+        assert 2 <= max(counts) <= 4
+
+        cluster.set_password("second")
+        psql(cluster.admin, DROP_ALL)
+        eventually(lambda: cluster.session.get(f"{cluster.url}/readyz").ok)
+        cluster.await_work()
+        cluster.check_no_time_was_missed()
+
+        for job in "tick", "first":
+            cluster.rota("job", "pause", job)
+        eventually(lambda: cluster.connections()["node"] <= 2, what="the idle node has closed its further connections")
+        psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT 6")
+        assert "up to 7 connections when they are busy, and the server has 6" in cluster.rota("doctor", "-o", "json")
