@@ -81,7 +81,10 @@ extension NodeParts {
     /// One node does this for all.
     func pruneStore() async {
         await monitor.loop("prune", every: settings.retention.interval, isSlow: true) {
-            guard TailerChoice.includes(name, among: members.aliveNodes.map(\.name), count: 1)
+            let able = members.aliveNodes.filter { !$0.flags[.sessionLost] }
+            // No node has a session in a store that is full.
+            let candidates = able.isEmpty ? members.aliveNodes : able
+            guard TailerChoice.includes(name, among: candidates.map(\.name), count: 1)
             else { return }
             let store = store.forUpkeep
             // A full store takes no sums, and must be pruned all the more.

@@ -51,15 +51,17 @@ import Vocabulary
         #expect(try await store.renew(session).beat == Beat(1))
     }
 
-    @Test func `tables that were replaced meanwhile are not used before they are identified`()
-        async throws
-    {
+    @Test(arguments: [
+        "ALTER TABLE meta RENAME TO old; CREATE TABLE meta AS TABLE old",
+        "UPDATE meta SET writes=writes-1",
+    ])
+    func `a store that was restored meanwhile is not used before it is identified`(
+        restore: String
+    ) async throws {
         let store = try PostgresLeaseStore(url: url, settings: settings)
         _ = try await store.identify()
         try dropConnections()
-        try execute(
-            "ALTER TABLE meta RENAME TO old; SET ROLE \(role); CREATE TABLE meta AS TABLE old"
-        )
+        try execute("SET ROLE \(role); \(restore)")
         await expectFailure(\.isUnavailable) { try await store.sessions() }
         _ = try await store.identify()
         #expect(try await store.sessions().isEmpty)

@@ -19,6 +19,8 @@ import Vocabulary
             \(Migration.first.script(storeID: "old")) INSERT INTO migration VALUES(1, now());
             CREATE TABLE closed_run_1 PARTITION OF closed_run FOR VALUES FROM ('1') TO ('2');
             CREATE TABLE closed_run_2 PARTITION OF closed_run FOR VALUES FROM ('a') TO ('b');
+            CREATE TABLE failure();
+            GRANT SELECT ON closed_run TO pg_monitor;
             """,
             until: PostgresBench.soon
         )
@@ -68,6 +70,8 @@ import Vocabulary
             )
             #expect(skips.map(\.count) == [7])
         }
+        let grant = Step("SELECT has_table_privilege('pg_monitor', 'closed_run', 'SELECT')")
+        #expect(try admin.run([grant], until: PostgresBench.soon)[0].first?.flag(0) == true)
         #expect(try admin.run([Step("TABLE failure")], until: PostgresBench.soon)[0].count == 2)
     }
 }

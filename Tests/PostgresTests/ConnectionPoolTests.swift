@@ -39,10 +39,11 @@ import Testing
         async throws
     {
         let pool = ConnectionPool(limit: 3, keeping: 1, idleTimeout: .milliseconds(20))
-        let entries = try (1...3).compactMap { _ in
-            try pool.borrow(.normal, until: soon, open: connect)
+        // The last one is beyond the limit.
+        let entries = try [PoolPriority.normal, .normal, .normal, .urgent].compactMap {
+            try pool.borrow($0, until: soon, open: connect)
         }
-        #expect(try pool.borrow(.urgent, until: .now, open: connect) == nil)
+        #expect(try entries.count == 4 && pool.borrow(.normal, until: .now, open: connect) == nil)
         let processes = try entries.map {
             try $0.connection.run([Step("SELECT pg_backend_pid()")], until: soon)[0].first?.integer(
                 0

@@ -22,6 +22,7 @@ enum MoveCommand {
         options: MemberOptions.storeOptions + [
             .text("to", "URL", "The new store, which must be empty"),
             .text("to-file", "FILE", "A file with that URL, for one with a password", from: .files),
+            .flag("start-over", "Copy a retired store again, if its first copy is lost"),
             .text(
                 "output",
                 short: "o",
@@ -52,11 +53,14 @@ enum MoveCommand {
         let new = try targetURL(invocation)
         let target = try openMoveTarget(new)
         let file = invocation.text("store-file")
+        let startsOver = invocation.flag("start-over")
         var counts = Value.null
         if case .sqlite(let path) = try StoreURL(old) {
             // As the members' user, so that a store which they could not open fails here.
             let owner = HostUser.ownID == 0 ? HostUser.owner(of: path) : nil
-            counts = try await (owner ?? .own).act { try await move(path, to: target) }
+            counts = try await (owner ?? .own).act {
+                try await move(path, to: target, startsOver: startsOver)
+            }
             if let file { try save(new, in: file) }
         } else if old == new {
             // This refuses a copy that is not finished.
@@ -89,7 +93,11 @@ enum MoveCommand {
     }
 
     /// Returns how many records of each kind have moved.
-    private static func move(_ path: String, to target: any MoveTarget) async throws -> Value {
+    private static func move(
+        _ path: String,
+        to target: any MoveTarget,
+        startsOver: Bool
+    ) async throws -> Value {
         let source = try openMoveSource(path: path)
         var shownAt = SystemClock.monotonic
         let move = StoreMove(from: source, to: target, readers: [.totals, courier]) { progress in
@@ -105,7 +113,7 @@ enum MoveCommand {
             }
         }
         do {
-            try await move.run()
+            try await move.run(isFormerTargetLost: startsOver)
         } catch {
             let advice =
                 try source.retirement() == nil

@@ -51,17 +51,37 @@ package struct StoreMove {
     }
 
     /// Does whatever earlier attempts have left to do.
-    package func run() async throws(StoreError) {
-        if try source.retirement() == nil { try source.retire(for: try await copy()) }
+    ///
+    /// `isFormerTargetLost`: A person says that the copy for which the source was retired is gone.
+    package func run(isFormerTargetLost: Bool) async throws(StoreError) {
+        if try source.retirement() == nil || isFormerTargetLost {
+            try source.retire(for: try await copy())
+        }
         let id = try await target.identify().id
         guard let ticket = try source.retirement(), id == ticket.text || id == ticket.storeID else {
             throw .incompatible(
-                "this cluster has moved to another store already. Name that one with --to"
+                """
+                this cluster has moved to another store already. Name that one with --to. If it \
+                was deleted before any member used it, add --start-over
+                """
             )
         }
         report(.retired)
-        if id == ticket.text { try await target.activate(ticket) }
+        if id == ticket.text {
+            try await countAgain()
+            try await target.activate(ticket)
+        }
         report(.activated)
+    }
+
+    /// A failover may have cut the copy short since an earlier attempt has counted it.
+    private func countAgain() async throws(StoreError) {
+        for kind in MovedKind.allCases
+        where try await target.count(moved: kind) < source.count(kind) {
+            throw .incompatible(
+                "the new store has lost \(kind.rawValue) since they were copied. Add --start-over"
+            )
+        }
     }
 
     private func copy() async throws(StoreError) -> MoveTicket {

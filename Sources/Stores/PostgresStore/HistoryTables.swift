@@ -85,9 +85,12 @@ struct HistoryTables {
     /// `failure` has every failed run that may be its job's newest. A trigger fills it, so that the
     /// runs of earlier releases' members are there too.
     static let conversion = """
-        DO $$ DECLARE parent text; part regclass; BEGIN
+        DO $$ DECLARE parent text; part regclass; rights text[]; command text; BEGIN
         LOCK TABLE closed_run, skip NOWAIT;
-        IF to_regclass('failure') IS NOT NULL THEN RETURN; END IF;
+        IF (SELECT relkind<>'p' FROM pg_class WHERE oid='closed_run'::regclass) THEN RETURN; END IF;
+        -- The restore of an older dump leaves it behind.
+        DROP TABLE IF EXISTS failure;
+        rights := ARRAY(\(rightsToCopy));
         FOREACH parent IN ARRAY ARRAY['closed_run', 'skip'] LOOP
             EXECUTE format('ALTER TABLE %I RENAME TO former', parent);
             EXECUTE format('CREATE TABLE %I(LIKE former INCLUDING DEFAULTS) WITH (
@@ -122,6 +125,18 @@ struct HistoryTables {
         END $body$;
         CREATE TRIGGER note_failure AFTER INSERT ON closed_run FOR EACH ROW
             WHEN (NEW.state IN (\(troubles))) EXECUTE FUNCTION note_failure();
+        FOREACH command IN ARRAY rights LOOP EXECUTE command; END LOOP;
         END $$
+        """
+
+    /// Statements that give the new tables the owner and the grants of those that they replace.
+    private static let rightsToCopy = """
+        SELECT statement FROM (VALUES ('closed_run', 'closed_run'), ('closed_run', 'failure'),
+            ('skip', 'skip')) AS pair(source, target)
+        JOIN pg_class ON oid=to_regclass(source), LATERAL (
+            SELECT format('ALTER TABLE %I OWNER TO %s', target, relowner::regrole)
+            UNION ALL SELECT format('GRANT %s ON %I TO %s', privilege_type, target,
+                CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END)
+            FROM aclexplode(relacl)) AS copied(statement)
         """
 }

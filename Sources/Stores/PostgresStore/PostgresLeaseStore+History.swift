@@ -38,6 +38,7 @@ extension PostgresLeaseStore {
         guard let identity else {
             throw .corrupt("\(link.url.address) has lost the store's own row")
         }
+        link.line.saw(writes: identity.writes)
         return identity
     }
 

@@ -5,24 +5,34 @@ internal import Postgres
 internal import Vocabulary
 
 extension PostgresLeaseStore {
-    package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
+    package func prune(_ retention: StoreRetention) throws(StoreError) -> Int {
         let reading = try link.read("SELECT \(SliceQuery.clock(1))", [clock]).first?.integer(0)
         let now = Instant(unixMilliseconds: reading ?? 0)
-        try HistoryTables(link: link).merge()
-        var count = try await pruneRuns(at: now)
-        count += try sweepAll(
-            "(uid, through) IN (SELECT uid, through FROM skip WHERE at<$1 LIMIT $2)",
-            from: "skip",
-            before: now.advanced(by: .zero - retention.skips)
-        )
-        _ = try sweep([Self.forgetEvents(before: now.advanced(by: .zero - retention.events))])
-        count += try pruneSessions(now.advanced(by: .zero - deadSessionMemory))
-        count += try pruneTombstones(now.advanced(by: .zero - retention.tombstones))
-        count += try pruneBatches(keeping: retention.batches)
-        let forgotten = now.advanced(by: .zero - settings.requestMemory)
-        _ = try sweep([Self.forgetRequests(before: forgotten, limit: 100_000)])
-        if count > 0 { _ = try sweep([Step("UPDATE meta SET writes=writes+1")]) }
-        try forgetPastFailures()
+        func ago(_ age: Duration) -> Instant { now.advanced(by: .zero - age) }
+        var count = 0
+        let oldSkips = "(uid, through) IN (SELECT uid, through FROM skip WHERE at<$1 LIMIT $2)"
+        let steps: [() throws -> Void] = [
+            { try HistoryTables(link: self.link).merge() },
+            { count += try self.pruneRuns(at: now) },
+            { count += try self.sweepAll(oldSkips, from: "skip", before: ago(retention.skips)) },
+            { try self.link.sweep([Self.forgetEvents(before: ago(retention.events))]) },
+            { count += try self.pruneSessions(ago(deadSessionMemory)) },
+            { count += try self.pruneTombstones(ago(retention.tombstones)) },
+            { count += try self.pruneBatches(keeping: retention.batches) },
+            {
+                try self.link.sweep([
+                    Self.forgetRequests(before: ago(self.settings.requestMemory), limit: 100_000)
+                ])
+            },
+            { if count > 0 { try self.link.sweep([Step("UPDATE meta SET writes=writes+1")]) } },
+            { try self.forgetPastFailures() },
+        ]
+        // A step that fails for good must not let everything else pile up.
+        var failure: (any Error)?
+        for step in steps {
+            do { try step() } catch { failure = failure ?? error }
+        }
+        if let failure { throw failure as? StoreError ?? .unavailable("\(failure)") }
         return count
     }
 
@@ -69,7 +79,7 @@ extension PostgresLeaseStore {
     }
 
     /// Removes closed runs beyond what their job keeps, those of some jobs at a time.
-    private func pruneRuns(at now: Instant) async throws(StoreError) -> Int {
+    private func pruneRuns(at now: Instant) throws(StoreError) -> Int {
         let since = runUpkeep.begin(at: now)
         let active = try link.sweep([
             .planByValues,
@@ -103,7 +113,6 @@ extension PostgresLeaseStore {
                 ])
             }
             if !ids.isEmpty { try noteFailures(of: Array(jobs)) }
-            await Task.yield()
         }
         return count
     }

@@ -1,6 +1,7 @@
 // Records: what ran, and what was skipped.
 
 package import LockLease
+internal import Platform
 internal import Postgres
 package import Vocabulary
 
@@ -33,9 +34,12 @@ extension PostgresLeaseStore {
         require("id<", filter.before.map { .text($0.text) })
         require("id>=", filter.lowestID.map { .text($0) })
         let columns = StoredRun.postgresColumns.names()
+        // No index has the first order, so the runs are then found by their scheduled times.
+        let order = filter.isOfDistantPeriod(at: SystemClock.wall) ? "id || ''" : "id"
         let parts = Self.sources(of: filter.states).map { table, state in
             let isWanted = (conditions + [state]).joined(separator: " AND ")
-            return "(SELECT \(columns) FROM \(table) WHERE \(isWanted) ORDER BY id DESC LIMIT $1)"
+            return
+                "(SELECT \(columns) FROM \(table) WHERE \(isWanted) ORDER BY \(order) DESC LIMIT $1)"
         }
         let sql = """
             SELECT \(columns) FROM (\(parts.joined(separator: " UNION ALL "))) AS run
@@ -88,7 +92,7 @@ extension PostgresLeaseStore {
         try link.read(
             """
             SELECT DISTINCT ON (through) since, through, count, reason FROM skip
-            WHERE uid=$1 AND through>=$2 AND since<$3 ORDER BY through LIMIT $4
+            WHERE uid=$1 AND through>=$2 AND since<$3 ORDER BY through, at DESC LIMIT $4
             """,
             [.text(job), .instant(from), .instant(through), .integer(bounded(limit))]
         ).all("a skip") { SkipRange(&$0) }
@@ -98,4 +102,12 @@ extension PostgresLeaseStore {
 extension Step {
     /// For statements whose best index depends on their values.
     static let planByValues = setLocal("plan_cache_mode", to: "force_custom_plan")
+}
+
+extension RunFilter {
+    /// Whether the period is shorter than the time since its end, and so has fewer runs to read.
+    fileprivate func isOfDistantPeriod(at now: Instant) -> Bool {
+        guard job == nil, let from, let through else { return false }
+        return from.duration(to: through) < through.duration(to: now)
+    }
 }

@@ -60,6 +60,7 @@ actor PostgresRenewalLane {
         guard let renewal else {
             throw .corrupt("\(link.url.address) has lost the store's own row")
         }
+        link.line.saw(writes: renewal.writes)
         return renewal
     }
 }

@@ -12,6 +12,13 @@ struct ServerIdentity: Equatable, Sendable {
     let lockSpace: Int64
     let types: RowTypes
     let isPooled: Bool
+
+    static let markQuery = Step.once(
+        """
+        SELECT concat_ws(' ', system_identifier, left(pg_walfile_name(pg_current_wal_lsn()), 8),
+            \(Connection.serverMark), 'meta'::regclass::oid) FROM pg_control_system()
+        """
+    )
 }
 
 /// A new connection, while it is checked and its schema is prepared.
@@ -62,17 +69,18 @@ struct ServerGreeting {
     func identify() throws(StoreError) -> ServerIdentity {
         try checkServer()
         let lockSpace = try StoreTables(server: self).prepare()
-        let mark = """
-            SELECT concat_ws(' ', system_identifier, left(pg_walfile_name(pg_current_wal_lsn()), 8),
-                \(Connection.serverStart), pg_database.oid, 'meta'::regclass::oid)
-            FROM pg_control_system(), pg_database WHERE datname=current_database()
-            """
         return ServerIdentity(
-            mark: try ask(.once(mark)).first?.text(0) ?? "",
+            mark: try ask(ServerIdentity.markQuery).first?.text(0) ?? "",
             lockSpace: lockSpace,
             types: try RowTypes(ask(.once(RowTypes.query, [.text(url.schema)]))),
             isPooled: connection.isPooled
         )
+    }
+
+    /// How many writes the store has counted.
+    func writes() throws(StoreError) -> Int64 {
+        try ask(.once("SELECT \(PostgresLeaseStore.total("writes")) FROM meta")).first?.integer(0)
+            ?? 0
     }
 
     @discardableResult

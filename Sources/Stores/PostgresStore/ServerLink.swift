@@ -1,5 +1,6 @@
 // One lane's round trips to the server, on connections that it borrows for each transaction.
 
+internal import Dispatch
 internal import LockLease
 internal import Postgres
 internal import Vocabulary
@@ -95,10 +96,9 @@ final class ServerLink {
         }
     }
 
-    /// Lets the others go first.
+    /// Lets the others go first; it blocks this thread, and holds no connection.
     func pause(_ milliseconds: Int64) {
-        let sql = "SELECT pg_sleep($1::float8 / 1000)"
-        bestEffort { try round([Step(sql, [.integer(milliseconds)])], until: deadline()) }
+        _ = DispatchSemaphore(value: 0).wait(timeout: .now() + .milliseconds(Int(milliseconds)))
     }
 
     /// Sends `steps`, and COMMIT where a transaction is open; else they are one by themselves.
@@ -188,11 +188,12 @@ final class ServerLink {
     func identify(until deadline: Connection.Deadline) throws(StoreError) {
         defer { release() }
         let connection = try borrow(until: deadline)
-        do throws(PostgresError) {
-            // One that was lost without our noticing shows it now.
-            _ = try connection.run([Step("SELECT 1")], until: deadline)
-        } catch {
-            lose(error.message)
+        // One that was lost without our noticing, or that a pooler has redirected, shows it now.
+        let mark = ifSuccessful {
+            try connection.run([ServerIdentity.markQuery], until: deadline)[0]
+        }?.first?.text(0)
+        if mark != line.server?.mark {
+            lose("the connection was lost")
             release()
             _ = try borrow(until: deadline)
         }

@@ -16,6 +16,8 @@ final class StoreLine: Sendable {
         /// Counts the losses; what was read before one says nothing about the store after it.
         var generation = 0
         var isUnconfirmed = false
+        /// How many writes the store had counted when it was last asked.
+        var writes: Int64 = 0
         var failures = 0
         var lastFailure: (error: StoreError, retryAt: Connection.Deadline)?
     }
@@ -31,7 +33,7 @@ final class StoreLine: Sendable {
         self.settings = settings
         connectionLimit = url.connections ?? 3
         // With two, a claim that meets a renewal does not have to connect first.
-        pool = ConnectionPool(limit: connectionLimit, keeping: 2)
+        pool = ConnectionPool(limit: connectionLimit, keeping: min(2, connectionLimit))
     }
 
     var server: ServerIdentity? { state.withLock { $0.server } }
@@ -73,6 +75,10 @@ final class StoreLine: Sendable {
         state.withLock { $0.isUnconfirmed = flag }
     }
 
+    func saw(writes: Int64) {
+        state.withLock { $0.writes = writes }
+    }
+
     // MARK: Connecting
 
     /// Opens a connection; it severs the line if another server answers than before.
@@ -83,9 +89,11 @@ final class StoreLine: Sendable {
             throw last.error
         }
         do throws(StoreError) {
+            let writes = state.withLock { $0.writes }
             let greeting = try ServerGreeting(url, settings, until: deadline)
             let found = try greeting.identify()
-            if server ?? found != found {
+            // A snapshot of a running machine comes back with the same identity.
+            if try greeting.writes() < writes || server ?? found != found {
                 sever("another server answers at \(greeting.connection.place) than before")
             }
             state.withLock { state in

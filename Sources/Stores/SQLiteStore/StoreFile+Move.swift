@@ -45,11 +45,12 @@ extension StoreFile: MoveSource {
     func retire(for ticket: MoveTicket) throws(StoreError) {
         let triggers = ["UPDATE ON meta", "UPDATE ON session", "INSERT ON event"].enumerated().map {
             """
-            CREATE TRIGGER retired_\($0.offset) BEFORE \($0.element)
+            CREATE TRIGGER IF NOT EXISTS retired_\($0.offset) BEFORE \($0.element)
             BEGIN SELECT RAISE(ABORT, '\(Self.retiredAdvice)'); END;
             """
         }
-        try execute("BEGIN IMMEDIATE; CREATE TABLE retired(ticket TEXT NOT NULL) STRICT")
+        try execute("BEGIN IMMEDIATE; DROP TABLE IF EXISTS retired")
+        try execute("CREATE TABLE retired(ticket TEXT NOT NULL) STRICT")
         try run("INSERT INTO retired VALUES(?)", [.text(ticket.text)])
         try execute("DELETE FROM event; \(triggers.joined()) COMMIT")
     }

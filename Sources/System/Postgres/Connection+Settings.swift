@@ -13,9 +13,11 @@ struct Pooling {
 }
 
 extension Connection {
-    /// SQL for when the server started, in microseconds.
-    package static let serverStart =
-        "(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::int8"
+    /// SQL for a text that changes when the server restarts or the database is replaced.
+    package static let serverMark = """
+        concat(extract(epoch FROM pg_postmaster_start_time())::numeric, ' ',
+            (SELECT oid FROM pg_database WHERE datname=current_database()))
+        """
 
     /// Whether a pooler is in between, so that nothing may outlast a transaction.
     package var isPooled: Bool { pooling != nil }
@@ -31,7 +33,7 @@ extension Connection {
         until deadline: Deadline
     ) throws(PostgresError) {
         let question =
-            "SELECT pg_backend_pid()::int8, \(Self.serverStart), version() LIKE '%linux%'"
+            "SELECT pg_backend_pid()::int8, \(Self.serverMark), version() LIKE '%linux%'"
         let server = try run([.once(question)], until: deadline)[0].first
         let isDirect = unsafe try server?.integer(0) == Int64(PQbackendPID(open(for: .waiting)))
         var settings = settings
@@ -53,8 +55,8 @@ extension Connection {
         }
         pooling = Pooling(
             preamble: Step(
-                "SELECT 1 / (\(Self.serverStart) = $1)::int4, \(calls)",
-                [.integer(server?.integer(1))]
+                "SELECT 1 / (\(Self.serverMark) = $1)::int4, \(calls)",
+                [.text(server?.text(1))]
             ),
             tracksStatements: try poolerTracksStatements(until: deadline),
             comment: " /* \(schema) */"

@@ -111,6 +111,10 @@ package final class ConnectionPool: Sendable {
     ) -> Bool {
         let waiter = Waiter()
         change { $0.queue.add(waiter, priority) }
+        if priority == .urgent, .now + .seconds(1) < deadline {
+            if waiter.admission.wait(timeout: .now() + 1) == .success { return true }
+            if change({ $0.shortage == nil && $0.queue.admitBeyondLimit(waiter) }) { return true }
+        }
         let left = ContinuousClock.now.duration(to: deadline) / .seconds(1)
         return waiter.admission.wait(timeout: .now() + left) == .success
             || !change { $0.queue.withdraw(waiter) }

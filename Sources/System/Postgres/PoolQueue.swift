@@ -2,7 +2,7 @@
 
 /// How a caller ranks when connections are scarce.
 package enum PoolPriority: Sendable {
-    /// Goes before all who wait.
+    /// Goes before all who wait, and beyond the limit if it has waited for a second.
     case urgent
     case normal
     /// May wait for locks or take long, so that these together leave one connection to the others.
@@ -24,6 +24,13 @@ struct PoolQueue<Waiter: Equatable> {
     mutating func withdraw(_ waiter: Waiter) -> Bool {
         guard let index = waiting.firstIndex(where: { $0.waiter == waiter }) else { return false }
         waiting.remove(at: index)
+        return true
+    }
+
+    /// Admits an urgent `waiter` although there is no room; `false` if it was admitted already.
+    mutating func admitBeyondLimit(_ waiter: Waiter) -> Bool {
+        guard withdraw(waiter) else { return false }
+        admitted.append(.urgent)
         return true
     }
 

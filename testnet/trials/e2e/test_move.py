@@ -18,6 +18,7 @@ def check_refusals_afterwards(move: Move, copy: Path) -> None:
     assert "holds a cluster already" in move.refusal("store", "move", "--store", f"sqlite://{copy}", "--to", move.new)
     other = move.new + ("-other" if move.new.startswith("etcd") else "?schema=other")
     assert "moved to another store" in move.refusal("store", "move", "--store", move.old, "--to", other)
+    assert move.master("store", "move", "--store", move.old, "--to", other, "--start-over").returncode == 0
     # Earlier releases run the first of these as they open the file, and one of the others in every commit.
     opening = "INSERT INTO event(number, at, body) SELECT 0, 0, x'' WHERE NOT EXISTS(SELECT 1 FROM event)"
     with contextlib.closing(sqlite3.connect(move.old.removeprefix("sqlite://"))) as file:
