@@ -59,21 +59,23 @@ package enum LogStoreURL: Equatable, Sendable {
 
     /// Opens the store to write and read logs; makes it if it is not there.
     ///
-    /// A server is reached at the first call, not here.
+    /// A server is reached at the first call, not here. `reread` returns the present URL, whose
+    /// credentials are used for each new connection.
     ///
     /// - Throws: ``LogError/unavailable(_:)`` naming a file that cannot be opened.
-    package func sink() throws(LogError) -> any LogSink {
+    package func sink(reread: (@Sendable () -> String?)? = nil) throws(LogError) -> any LogSink {
         switch self {
         case .sqlite(let path): try SQLiteLogSink(path: path)
-        case .postgres(let url): try PostgresLogSink(url: url)
+        case .postgres(let url): try PostgresLogSink(url: url, reread: reread)
         }
     }
 
     /// A reader of the store, which another process writes; it need not be there yet.
-    package func reader() throws(LogError) -> any LogReader {
+    package func reader(reread: (@Sendable () -> String?)? = nil) throws(LogError) -> any LogReader
+    {
         switch self {
         case .sqlite(let path): SQLiteLogReader(path: path)
-        case .postgres(let url): try PostgresLogReader(url: url)
+        case .postgres(let url): try PostgresLogReader(url: url, reread: reread)
         }
     }
 }

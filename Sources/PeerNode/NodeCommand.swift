@@ -83,6 +83,7 @@ package enum NodeCommand {
             settings.retention.totalBytes = Int64(bytes)
         }
         settings.logStore = try logStore(invocation)
+        settings.logStorePath = logStorePath(invocation)
         settings.collector = try collector(invocation)
         settings.host = try host(invocation)
         settings.startsRunner = invocation.text("runner") != "service"
@@ -123,22 +124,27 @@ package enum NodeCommand {
         return host
     }
 
+    static func logStorePath(_ invocation: Invocation) -> String? {
+        invocation.text("log-store") == nil ? invocation.text("log-store-file") : nil
+    }
+
     static func logStore(_ invocation: Invocation) throws -> LogStoreURL? {
         if let text = invocation.text("log-store") {
             return try MemberError.blaming("log-store") { try LogStoreURL(text) }
         }
-        guard let path = invocation.text("log-store-file") else { return nil }
+        guard let path = logStorePath(invocation) else { return nil }
         return try LogStoreURL(try MemberOptions.setting("log-store-file", in: path))
     }
 
     private static func collector(_ invocation: Invocation) throws -> Collector? {
         guard let endpoint = invocation.text("otlp-endpoint") else { return nil }
-        let lines = try invocation.text("otlp-headers-file").map { path in
+        let path = invocation.text("otlp-headers-file")
+        let lines = try path.map { path in
             try MemberError.blaming("otlp-headers-file") {
                 try SavedText.read(try FileStore.read(path, limit: 16_384))
             }
         }
-        return try Collector(endpoint: endpoint, headerLines: lines ?? "")
+        return try Collector(endpoint: endpoint, headerLines: lines ?? "", from: path)
     }
 
     private static func tags(_ words: [String]) throws(MemberError) -> [String: String] {

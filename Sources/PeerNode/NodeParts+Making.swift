@@ -174,7 +174,13 @@ extension NodeParts {
             RunnerPlace.hostFile(in: settings.member.dataFolder),
             with: settings.host.fileBytes
         )
-        return try (settings.logStore ?? .local(in: settings.member.dataFolder)).reader()
+        try FileStore.rewrite(
+            RunnerPlace.logStoreSourceFile(in: settings.member.dataFolder),
+            with: Array((settings.logStorePath ?? "").utf8),
+            mode: 0o600
+        )
+        let url = settings.logStore ?? .local(in: settings.member.dataFolder)
+        return try url.reader(reread: FileSetting(url.text, path: settings.logStorePath).current)
     }
 
     /// Where copies of others' logs go, and what hands copies of ours to a neighbour; neither where

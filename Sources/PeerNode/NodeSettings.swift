@@ -19,6 +19,8 @@ package struct NodeSettings: Sendable {
     package var startsRunner = true
     /// Where the output of runs is kept, such as `postgres://rota@db/rota`; `nil`: in a file here.
     package var logStore: LogStoreURL?
+    /// The file that ``logStore`` comes from, if any.
+    var logStorePath: String?
     package var scheduling = SchedulerSettings()
     /// Where runs go as spans.
     var collector: Collector?

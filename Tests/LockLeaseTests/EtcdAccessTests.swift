@@ -64,7 +64,11 @@ import Vocabulary
         #expect(await use(foreign).contains("Grant the user readwrite"))
 
         // etcd forgets its tokens when it is restarted; a new one is asked for.
-        let store = EtcdLeaseStore(settings)
+        // It signs in with what the setting says now, and not with what it said at the start.
+        let place = "@\(server.endpoint)/\(settings.prefix)"
+        let store = EtcdLeaseStore(
+            try EtcdSettings(url: "etcd://bob:old" + place) { "etcd://ann:p%22w" + place }
+        )
         _ = try await store.identify()
         try await server.kill()
         try await server.start()

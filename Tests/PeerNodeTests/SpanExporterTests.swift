@@ -2,6 +2,7 @@ import HTTPClient
 import LockLease
 import Platform
 import Synchronization
+import TestSupport
 import Testing
 import Vocabulary
 
@@ -86,6 +87,15 @@ private final class Surroundings: Sendable {
 }
 
 @Suite struct `A collector` {
+    @Test func `gets the headers that their file has now`() throws {
+        let folder = try TestFolder()
+        let collector = try Collector(endpoint: "http://c.example", from: folder.path("headers"))
+        for key in ["one", "two"] {
+            try FileStore.replace(folder.path("headers"), with: Array("X-Key: \(key)".utf8))
+            #expect(collector.call(with: []).headers.last?.value == key)
+        }
+    }
+
     @Test(arguments: ["", "/", "/v1/traces", "/v1/traces/"])
     func `gets spans at the path of traces, with its headers`(_ path: String) throws {
         let lines = "# ours\r\n\r\nAuthorization: Basic a:b \r\n"

@@ -75,7 +75,7 @@ struct RaceAgent {
         guard let storeURL else {
             return AgentEditor(replica: replica, gossip: gossip, store: nil, log: log)
         }
-        let store = try await SharedStore.open(storeURL, folder: folder, log: log)
+        let store = try await SharedStore.open(FileSetting(storeURL), folder: folder, log: log)
         return AgentEditor(replica: replica, gossip: gossip, store: store, log: log)
     }
 

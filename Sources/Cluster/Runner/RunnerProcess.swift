@@ -30,7 +30,7 @@ package enum RunnerProcess {
         let stopping = StopSignals()
         let loop = EventLoop(name: "rota-runner")
         defer { loop.stop() }
-        let sink = try settings.logStore.sink()
+        let sink = try settings.logStore.sink(reread: settings.logStoreSetting().current)
         let host = try host(settings, log)
         defer { host.cgroups?.remove() }
         let door = RunnerServer(

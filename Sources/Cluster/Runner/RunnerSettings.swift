@@ -36,6 +36,19 @@ package struct RunnerSettings: Sendable {
         }
     }
 
+    /// The log store's URL as the operator's file has it, or else as the latest node was given it.
+    func logStoreSetting() throws -> FileSetting<String> {
+        let text = try logStore.text
+        if let service { return FileSetting(text, path: service.logStorePath) }
+        // Nodes of older releases write no such file.
+        let source = try FileStore.readIfPresent(RunnerPlace.logStoreSourceFile(in: dataFolder))
+        let path = String(decoding: source ?? [], as: UTF8.self)
+        return FileSetting(
+            text,
+            path: path.isEmpty ? RunnerPlace.logStoreFile(in: dataFolder) : path
+        )
+    }
+
     /// Whether a runner that started now would be another.
     var isOutdated: Bool {
         get throws(SystemError) {
@@ -56,6 +69,8 @@ package struct RunnerSettings: Sendable {
 package struct RunnerService: Sendable {
     /// It starts before its node, which therefore cannot tell it; `nil`: its own file.
     let logStore: LogStoreURL?
+    /// The file that ``logStore`` comes from, if any.
+    let logStorePath: String?
     /// How long runs may finish when it is told to stop.
     let grace: Duration
     /// Whether its program or its settings have been replaced since it started.
@@ -63,10 +78,12 @@ package struct RunnerService: Sendable {
 
     package init(
         logStore: LogStoreURL?,
+        logStorePath: String? = nil,
         grace: Duration,
         isOutdated: @escaping @Sendable () -> Bool
     ) {
         self.logStore = logStore
+        self.logStorePath = logStorePath
         self.grace = grace
         self.isOutdated = isOutdated
     }
@@ -159,6 +176,11 @@ package enum RunnerPlace {
     /// The log store's address, as the node was told it: it may hold a password.
     package static func logStoreFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/log-store"
+    }
+
+    /// Holds the path of the node's `log-store-file`, and is empty if it has none.
+    package static func logStoreSourceFile(in dataFolder: String) -> String {
+        folder(in: dataFolder) + "/log-store-source"
     }
 
     static func lock(in dataFolder: String) -> String { folder(in: dataFolder) + "/lock" }

@@ -38,7 +38,7 @@ package struct OpenIDProvider: Sendable {
 
     private let issuer: String
     private let clientID: String
-    private var clientSecret: String?
+    private var clientSecret: FileSetting<String>?
     private let scopes: String
     private let groupsClaim: String
     private var grants: [(group: String, role: Role, tenant: String)] = []
@@ -55,7 +55,8 @@ package struct OpenIDProvider: Sendable {
         scopes = given.text("oidc-scopes") ?? "openid profile email"
         groupsClaim = given.text("oidc-groups-claim") ?? "groups"
         if let path = given.text("oidc-client-secret-file") {
-            clientSecret = try SavedText.oneLine(try FileStore.read(path, limit: 4_096))
+            let secret = try SavedText.oneLine(try FileStore.read(path, limit: 4_096))
+            clientSecret = FileSetting(secret, path: path)
         }
         for text in given.texts("oidc-role") {
             guard
@@ -100,6 +101,7 @@ package struct OpenIDProvider: Sendable {
         let methods = endpoints.texts("token_endpoint_auth_methods_supported")
         let takesBasic =
             methods.contains("client_secret_basic") || !methods.contains("client_secret_post")
+        let clientSecret = clientSecret?.current()
         if let clientSecret, takesBasic {
             let pair = "\(PercentCoding.encode(clientID)):\(PercentCoding.encode(clientSecret))"
             call.headers.append(("Authorization", "Basic \(Base64.text(Array(pair.utf8)))"))

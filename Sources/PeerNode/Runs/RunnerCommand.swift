@@ -68,6 +68,7 @@ enum RunnerCommand {
         let first = read()
         return RunnerService(
             logStore: try NodeCommand.logStore(invocation),
+            logStorePath: NodeCommand.logStorePath(invocation),
             grace: NodeCommand.grace(invocation)
         ) {
             OwnProgram.isReplaced || read() != first

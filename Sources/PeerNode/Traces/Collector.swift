@@ -2,24 +2,35 @@
 
 internal import HTTPClient
 internal import Membership
+internal import Platform
 internal import Vocabulary
 
 /// A server that takes OTLP over HTTP.
 struct Collector: Sendable {
+    private typealias Headers = [(name: String, value: String)]
+
     private static let path = "/v1/traces"
 
     private let url: String
-    private var headers = [(name: "Content-Type", value: "application/json")]
+    private let headers: FileSetting<Headers>
 
     /// `endpoint`: With or without the path of traces.
     ///
-    /// `headerLines`: Such as `Authorization: Bearer x`; errors do not repeat them.
-    init(endpoint: String, headerLines: String = "") throws(MemberError) {
+    /// `headerLines`: Such as `Authorization: Bearer x`; errors do not repeat them. They are read
+    /// again from `file` for each call.
+    init(endpoint: String, headerLines: String = "", from file: String? = nil) throws(MemberError) {
         guard endpoint.wholeMatch(of: #/https?://[^\s/?#:][^\s?#]*/#) != nil else {
             throw MemberError("--otlp-endpoint is no URL. Write one such as http://localhost:4318")
         }
         let base = endpoint.hasSuffix("/") ? String(endpoint.dropLast()) : endpoint
         url = base.hasSuffix(Self.path) ? base : base + Self.path
+        headers = FileSetting(try Self.headers(in: headerLines), path: file) {
+            try Self.headers(in: SavedText.read($0))
+        }
+    }
+
+    private static func headers(in headerLines: String) throws(MemberError) -> Headers {
+        var headers = [(name: "Content-Type", value: "application/json")]
         for (number, line) in zip(1..., SavedText.lines(in: headerLines))
         where !line.allSatisfy(\.isWhitespace) && !line.hasPrefix("#") {
             guard let match = line.wholeMatch(of: #/([A-Za-z0-9_-]+):\s*([ -~]+?)\s*/#) else {
@@ -29,13 +40,14 @@ struct Collector: Sendable {
             }
             headers.append((String(match.1), String(match.2)))
         }
+        return headers
     }
 
     func call(with body: [UInt8]) -> HTTPCall {
         HTTPCall(
             method: "POST",
             url: url,
-            headers: headers,
+            headers: headers.current(),
             body: body,
             timeout: .seconds(10),
             maximumResponse: 1 << 20

@@ -9,9 +9,10 @@ extension EtcdSettings {
     /// Settings from a `store:` setting; `etcds` stands for `etcd` with `tls=true`.
     ///
     /// - Throws: ``StoreError/incompatible(_:)`` with what to write instead; never with a password.
-    package init(url text: String) throws(StoreError) {
+    package init(url text: String, reread: (@Sendable () -> String?)? = nil) throws(StoreError) {
         let parts = try URLParts(text)
         self.init(endpoints: try Self.endpoints(parts.hosts), prefix: try Self.prefix(parts.path))
+        self.reread = reread
         isEncrypted = parts.scheme == "etcds"
         try readUser(parts.user)
         for (name, value) in try parts.options() {

@@ -13,11 +13,14 @@ internal import SQLiteStore
 ///
 /// `isThere`: An embedded store is only looked for, not made.
 ///
+/// `reread`: Returns the present URL, whose credentials are used for each new connection.
+///
 /// - Throws: ``StoreError/incompatible(_:)`` for a setting that names none, and what opening the
 ///   store throws.
 package func openStore(
     _ url: String,
     isThere: Bool = false,
+    reread: (@Sendable () -> String?)? = nil,
     witness: HistoryWitness = HistoryWitness(),
     monitor: ActivityMonitor? = nil
 ) throws(StoreError) -> any LeaseStore {
@@ -26,8 +29,8 @@ package func openStore(
     let store: any LeaseStore =
         switch try StoreURL(url) {
         case .sqlite(let path): try SQLiteLeaseStore(path: path, settings: settings)
-        case .postgres(let url): try PostgresLeaseStore(url: url)
-        case .etcd(let url): EtcdLeaseStore(try EtcdSettings(url: url))
+        case .postgres(let url): try PostgresLeaseStore(url: url, reread: reread)
+        case .etcd(let url): EtcdLeaseStore(try EtcdSettings(url: url, reread: reread))
         }
     return WitnessedStore(store, witness: witness, monitor: monitor)
 }

@@ -13,13 +13,18 @@ package enum SharedStore {
     /// - Throws: ``StoreError`` for a store that is damaged, another one, of a newer release, or
     ///   refuses this member.
     package static func open(
-        _ url: String,
+        _ url: FileSetting<String>,
         folder: String,
         log: DaemonLog,
         monitor: ActivityMonitor? = nil
     ) async throws(StoreError) -> any LeaseStore {
         let witness = HistoryWitness(path: "\(folder)/history", log: log)
-        let store = try openStore(url, witness: witness, monitor: monitor)
+        let store = try openStore(
+            url.initial,
+            reread: url.current,
+            witness: witness,
+            monitor: monitor
+        )
         do throws(StoreError) {
             let identity = try await store.identify()
             log.info("store.opened", ["id": identity.id, "head": "\(identity.head.revision)"])

@@ -90,6 +90,7 @@ package struct MemberOptions: Sendable {
             storeURL: storeURL,
             keyRing: try Self.key(at: keyFile)
         )
+        settings.store = FileSetting(storeURL, path: invocation.text("store-file"))
         settings.keyFile = keyFile
         (settings.listen, settings.gossip) = (listen, gossip)
         guard SocketAddress(gossip) != nil else {

@@ -70,7 +70,8 @@ package struct MemberServices: Sendable {
     /// - Throws: The first thing that could not be opened, as a sentence.
     package static func open(
         _ plan: Plan,
-        openStore: (_ url: String, _ folder: String, DaemonLog, ActivityMonitor) async throws ->
+        openStore: (_ url: FileSetting<String>, _ folder: String, DaemonLog, ActivityMonitor)
+            async throws ->
             any LeaseStore,
         log: DaemonLog,
         onChange: @escaping @Sendable (GossipNews) -> Void
@@ -78,7 +79,7 @@ package struct MemberServices: Sendable {
         let folder = plan.member.dataFolder
         try FileStore.makePrivateFolder(folder)
         let monitor = ActivityMonitor(patience: plan.member.timings.failingActivity, log: log)
-        let store = try await openStore(plan.member.storeURL, folder, log, monitor)
+        let store = try await openStore(plan.member.store, folder, log, monitor)
         let replica = try Replica(ReplicaSettings(path: "\(folder)/list.db"))
         let feed = ChangeFeed(replica)
         let tailer = StoreTailer(store: store, list: replica, log: log)

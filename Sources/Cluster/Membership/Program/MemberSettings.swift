@@ -1,5 +1,6 @@
 // What a member is told when it starts, node or master.
 
+package import Platform
 package import Vocabulary
 
 /// An endpoint that speaks another scheduler's protocol.
@@ -14,7 +15,7 @@ package struct MemberSettings: Sendable {
     /// Where everything it keeps lies; made if it is not there.
     package var dataFolder: String
     /// Such as `sqlite:///var/lib/rota/store.db`.
-    package var storeURL: String
+    package var store: FileSetting<String>
     /// From the operator's file; the folder may have a later one.
     package var keyRing: KeyRing
     /// Where that was read.
@@ -36,12 +37,15 @@ package struct MemberSettings: Sendable {
     package init(name: NodeName, dataFolder: String, storeURL: String, keyRing: KeyRing) {
         self.name = name
         self.dataFolder = dataFolder
-        self.storeURL = storeURL
+        store = FileSetting(storeURL)
         self.keyRing = keyRing
     }
 }
 
 extension MemberSettings {
+    /// The store's URL at the start; its credentials may be outdated.
+    package var storeURL: String { store.initial }
+
     /// Says by gossip that the member takes pings, so that the console can give a job's address.
     package var pingTags: [String: String] { compat.contains(.ping) ? ["rota.pings": "yes"] : [:] }
 }

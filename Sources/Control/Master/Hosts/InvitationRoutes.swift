@@ -112,7 +112,7 @@ struct InvitationRoutes: Sendable {
         try await Ledger(master.store).post([.audit(entry)])
         var admission = AdmissionView()
         admission.secrets.keys = ring.text
-        admission.secrets.storeURL = master.settings.storeURL
+        admission.secrets.storeURL = master.settings.store.current()
         admission.secrets.authority = try trusted()
         admission.secrets.authorityKey = ticket.role == .master ? try authority().key.pem : nil
         admission.storeID = store.id

@@ -241,13 +241,14 @@ final class EtcdGateway: Sendable {
 
     /// The token of the user that the settings name; `nil` without one.
     func token(from endpoint: String) async throws(GatewayError) -> String? {
-        guard let user = settings.user else { return nil }
+        guard settings.user != nil else { return nil }
         if let token = state.withLock({ $0.token }) { return token }
+        guard case (let user?, let password) = settings.currentCredentials() else { return nil }
         var writer = GatewayWriter()
         writer.write("{\"name\":")
         writer.write(text: user)
         writer.write(",\"password\":")
-        writer.write(text: settings.password ?? "")
+        writer.write(text: password ?? "")
         writer.write("}")
         let answer: HTTPAnswer
         do throws(GatewayError) {

@@ -20,6 +20,8 @@ package struct EtcdSettings: Sendable {
     package var keyFile: String?
     package var user: String?
     package var password: String?
+    /// Reads the URL again, if it comes from a file.
+    var reread: (@Sendable () -> String?)?
     /// The store's clock; `nil`: this machine's, but no further ahead than etcd's answers allow.
     package var clock: (@Sendable () -> Instant)?
     /// How far ahead of the store's clock a claimed instant may lie.
@@ -54,6 +56,16 @@ package struct EtcdSettings: Sendable {
 }
 
 extension EtcdSettings {
+    /// The user and the password that the setting has now.
+    ///
+    /// Those of a URL that names another store are not sent to this one.
+    func currentCredentials() -> (user: String?, password: String?) {
+        guard let text = reread?(), let current = ifValid({ try Self(url: text) }),
+            current.prefix == prefix, current.endpoints.contains(where: endpoints.contains)
+        else { return (user, password) }
+        return (current.user, current.password)
+    }
+
     var identity: HTTPIdentity {
         HTTPIdentity(authorities: authorityFile, certificate: certificateFile, key: keyFile)
     }

@@ -1,0 +1,50 @@
+// Settings that are read again at each use, so that credentials can change without a restart.
+
+internal import Synchronization
+internal import Vocabulary
+
+/// A setting that is either given directly or comes from a file.
+package final class FileSetting<Value: Sendable>: Sendable {
+    /// The value at the start.
+    package let initial: Value
+    /// `nil` for a value that was given directly.
+    package let path: String?
+    private let parse: @Sendable ([UInt8]) throws -> Value?
+    private let latest: Mutex<Value>
+
+    /// The caller reads `initial` itself, so that it can refuse to start with its own message.
+    package init(
+        _ initial: Value,
+        path: String?,
+        parse: @escaping @Sendable ([UInt8]) throws -> Value?
+    ) {
+        self.initial = initial
+        self.path = path
+        self.parse = parse
+        latest = Mutex(initial)
+    }
+
+    /// Reads the file again.
+    ///
+    /// A file that is being replaced may be missing, empty or malformed for a moment. The last
+    /// good value is returned then.
+    package func current() -> Value {
+        guard let path else { return initial }
+        let bytes = ifSuccessful { try FileStore.read(path, limit: 16_384) } ?? []
+        let value: Value? = bytes.isEmpty ? nil : ifValid { try parse(bytes) }
+        return latest.withLock { latest in
+            if let value { latest = value }
+            return latest
+        }
+    }
+}
+
+extension FileSetting where Value == String {
+    /// A setting of one line, such as a URL or a token.
+    package convenience init(_ initial: String, path: String? = nil) {
+        self.init(initial, path: path) { bytes in
+            let line = try SavedText.oneLine(bytes)
+            return line.isEmpty ? nil : line
+        }
+    }
+}
