@@ -150,16 +150,34 @@ def _spec(handler: str, due: str | None, zone: str | None, payload: object, fiel
     return spec
 
 
-def _find_nodes(url: str | None, token: str | None, app: str) -> tuple[list[urllib.parse.SplitResult], str]:
+class _Token:
+    """A token that is given directly, or is read from ROTA_TOKEN_FILE for each request."""
+
+    def __init__(self, given: str | None) -> None:
+        self._latest = (given if given else os.environ.get("ROTA_TOKEN", "")).strip()
+        self._path = None if self._latest else os.environ.get("ROTA_TOKEN_FILE")
+
+    def current(self) -> str:
+        """Keeps the last token while the file is being replaced."""
+        if self._path is not None:
+            try:
+                with open(self._path, encoding="utf-8-sig") as file:
+                    words = file.read().split()
+                if len(words) == 1:
+                    self._latest = words[0]
+            except (OSError, UnicodeError):
+                if not self._latest:
+                    raise
+        return self._latest
+
+
+def _find_nodes(url: str | None, token: str | None, app: str) -> tuple[list[urllib.parse.SplitResult], _Token]:
     """The nodes and the token, from the environment where they are not given."""
     urls = [urllib.parse.urlsplit(u.strip()) for u in (url if url else os.environ.get("ROTA_URL", "http://127.0.0.1:8471")).split(",")]
-    token = (token if token else os.environ.get("ROTA_TOKEN", "")).strip()
-    if not token and "ROTA_TOKEN_FILE" in os.environ:
-        with open(os.environ["ROTA_TOKEN_FILE"], encoding="utf-8-sig") as file:
-            token = file.read().strip()
-    if not token or not all(u.scheme in ("http", "https") and u.hostname for u in urls):
+    source = _Token(token)
+    if not source.current() or not all(u.scheme in ("http", "https") and u.hostname for u in urls):
         raise Refused(f"set ROTA_URL to http://NODE:8471, and ROTA_TOKEN: rota token create --role worker --app {app}")
-    return urls, token
+    return urls, source
 
 
 def _connect(url: urllib.parse.SplitResult, timeout: float) -> http.client.HTTPConnection:
@@ -214,7 +232,8 @@ class Timers:
 
     def _send(self, item: _Object) -> str:
         body = _json({"items": [item]}).encode()
-        headers = {"Authorization": f"Bearer {self._token}", "Content-Type": "application/json", "Idempotency-Key": uuid.uuid4().hex}
+        headers = {"Authorization": f"Bearer {self._token.current()}", "Content-Type": "application/json"}
+        headers["Idempotency-Key"] = uuid.uuid4().hex
         if link := self._traceparent or _traceparent.get():
             headers["traceparent"] = link
         complaint = ""
@@ -670,7 +689,7 @@ class Worker:
         if not connection or used_url != url or used_at + 10 < _now():
             connection = _connect(url, timeout)
             self._connections[thread] = (connection, url, _now())
-        headers = {"Authorization": f"Bearer {self._token}", "Content-Type": "application/json"}
+        headers = {"Authorization": f"Bearer {self._token.current()}", "Content-Type": "application/json"}
         connection.request("POST", f"{url.path.rstrip('/')}/v1/{path}", write(body).encode(), headers)
         response = connection.getresponse()
         answer = _read(response)

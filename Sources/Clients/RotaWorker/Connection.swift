@@ -6,7 +6,8 @@ internal import HTTPClient
 /// Where the nodes are, and the worker's token.
 public struct Connection: Sendable {
     let urls: [String]
-    let token: String
+    private let givenToken: String?
+    private let tokenFile: TokenFile?
     /// Why `ROTA_TOKEN_FILE` could not be read.
     let tokenFault: String?
     private let authorityFile: String?
@@ -16,25 +17,21 @@ public struct Connection: Sendable {
     ///
     /// - Parameters:
     ///   - url: A node, or several with commas between: `ROTA_URL`.
-    ///   - token: `ROTA_TOKEN`, or what the file `ROTA_TOKEN_FILE` holds.
+    ///   - token: `ROTA_TOKEN`, or what the file `ROTA_TOKEN_FILE` holds at each request.
     ///   - authorityFile: The cluster's certificate authority: `ROTA_AUTHORITY_FILE`.
     public init(url: String? = nil, token: String? = nil, authorityFile: String? = nil) {
         let environment = ProcessInfo.processInfo.environment
         urls = (url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471").split(separator: ",").map
         { $0.trimmingCharacters(in: ["/", " "]) }
-        var saved: String?
-        var fault: String?
-        if let path = environment["ROTA_TOKEN_FILE"] {
-            do { saved = try String(contentsOfFile: path, encoding: .utf8) } catch {
-                fault = "cannot read ROTA_TOKEN_FILE \(path): \(error.localizedDescription)"
-            }
-        }
-        tokenFault = fault
-        self.token = (token ?? environment["ROTA_TOKEN"] ?? saved ?? "").trimmingCharacters(
+        givenToken = (token ?? environment["ROTA_TOKEN"])?.trimmingCharacters(
             in: .whitespacesAndNewlines
         )
+        tokenFile = environment["ROTA_TOKEN_FILE"].map(TokenFile.init)
+        tokenFault = tokenFile?.read().fault
         self.authorityFile = authorityFile ?? environment["ROTA_AUTHORITY_FILE"]
     }
+
+    var token: String { givenToken ?? tokenFile?.read().token ?? "" }
 
     /// What a node has said instead of an answer.
     struct Refusal: Error, CustomStringConvertible {

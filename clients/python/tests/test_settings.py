@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+import tempfile
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from datetime import date, datetime, timedelta
@@ -14,7 +15,18 @@ from unittest import mock
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent), str(HERE.parents[1] / "conformance")]
 from fake_node import FakeNode  # noqa: E402
-from rota_worker import Timers, Worker  # noqa: E402
+from rota_worker import Timers, Worker, _Token  # noqa: E402
+
+
+class TokenFile(unittest.TestCase):
+    def test_is_read_again_and_may_be_away_for_a_moment(self) -> None:
+        with tempfile.TemporaryDirectory() as folder, mock.patch.dict("os.environ", ROTA_TOKEN="", ROTA_TOKEN_FILE=f"{folder}/token"):
+            token = _Token(None)
+            self.assertRaises(OSError, token.current)
+            for saved, expected in [("one\n", "one"), ("two", "two"), ("", "two")]:
+                Path(folder, "token").write_text(saved, encoding="utf-8")
+                self.assertEqual(token.current(), expected)
+        self.assertEqual(token.current(), "two")
 
 
 class Settings(unittest.TestCase):

@@ -37,7 +37,8 @@ public final class Connection {
     private static Connection ofEnvironment;
 
     private final List<String> urls;
-    private final String token;
+    private final Path tokenFile;
+    private volatile String token;
     private final HttpClient client;
 
     /**
@@ -49,9 +50,13 @@ public final class Connection {
      * @throws IllegalArgumentException if one of them is malformed or cannot be read
      */
     public Connection(String urls, String token, Path authorityFile) {
+        this(urls, token, null, authorityFile);
+    }
+
+    private Connection(String urls, String token, Path tokenFile, Path authorityFile) {
+        this.tokenFile = tokenFile;
         this.urls = Arrays.stream(urls.split(",", -1)).map(Connection::checked).toList();
-        this.token = Objects.toString(token, "").replace("\uFEFF", "").strip();
-        if (!this.token.matches("[!-~]+")) {
+        if (!adopt(Objects.toString(token, ""))) {
             throw new IllegalArgumentException(
                     "set ROTA_TOKEN to a token: rota token create --role worker --app APP");
         }
@@ -81,15 +86,37 @@ public final class Connection {
         String token = variables.getOrDefault("ROTA_TOKEN", "");
         String tokenFile = variables.getOrDefault("ROTA_TOKEN_FILE", "");
         String authorityFile = variables.getOrDefault("ROTA_AUTHORITY_FILE", "");
+        Path source = token.isEmpty() && !tokenFile.isEmpty() ? Path.of(tokenFile) : null;
         try {
-            if (token.isEmpty() && !tokenFile.isEmpty()) {
-                token = Files.readString(Path.of(tokenFile));
+            if (source != null) {
+                token = Files.readString(source);
             }
         } catch (IOException error) {
             throw new IllegalArgumentException("ROTA_TOKEN_FILE cannot be read: " + error, error);
         }
         return new Connection(variables.getOrDefault("ROTA_URL", "http://127.0.0.1:8471"), token,
-                authorityFile.isEmpty() ? null : Path.of(authorityFile));
+                source, authorityFile.isEmpty() ? null : Path.of(authorityFile));
+    }
+
+    /** Takes {@code text} as the token if it is one, and returns whether it is. */
+    private boolean adopt(String text) {
+        String stripped = text.replace("\uFEFF", "").strip();
+        boolean isToken = stripped.matches("[!-~]+");
+        if (isToken) {
+            token = stripped;
+        }
+        return isToken;
+    }
+
+    private String currentToken() {
+        if (tokenFile != null) {
+            try {
+                adopt(Files.readString(tokenFile));
+            } catch (IOException ignored) {
+                // The file is being replaced, so the last token is used.
+            }
+        }
+        return token;
     }
 
     static String escaped(String text) {
@@ -102,7 +129,7 @@ public final class Connection {
 
     HttpRequest.Builder post(int node, String path, Object body) {
         return HttpRequest.newBuilder(URI.create(urls.get(node) + "/v1/" + path))
-                .header("Authorization", "Bearer " + token)
+                .header("Authorization", "Bearer " + currentToken())
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(JsonWriter.write(body)));
     }

@@ -191,6 +191,17 @@ class WorkerTest {
     }
 
     @Test
+    void readsItsTokenFileAgain(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("token"), "one");
+        var connection = Connection.from(Map.of("ROTA_TOKEN_FILE", file.toString()));
+        for (String saved : List.of("two", "")) {
+            Files.writeString(file, saved);
+            var headers = connection.post(0, "x", null).build().headers();
+            assertEquals(List.of("Bearer two"), headers.allValues("Authorization"));
+        }
+    }
+
+    @Test
     void readsItsEnvironmentAsPeopleSaveIt(@TempDir Path folder) throws IOException {
         String file = Files.writeString(folder.resolve("token"), "\uFEFFsecret\r\n").toString();
         var request = Connection

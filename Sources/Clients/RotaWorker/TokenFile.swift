@@ -1,0 +1,28 @@
+// A token that may be replaced while the worker runs.
+
+internal import Foundation
+internal import Synchronization
+
+/// The file that `ROTA_TOKEN_FILE` names.
+final class TokenFile: Sendable {
+    private let path: String
+    private let latest = Mutex("")
+
+    init(path: String) { self.path = path }
+
+    /// Reads the file; while it is missing or empty, the token is the last one that it had.
+    func read() -> (token: String, fault: String?) {
+        latest.withLock { latest in
+            do {
+                let text = try String(contentsOfFile: path, encoding: .utf8)
+                let token = text.trimmingCharacters(in: .whitespacesAndNewlines)
+                if !token.isEmpty { latest = token }
+                return (latest, nil)
+            } catch {
+                return (
+                    latest, "cannot read ROTA_TOKEN_FILE \(path): \(error.localizedDescription)"
+                )
+            }
+        }
+    }
+}
