@@ -20,8 +20,7 @@ import Vocabulary
         }
     }
 
-    private func call(_ server: EtcdServer, _ path: String, _ body: String) async throws {
-        let settings = EtcdSettings(endpoints: [server.endpoint], prefix: "none")
+    private func call(_ settings: EtcdSettings, _ path: String, _ body: String) async throws {
         try await EtcdGateway(settings, callLimit: .seconds(5)).call(
             path,
             Array(body.utf8),
@@ -40,18 +39,18 @@ import Vocabulary
         var settings = server.settings()
         let key = Data(settings.prefix.utf8 + [0x2F]).base64EncodedString()
         let end = Data(settings.prefix.utf8 + [0x30]).base64EncodedString()
-        try await call(server, "/v3/auth/user/add", #"{"name":"root","password":"r"}"#)
-        try await call(server, "/v3/auth/user/grant", #"{"user":"root","role":"root"}"#)
-        try await call(server, "/v3/auth/role/add", #"{"name":"rota"}"#)
+        try await call(settings, "/v3/auth/user/add", #"{"name":"root","password":"r"}"#)
+        try await call(settings, "/v3/auth/user/grant", #"{"user":"root","role":"root"}"#)
+        try await call(settings, "/v3/auth/role/add", #"{"name":"rota"}"#)
         try await call(
-            server,
+            settings,
             "/v3/auth/role/grant",
             #"{"name":"rota","perm":{"permType":"READWRITE","key":"\#(key)","#
                 + #""range_end":"\#(end)"}}"#
         )
-        try await call(server, "/v3/auth/user/add", #"{"name":"ann","password":"p\"w"}"#)
-        try await call(server, "/v3/auth/user/grant", #"{"user":"ann","role":"rota"}"#)
-        try await call(server, "/v3/auth/enable", "{}")
+        try await call(settings, "/v3/auth/user/add", #"{"name":"ann","password":"p\"w"}"#)
+        try await call(settings, "/v3/auth/user/grant", #"{"user":"ann","role":"rota"}"#)
+        try await call(settings, "/v3/auth/enable", "{}")
 
         #expect(await use(settings).contains("Check user and password"))
         (settings.user, settings.password) = ("ann", "wrong-secret")
@@ -94,6 +93,17 @@ import Vocabulary
         #expect(await use(stranger).contains("the certificate is not trusted"))
         let plain = try EtcdSettings(url: "etcd://\(server.endpoint)/rota")
         #expect(await use(plain) != "used")
+        var settings = try EtcdSettings(url: url + key)
+        var anonymous = settings
+        (anonymous.certificateFile, anonymous.keyFile) = (nil, nil)
+        #expect(await use(anonymous).contains("certificate"))
+
+        try await call(settings, "/v3/auth/user/add", #"{"name":"root","password":"r"}"#)
+        try await call(settings, "/v3/auth/user/grant", #"{"user":"root","role":"root"}"#)
+        try await call(settings, "/v3/auth/enable", "{}")
+        (settings.user, settings.password) = ("root", "r")
+        let named = await use(settings)
+        #expect(named.contains("CommonName of client") && named.contains("without a common name"))
     }
 
     @Test func `is refused to a store of a newer release, and to what is no store`() async throws {

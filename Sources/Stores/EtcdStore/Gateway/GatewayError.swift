@@ -38,6 +38,7 @@ extension GatewayError {
     /// A request that was not answered.
     init(_ error: HTTPClientError) {
         let why = "\(error)"
+        let isEncrypted = error.url.hasPrefix("https:")
         switch error.problem {
         case .cannotResolve, .cannotConnect, .noRoute, .offeredTLSFailed, .connectTimedOut,
             .forbiddenAddress:
@@ -45,6 +46,14 @@ extension GatewayError {
         case .malformedURL, .unsupportedScheme, .unsendable, .notTrusted, .unusableCertificate:
             self = .refused(why)
         case .tooLarge: self = .answerTooLarge(why)
+        // With TLS 1.3, etcd refuses a certificate after the handshake, and its alert may be lost.
+        case .broken where isEncrypted:
+            self = .lost(
+                """
+                \(why). If this persists and etcd has --client-cert-auth, give a certificate that \
+                it trusts by ?cert=FILE&key=FILE
+                """
+            )
         case .timedOut, .tooManyRedirects, .broken, .cancelled: self = .lost(why)
         }
     }
@@ -61,20 +70,33 @@ extension GatewayError {
                 if name == "error" || name == "message" { message = try scanner.text() }
             }
         }
-        guard !message.isEmpty else {
-            // A proxy on the way; or no etcd at all.
-            let why = "\(endpoint) answered HTTP \(status)"
-            self =
-                status == 404
-                ? .refused(
-                    """
-                    \(why): it is no etcd with a v3 JSON gateway. If it is etcd 3.4 with a \
-                    configuration file, write enable-grpc-gateway: true into that
-                    """
-                ) : .lost(why)
-            return
+        self =
+            message.isEmpty
+            ? Self.plain(status: status, body: body, from: endpoint)
+            : Self.said(message, by: endpoint)
+    }
+
+    /// An answer without JSON: from etcd's HTTP server, from a proxy, or from another program.
+    private static func plain(status: Int, body: [UInt8], from endpoint: String) -> Self {
+        var why = "\(endpoint) answered HTTP \(status)"
+        if status == 404 {
+            return .refused(
+                """
+                \(why): it is no etcd with a v3 JSON gateway. If it is etcd 3.4 with a \
+                configuration file, write enable-grpc-gateway: true into that
+                """
+            )
         }
-        self = Self.said(message, by: endpoint)
+        let text = String(decoding: body.prefix(300), as: UTF8.self)
+            .split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        if !text.isEmpty, !text.hasPrefix("<") { why += ": " + text.showingTheInvisible }
+        guard text.contains("CommonName") else { return .lost(why) }
+        return .refused(
+            """
+            \(why). Use a client certificate without a common name, and write user and password \
+            into the store's URL
+            """
+        )
     }
 
     private static func said(_ message: String, by endpoint: String) -> Self {
