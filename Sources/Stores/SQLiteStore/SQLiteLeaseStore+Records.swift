@@ -23,6 +23,7 @@ extension SQLiteLeaseStore {
         require("session=?", filter.session.map { .integer($0.rawValue) })
         require("instant>=?", filter.from.map { .instant($0) })
         require("instant<=?", filter.through.map { .instant($0) })
+        require("id>=?", filter.lowestID.map { .text($0) })
         require("id<?", filter.before.map { .text($0.text) })
         if !filter.states.isEmpty {
             let marks = filter.states.map { _ in "?" }.joined(separator: ",")
@@ -49,6 +50,9 @@ extension SQLiteLeaseStore {
         if filter.states == [.open] { return [open] }
         if !filter.states.isEmpty, filter.states.isSubset(of: RunState.troubles) {
             return [(filter.job == nil ? "run_trouble" : "run_job_trouble", StoreSchema.isTrouble)]
+        }
+        if filter.job == nil, filter.node != nil || filter.tenant != nil {
+            return [open, (filter.node == nil ? "run_tenant" : "run_node", "state<>'open'")]
         }
         // SQLite would sort all of a job's runs; a stretch of instants it finds well by itself.
         guard filter.job != nil, filter.from == nil else { return [(nil, "1")] }

@@ -24,10 +24,13 @@ enum StoreSchema {
     ///
     /// Closed runs by job: upkeep finds those that go without reading those that stay. Runs in
     /// trouble, by time and by job: they are few, and are looked for most. What is deleted or old:
-    /// upkeep finds it while no claim can be written, so it must not read the rest.
+    /// upkeep finds it while no claim can be written, so it must not read the rest. The indexes by
+    /// tenant and by node leave out open runs, so that a claim does not write them.
     static let additions = """
         CREATE INDEX IF NOT EXISTS run_closed ON run(uid, id, finished_at, state)
             WHERE state<>'open';
+        CREATE INDEX IF NOT EXISTS run_tenant ON run(tenant, id) WHERE state<>'open';
+        CREATE INDEX IF NOT EXISTS run_node ON run(node, id) WHERE state<>'open';
         CREATE INDEX IF NOT EXISTS run_trouble ON run(id) WHERE \(isTrouble);
         CREATE INDEX IF NOT EXISTS run_job_trouble ON run(uid, id) WHERE \(isTrouble);
         CREATE INDEX IF NOT EXISTS cursor_deleted ON cursor(deleted_at)
