@@ -6,21 +6,45 @@ package import Vocabulary
 extension EtcdLeaseStore {
     package func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord] {
         try await ready()
-        let jobs = try await allJobs().filter { _, room in
-            room.gate.map { $0.name.tenant == tenant && $0.deletedAt == nil } ?? false
-        }
-        // The index has them by job, newest first.
-        let newest = jobs.keys.map { job in
-            KeyRange.all(under: keys.closed(of: job), limit: 1, .keysOnly)
-        }
-        var ids: [RunID] = []
-        for entry in try await read(newest).answers.compactMap(\.entries.first) {
-            ids.append(try closedID(entry))
-        }
+        let failures = try await lastFailures(of: possiblyFailingJobs(in: tenant))
         var slice = slice()
-        try await load(runs: ids, into: &slice)
-        return slice.model.runs.values.map(\.record)
-            .filter { RunState.troubles.contains($0.state) }
+        try await load(failures.map(\.key.job), everythingOf: false, into: &slice)
+        return failures.filter { slice.rooms[$0.key.job]?.isLiving(in: tenant) == true }
             .sorted { $0.id > $1.id }
+    }
+
+    private func possiblyFailingJobs(in tenant: String) async throws(StoreError) -> Set<UID> {
+        guard let changes = try await unindexedChanges() else {
+            return Set(try await allJobs().filter { $0.value.isLiving(in: tenant) }.keys)
+        }
+        let recent = changes.written.values.filter {
+            $0.name.tenant == tenant && RunState.troubles.contains($0.state)
+        }
+        var jobs = Set(recent.map(\.key.job))
+        try await pages(under: keys.failingJobs(in: tenant), at: changes.revision, .keysOnly) {
+            entries throws(StoreError) in
+            jobs.formUnion(entries.map { UID(keys.lastPart($0.key)) })
+            return true
+        }
+        return jobs
+    }
+
+    /// The newest closed run of each of `jobs`, where that has failed.
+    func lastFailures(
+        of jobs: Set<UID>,
+        at revision: Int64 = 0
+    ) async throws(StoreError) -> [RunRecord] {
+        let ranges = jobs.map { KeyRange.all(under: keys.closed(of: $0), limit: 1, .keysOnly) }
+        let newest = try await read(ranges, at: revision)
+        let ids = try newest.answers.flatMap(\.entries).map(closedID)
+        var filter = RunFilter()
+        filter.states = RunState.troubles
+        return try await records(ids, filter, at: newest.revision)
+    }
+}
+
+extension EtcdSlice.Room {
+    fileprivate func isLiving(in tenant: String) -> Bool {
+        gate.map { $0.name.tenant == tenant && $0.deletedAt == nil } ?? false
     }
 }

@@ -11,8 +11,7 @@ extension EtcdLeaseStore {
         return slice.model.runs[id]?.record
     }
 
-    /// By an index where the filter names a job or asks for open runs alone, else through all
-    /// records from the newest on.
+    /// By an index where one covers the filter, else through the records from the newest on.
     package func runs(_ filter: RunFilter) async throws(StoreError) -> [RunRecord] {
         try await ready()
         let limit = bounded(filter.limit)
@@ -27,18 +26,25 @@ extension EtcdLeaseStore {
         _ limit: Int
     ) async throws(StoreError) -> [RunRecord] {
         var found: [RunRecord] = []
+        var isFirstPage = true
+        let (size, lowest) = (min(settings.pageSize, max(50, limit)), filter.lowestID ?? "")
         try await pages(
             under: keys.runs,
             from: filter.before.map { EtcdKey(keys.run($0).bytes + [0]) },
-            size: min(settings.pageSize, max(50, limit))
+            size: size
         ) { entries throws(StoreError) in
-            for entry in entries {
-                let run = try reading("a run") { () throws(UnreadableValue) in
-                    try StoredRun(try keys.runID(of: entry.key), entry.value).record
-                }
-                if filter.matches(run) { found.append(run) }
+            let runs = try entries.map(runRecord)
+            found += runs.filter(filter.matches)
+            guard found.count < limit, runs.allSatisfy({ $0.id.text >= lowest }) else {
+                return false
             }
-            return found.count < limit
+            // The newest page often suffices, and is quicker to read than etcd's history.
+            defer { isFirstPage = false }
+            guard isFirstPage, runs.count == size,
+                let indexed = try await indexedRuns(filter, limit)
+            else { return true }
+            found = indexed
+            return false
         }
         return Array(found.prefix(limit))
     }
@@ -120,7 +126,7 @@ extension EtcdLeaseStore {
     }
 
     /// The records of `ids`, in their order, that match.
-    private func records(
+    func records(
         _ ids: [RunID],
         _ filter: RunFilter,
         at revision: Int64

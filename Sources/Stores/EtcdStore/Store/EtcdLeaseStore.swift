@@ -26,6 +26,7 @@ package actor EtcdLeaseStore: LeaseStore {
     var identity: IdentityValue?
     var random = SeededGenerator(seed: SecureRandom.seed())
     var housekeeping = Housekeeping()
+    let indexTimer = Mutex(Housekeeping())
     var backlogs = Backlogs()
     var triggerNumbers = TriggerNumbers()
     private let renewals: EtcdRenewals
@@ -39,7 +40,9 @@ package actor EtcdLeaseStore: LeaseStore {
     }
 
     package nonisolated func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
-        try await renewals.renew(session)
+        let renewal = try await renewals.renew(session)
+        updateRunIndexIfDue()
+        return renewal
     }
 
     /// Looks at the store afresh, whatever could not be reached before.

@@ -121,6 +121,31 @@ struct StoreKeys: Sendable {
         key("y/", hex(session.rawValue), "/", id.text)
     }
 
+    // MARK: The index of runs
+
+    /// How far the index has got; it lies beside ``runs`` so that one watch covers both.
+    var runIndexState: EtcdKey { key("r-index") }
+    var runsAndIndexState: EtcdKey { key("r") }
+    var runIndex: EtcdKey { key("i/") }
+
+    /// The ids of one list, newest first.
+    func runs(in list: RunList) -> EtcdKey {
+        switch list {
+        case .tenant(let tenant): key("i/t/", tenant, "\u{0}")
+        case .node(let node): key("i/n/", node.text, "\u{0}")
+        case .troubles(let tenant): key("i/f/", tenant ?? "", "\u{0}")
+        }
+    }
+    func run(_ id: RunID, in list: RunList) -> EtcdKey {
+        EtcdKey(runs(in: list).bytes + complement(id))
+    }
+
+    /// The jobs whose newest closed run has failed.
+    func failingJobs(in tenant: String) -> EtcdKey { key("i/j/", tenant, "\u{0}/") }
+    func failingJob(_ uid: UID, in tenant: String) -> EtcdKey {
+        EtcdKey(failingJobs(in: tenant).bytes + uid.text.utf8)
+    }
+
     // MARK: Timers
 
     var timers: EtcdKey { key("z/t/") }

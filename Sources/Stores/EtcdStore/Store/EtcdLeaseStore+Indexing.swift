@@ -1,0 +1,128 @@
+// Keeping the index of runs up to date, apart from claims and finishes.
+
+internal import LockLease
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+extension EtcdLeaseStore {
+    /// The index is left alone for this long after another node has worked on it.
+    private static let indexRest = Duration.seconds(15)
+    /// One update builds this many pages at most, so that it ends before its revision is compacted.
+    private static let pagesPerUpdate = 100
+
+    /// One node's work on the index, which ends as soon as another node writes the state.
+    private struct IndexUpdate {
+        var state: RunIndexState
+        /// The revision at which the state was last written.
+        var written: Int64
+    }
+
+    /// Starts an update once a minute; after a failure, the next update or the readers make up.
+    ///
+    /// Only renewals call this. A member that refuses a restored store must not write to it: the
+    /// rising revision would hide that the store went back.
+    nonisolated func updateRunIndexIfDue() {
+        guard indexTimer.withLock({ $0.isDue(at: SystemClock.monotonic) }) else { return }
+        Task { [gateway, keys, settings] in
+            await bestEffort {
+                let state = RunIndexState(try await gateway.read(.one(keys.runIndexState)).0)
+                let age = state.updatedAt.duration(to: gateway.clock)
+                guard max(age, .zero - age) >= Self.indexRest else { return }
+                // A store of its own, so that neither its work nor its failures hold up claims.
+                try await EtcdLeaseStore(settings).updateRunIndex()
+            }
+        }
+    }
+
+    /// Applies the changes since the last update, and goes on building an incomplete index.
+    func updateRunIndex() async throws(StoreError) {
+        let stored = try await read([.one(keys.runIndexState)]).answers[0]
+        var update = IndexUpdate(
+            state: RunIndexState(stored),
+            written: stored.entries.first?.modified ?? 0
+        )
+        try await write([], in: &update)
+        let revision = update.written
+        if let changes = try await runChanges(since: update.state, through: revision) {
+            let old = try await records(
+                Array(changes.replaced),
+                RunFilter(),
+                at: update.state.revision
+            )
+            let new = Array(changes.written.values)
+            try await write(indexWrites(from: old, to: new, at: revision), in: &update)
+        } else {
+            update.state = RunIndexState(resumeKey: keys.runs.bytes)
+            try await pages(under: keys.runIndex, size: 5_000, .keysOnly) {
+                entries throws(StoreError) in
+                try await write(entries.map { .delete($0.key) }, in: &update)
+                return true
+            }
+        }
+        update.state.revision = revision
+        if !update.state.isComplete, await hasRoomForIndex() { try await build(&update) }
+        try await write([], in: &update)
+    }
+
+    private func build(_ update: inout IndexUpdate) async throws(StoreError) {
+        let revision = update.state.revision
+        var pagesLeft = Self.pagesPerUpdate
+        try await pages(under: keys.runs, from: EtcdKey(update.state.resumeKey), at: revision) {
+            entries throws(StoreError) in
+            let runs = try entries.map(runRecord)
+            try await write(indexWrites(from: [], to: runs, at: revision), in: &update)
+            if let last = entries.last { update.state.resumeKey = last.key.bytes + [0] }
+            pagesLeft -= 1
+            return pagesLeft > 0
+        }
+        if pagesLeft > 0 { update.state.resumeKey = [] }
+    }
+
+    /// Whether less than half of the quota is in use; some releases tell that only to root.
+    private func hasRoomForIndex() async -> Bool {
+        guard let status = await ifAvailable({ try await gateway.status() }) else { return true }
+        return status.sizeInUse < (status.quota > 0 ? status.quota : settings.quotaBytes) / 2
+    }
+
+    /// The writes that replace the entries of `old` by those of `new`; they can be repeated.
+    private func indexWrites(
+        from old: [RunRecord],
+        to new: [RunRecord],
+        at revision: Int64
+    ) async throws(StoreError) -> [KeyOperation] {
+        func entries(of runs: [RunRecord]) -> Set<EtcdKey> {
+            Set(runs.flatMap { run in RunList.containing(run).map { keys.run(run.id, in: $0) } })
+        }
+        func jobs(of runs: [RunRecord]) -> [EtcdKey] {
+            runs.map { keys.failingJob($0.key.job, in: $0.name.tenant) }
+        }
+        let closed = (old + new).filter { !$0.state.isOpen }
+        let failures = try await lastFailures(of: Set(closed.map(\.key.job)), at: revision)
+        let wanted = entries(of: new).union(jobs(of: failures))
+        let outdated = entries(of: old).union(jobs(of: closed)).subtracting(wanted)
+        return wanted.map { KeyOperation.put($0, []) } + outdated.map(KeyOperation.delete)
+    }
+
+    /// Writes `operations` in small transactions, each with the state, and at least that.
+    private func write(
+        _ operations: [KeyOperation],
+        in update: inout IndexUpdate
+    ) async throws(StoreError) {
+        let size = EtcdTransaction.width - 1
+        for start in stride(from: 0, to: max(1, operations.count), by: size) {
+            update.state.updatedAt = gateway.clock
+            let part = Array(operations[start...].prefix(size))
+            let answer = try await send(
+                EtcdTransaction(
+                    conditions: [.modified(keys.runIndexState, at: update.written)],
+                    success: part + [.put(keys.runIndexState, update.state.bytes)]
+                )
+            )
+            guard answer.isSuccess, let revision = answer.header.revision else {
+                throw .unavailable("another node has taken over the index of runs")
+            }
+            update.written = revision
+        }
+    }
+}

@@ -1,0 +1,94 @@
+// Reading the index of runs; see `docs/decisions/0030-etcd-layout.md`.
+
+internal import LockLease
+internal import Vocabulary
+
+/// What has happened to the records of runs since the index was updated.
+struct RunChanges {
+    /// Beyond this many, reading all records is no worse.
+    static let limit = 200_000
+
+    let revision: Int64
+    /// The written records as they are at ``revision``.
+    var written: [RunID: RunRecord] = [:]
+    /// The written and removed records that existed before.
+    var replaced: Set<RunID> = []
+}
+
+extension EtcdLeaseStore {
+    /// What the index lacks now; `nil` if it cannot be used, so that all records must be read.
+    func unindexedChanges() async throws(StoreError) -> RunChanges? {
+        let now = try await read([.one(keys.runIndexState)])
+        let state = RunIndexState(now.answers[0])
+        guard state.isComplete else { return nil }
+        return await ifSuccessful { try await runChanges(since: state, through: now.revision) }
+    }
+
+    /// Reads the changes from etcd's history; `nil` if that is compacted or too long.
+    ///
+    /// A watch does not say when it has caught up. So each one starts at a revision that is known
+    /// to have a change, and its first answer is taken, until an answer has nothing later.
+    func runChanges(
+        since state: RunIndexState,
+        through revision: Int64
+    ) async throws(StoreError) -> RunChanges? {
+        guard state.revision > 0, state.revision <= revision else { return nil }
+        var changes = RunChanges(revision: revision)
+        var seen = state.revision
+        while changes.written.count < RunChanges.limit {
+            let history = await gateway.history(
+                under: keys.runsAndIndexState,
+                revisions: seen...revision,
+                limit: 1
+            )
+            if case .broken(let why) = history { throw .unavailable(why) }
+            guard case .states(let entries) = history else { return nil }
+            for entry in entries where entry.modified > seen && entry.key != keys.runIndexState {
+                let id = try runID(entry, under: keys.runs)
+                // A deletion has neither a version nor a revision of creation.
+                changes.written[id] = entry.version == 0 ? nil : try runRecord(entry)
+                if entry.created <= state.revision { changes.replaced.insert(id) }
+            }
+            guard let last = entries.last?.modified, last > seen, last < revision else {
+                return changes
+            }
+            seen = last
+        }
+        return nil
+    }
+
+    /// The newest runs of `filter` by the index; `nil` if the index cannot answer.
+    func indexedRuns(_ filter: RunFilter, _ limit: Int) async throws(StoreError) -> [RunRecord]? {
+        guard let list = RunList.covering(filter), let changes = try await unindexedChanges()
+        else { return nil }
+        let (prefix, lowest) = (keys.runs(in: list), filter.lowestID ?? "")
+        var found: [RunRecord] = []
+        try await pages(
+            under: prefix,
+            from: filter.before.map { keys.run($0, in: list) },
+            at: changes.revision,
+            size: min(settings.pageSize, max(50, limit)),
+            .keysOnly
+        ) { entries throws(StoreError) in
+            var ids: [RunID] = []
+            for entry in entries { ids.append(try runID(entry, under: prefix)) }
+            let wanted = ids.filter { $0.text >= lowest && changes.written[$0] == nil }
+            found += try await records(wanted, filter, at: changes.revision)
+            return found.count < limit && ids.allSatisfy { $0.text >= lowest }
+        }
+        found += changes.written.values.filter(filter.matches)
+        return Array(found.sorted { $0.id > $1.id }.prefix(limit))
+    }
+
+    func runRecord(_ entry: KeyEntry) throws(StoreError) -> RunRecord {
+        try reading("a run") { () throws(UnreadableValue) in
+            try StoredRun(try keys.runID(of: entry.key), entry.value).record
+        }
+    }
+
+    private func runID(_ entry: KeyEntry, under prefix: EtcdKey) throws(StoreError) -> RunID {
+        try reading("the key of a run") { () throws(UnreadableValue) in
+            try keys.runID(entry.key.bytes.dropFirst(prefix.bytes.count))
+        }
+    }
+}

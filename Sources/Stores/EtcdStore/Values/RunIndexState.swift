@@ -1,0 +1,61 @@
+// What the index of runs lists, and how far it has got.
+
+internal import LockLease
+internal import Vocabulary
+
+/// One list of run ids in the index.
+enum RunList {
+    case tenant(String)
+    case node(NodeName)
+    /// The runs in trouble of one tenant, or of all.
+    case troubles(String?)
+
+    /// The list that has all runs of `filter` and probably the fewest others, if there is one.
+    static func covering(_ filter: RunFilter) -> Self? {
+        if !filter.states.isEmpty, filter.states.isSubset(of: RunState.troubles) {
+            return .troubles(filter.tenant)
+        }
+        return filter.node.map(Self.node) ?? filter.tenant.map(Self.tenant)
+    }
+
+    static func containing(_ run: RunRecord) -> [Self] {
+        let lists: [Self] = [.tenant(run.name.tenant), .node(run.node)]
+        guard RunState.troubles.contains(run.state) else { return lists }
+        return lists + [.troubles(nil), .troubles(run.name.tenant)]
+    }
+}
+
+/// How far the index of runs has got.
+struct RunIndexState {
+    /// The index has all changes through this revision, at which this state was written; 0: none.
+    var revision: Int64 = 0
+    /// The key of the first record that is not indexed yet; empty once all are.
+    var resumeKey: [UInt8] = []
+    /// When a node last worked on the index; it only keeps others from interrupting.
+    var updatedAt = Instant.epoch
+
+    var isComplete: Bool { revision > 0 && resumeKey.isEmpty }
+}
+
+extension RunIndexState {
+    var bytes: [UInt8] {
+        var writer = CompactWriter()
+        writer.put(revision)
+        writer.put(resumeKey)
+        writer.put(updatedAt)
+        return writer.bytes
+    }
+
+    /// A state that is missing or unreadable stands for an index that has to be built.
+    init(_ answer: RangeAnswer) {
+        var reader = CompactReader(answer.entries.first?.value ?? [])
+        let state = ifValid {
+            try Self(
+                revision: reader.number(),
+                resumeKey: reader.data(),
+                updatedAt: reader.instant()
+            )
+        }
+        self = state ?? Self()
+    }
+}

@@ -1,0 +1,85 @@
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import EtcdStore
+@testable import LockLease
+
+@Suite(.tags(.integration)) struct `The index of runs in etcd` {
+    private let bench: Bench
+    /// The bench's store with small pages, so that a few runs need the index.
+    private let store: EtcdLeaseStore
+
+    init() async throws {
+        bench = try Bench(.etcd)
+        let original = try #require(bench.store as? EtcdLeaseStore)
+        var settings = await original.settings
+        settings.pageSize = 2
+        store = EtcdLeaseStore(settings)
+    }
+
+    private func run(
+        _ job: ObjectRecord,
+        _ session: SessionID,
+        minute: Int64,
+        as state: RunState
+    ) async throws -> RunID {
+        let grant = try await bench.run(session, job, from: minute * 60 - 60, at: minute * 60)
+        try await bench.finish(session, grant, as: state)
+        return grant.run
+    }
+
+    private func ids(_ narrow: (inout RunFilter) -> Void) async throws -> [RunID] {
+        var filter = RunFilter()
+        narrow(&filter)
+        return try await store.runs(filter).map(\.id)
+    }
+
+    @Test func `finds old and new runs without reading the others`() async throws {
+        let (first, second) = (try await bench.session("a"), try await bench.session("b"))
+        let (rare, quiet) = (try await bench.put("rare"), try await bench.put("quiet"))
+        let busy = try await bench.put("busy")
+        let failed = try await run(rare, second, minute: 1, as: .failed)
+        let unrelated = try await run(quiet, first, minute: 1, as: .succeeded)
+        for minute: Int64 in 1...2 {
+            _ = try await run(busy, first, minute: minute, as: .succeeded)
+        }
+        let late = try await bench.run(first, busy, from: 120, at: 180)
+        #expect(try await ids { $0.states = [.failed] } == [failed])
+        try await store.updateRunIndex()
+
+        // Whatever reads this record fails. The index is moved past the damage.
+        let keys = await store.keys
+        let damage = try await store.send(
+            EtcdTransaction(success: [.put(keys.run(unrelated), [0xFF])])
+        )
+        let state = RunIndexState(revision: try #require(damage.header.revision))
+        _ = try await store.send(EtcdTransaction(success: [.put(keys.runIndexState, state.bytes)]))
+        await #expect(throws: StoreError.self) { try await ids { _ in } }
+
+        try await bench.finish(first, late, as: .failed)
+        for _ in ["from the history", "from the index"] {
+            #expect(try await ids { $0.states = [.failed] } == [late.run, failed])
+            #expect(try await ids { $0.node = NodeName("b") } == [failed])
+            #expect(try await ids { $0.tenant = "other" }.isEmpty)
+            #expect(try await store.lastFailures(in: "default").map(\.id) == [late.run, failed])
+            try await store.updateRunIndex()
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `keeps nothing of a removed run`(_ isRebuilt: Bool) async throws {
+        let job = try await bench.put()
+        let id = try await run(job, bench.session(), minute: 1, as: .failed)
+        let keys = await store.keys
+        func countAfterUpdate() async throws -> Int64 {
+            try await store.updateRunIndex()
+            return try await store.read([.all(under: keys.runIndex, .countOnly)]).answers[0].count
+        }
+        #expect(try await countAfterUpdate() == 5)
+        var removed = [keys.run(id), keys.closed(id, of: job.uid)]
+        if isRebuilt { removed.append(keys.runIndexState) }
+        _ = try await store.send(EtcdTransaction(success: removed.map { .delete($0) }))
+        #expect(try await countAfterUpdate() == 0)
+    }
+}
