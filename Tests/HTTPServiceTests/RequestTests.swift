@@ -8,6 +8,25 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `A request` {
     let client = HTTPClient()
 
+    @Test func `tells its handler that the client has disconnected`() async throws {
+        let (requests, arrivals) = AsyncStream<HTTPRequest>.makeStream()
+        let release = Gate()
+        let server = try HTTPServer(settings: HTTPServerSettings()) { request in
+            arrivals.yield(request)
+            await release.opened()
+            return .text("late")
+        }
+        let connection = RawConnection(port: server.port)
+        await connection.write("GET / HTTP/1.1\r\nHost: x\r\n\r\n")
+        var iterator = requests.makeAsyncIterator()
+        let request = try #require(await iterator.next())
+        #expect(!request.isAbandoned())
+        connection.close()
+        try await requireEventually { request.isAbandoned() }
+        release.open()
+        server.stop()
+    }
+
     @Test func `reaches the handler whole and comes back`() async throws {
         let server = try HTTPServer(settings: HTTPServerSettings()) { request in
             let query = request.query.map { "\($0.name)=\($0.value)" }.joined(separator: "|")

@@ -78,7 +78,8 @@ package actor StoreTailer {
             }
         }
         isCatchingUp = true
-        let report = await pullBesideGossip()
+        // Others share this pull, so it goes on if the request that leads it is abandoned.
+        let report = await ReadRequest.run(until: { false }) { await pullBesideGossip() }
         complain(of: report)
         if case .current = report { hasTriedSnapshot = false }
         for other in others { other.resume(returning: .done(report)) }

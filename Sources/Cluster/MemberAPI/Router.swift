@@ -1,5 +1,6 @@
 // From a request to the one function that answers it, with authorisation on the way.
 
+internal import LockLease
 internal import Manifests
 package import HTTPService
 package import Operations
@@ -126,7 +127,10 @@ package struct Router: Sendable {
             body: try route.document(of: request)
         )
         return try await notingMissingTenant(of: call, route) { () async throws(Problem) in
-            try await answer(call, by: route).asYAML(ifWantedBy: request)
+            try await ReadRequest.run(until: { route.method == "GET" && request.isAbandoned() }) {
+                () async throws(Problem) in
+                try await answer(call, by: route).asYAML(ifWantedBy: request)
+            }
         }
     }
 

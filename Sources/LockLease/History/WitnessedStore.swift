@@ -35,6 +35,7 @@ package struct WitnessedStore: LeaseStore {
         isSlow: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
+        try ReadRequest.check()
         if witness.isInDoubt {
             do throws(StoreError) {
                 _ = try await look()
@@ -59,6 +60,7 @@ package struct WitnessedStore: LeaseStore {
         isSlow: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
+        ReadRequest.noteWrite()
         if witness.isInDoubt { _ = try await look() }
         try witness.check()
         return try await noticing(name, isSlow: isSlow, call)
@@ -124,7 +126,7 @@ extension StoreError {
     /// Whether the store does not work, as opposed to refusing a request by its rules.
     fileprivate var isFault: Bool {
         switch self {
-        case .unavailable, .unknown, .full, .corrupt, .incompatible: true
+        case .unavailable, .unknown, .full, .corrupt, .incompatible: self != .abandoned
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
             .historyRegressed, .anotherStore, .tooLarge, .ledgerChanged:
             false
@@ -134,7 +136,7 @@ extension StoreError {
     /// Whether the store could not be reached, so that it may be another when it is back.
     fileprivate var isOfReach: Bool {
         switch self {
-        case .unavailable, .unknown: true
+        case .unavailable, .unknown: self != .abandoned
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
             .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
             .ledgerChanged:

@@ -26,6 +26,11 @@ internal import Vocabulary
     var descriptor: Int32 { unsafe cmicrohttpd_socket(pointer) }
     var headerSize: Int { unsafe Int(cmicrohttpd_header_size(pointer)) }
 
+    var isClosedByPeer: Bool {
+        var request = pollfd(fd: descriptor, events: DisconnectWatcher.peerClosed, revents: 0)
+        return unsafe poll(&request, 1, 0) > 0
+    }
+
     var peer: String {
         guard let address = unsafe cmicrohttpd_peer(pointer) else { return "" }
         let length =

@@ -21,7 +21,7 @@ final class DisconnectWatcher: Sendable {
     }
 
     /// `POLLRDHUP`, Linux 2.6.17: the peer has closed its side.
-    private static let peerClosed: Int16 = 0x2000
+    static let peerClosed: Int16 = 0x2000
 
     private let state = Mutex(State())
     /// Read end, write end.

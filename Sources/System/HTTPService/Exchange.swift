@@ -103,8 +103,9 @@ final class Exchange: Sendable {
         switch step {
         case .handle(let body):
             service.connections.beganWork(connection.descriptor)
-            let request = head.with(body: body)
-            Task { answer(await service.handler(request).packed(for: request)) }
+            var request = head.with(body: body)
+            request.isAbandoned = { [weak self] in self?.isAbandoned ?? false }
+            Task { [request] in answer(await service.handler(request).packed(for: request)) }
             return .YES
         case .send(let response): return send(response)
         case .result(let result): return result
@@ -128,6 +129,13 @@ final class Exchange: Sendable {
     }
 
     // MARK: Called from anywhere
+
+    private var isAbandoned: Bool {
+        state.withLock { state in
+            guard case .handling = state.phase else { return false }
+            return connection.isClosedByPeer
+        }
+    }
 
     private func answer(_ response: HTTPResponse) {
         let isWanted = state.withLock { state in

@@ -12,6 +12,8 @@ package struct HTTPRequest: Sendable {
     package let body: [UInt8]
     /// The peer's address, without a port.
     package var peer: String
+    /// Whether the client has disconnected while it was waiting for the answer.
+    package var isAbandoned: @Sendable () -> Bool = { false }
 
     package init(
         method: String,

@@ -36,6 +36,7 @@ extension EtcdLeaseStore {
         var changes = RunChanges(revision: revision)
         var seen = state.revision
         while changes.written.count < RunChanges.limit {
+            try ReadRequest.check()
             let history = await gateway.history(
                 under: keys.runsAndIndexState,
                 revisions: seen...revision,

@@ -67,6 +67,7 @@ package actor EtcdLeaseStore: LeaseStore {
         var answers: [RangeAnswer] = []
         var revision = revision
         for start in stride(from: 0, to: ranges.count, by: Self.rangesPerRead) {
+            try ReadRequest.check()
             let steps = ranges[start..<min(start + Self.rangesPerRead, ranges.count)].map { range in
                 var range = range
                 range.revision = revision
@@ -99,6 +100,7 @@ package actor EtcdLeaseStore: LeaseStore {
         var range = KeyRange.all(under: prefix, from: first, limit: size ?? settings.pageSize, what)
         range.revision = revision
         while true {
+            try ReadRequest.check()
             let answer: RangeAnswer
             let found: Int64
             do throws(GatewayError) {
