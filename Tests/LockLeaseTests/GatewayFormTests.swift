@@ -217,6 +217,14 @@ import Vocabulary
             GatewayError(status: 502, body: [], from: "h:1") == .lost("h:1 answered HTTP 502")
         )
     }
+
+    @Test(arguments: [
+        ("no healthy\r\nupstream\n", ": no healthy upstream"), ("<html>Bad</html>", ""),
+    ])
+    func `in plain text is passed on`(_ body: String, _ words: String) {
+        let error = GatewayError(status: 502, body: Array(body.utf8), from: "h:1")
+        #expect(error == .lost("h:1 answered HTTP 502" + words))
+    }
 }
 
 @Suite struct `Base64` {
@@ -236,13 +244,5 @@ import Vocabulary
     @Test(arguments: ["A", "AB", "ABC", "AB=C", "A===", "====", "AB C", "AB\u{80}=", "AAAA="])
     func `that is broken is refused`(text: String) {
         #expect(Base64Codec.bytes(Array(text.utf8)[...]) == nil)
-    }
-
-    @Test(arguments: [
-        ("no healthy\r\nupstream\n", ": no healthy upstream"), ("<html>Bad</html>", ""),
-    ])
-    func `in plain text is passed on`(_ body: String, _ words: String) {
-        let error = GatewayError(status: 502, body: Array(body.utf8), from: "h:1")
-        #expect(error == .lost("h:1 answered HTTP 502" + words))
     }
 }
