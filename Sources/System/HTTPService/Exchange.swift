@@ -104,7 +104,9 @@ final class Exchange: Sendable {
         case .handle(let body):
             service.connections.beganWork(connection.descriptor)
             var request = head.with(body: body)
-            request.isAbandoned = { [weak self] in self?.isAbandoned ?? false }
+            // A client that has only closed its sending side looks the same, and gets a second.
+            let graceEnd = ContinuousClock.now + .seconds(1)
+            request.isAbandoned = { [weak self] in graceEnd <= .now && self?.isAbandoned == true }
             Task { [request] in answer(await service.handler(request).packed(for: request)) }
             return .YES
         case .send(let response): return send(response)

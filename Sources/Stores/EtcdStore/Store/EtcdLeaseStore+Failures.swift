@@ -14,7 +14,10 @@ extension EtcdLeaseStore {
     }
 
     private func possiblyFailingJobs(in tenant: String) async throws(StoreError) -> Set<UID> {
-        guard let changes = try await unindexedChanges() else {
+        // A few jobs are read sooner than etcd answers a question about its history.
+        let probe = KeyRange.all(under: keys.jobs, limit: min(50, settings.pageSize), .keysOnly)
+        guard try await read([probe]).answers[0].hasMore, let changes = try await unindexedChanges()
+        else {
             return Set(try await allJobs().filter { $0.value.isLiving(in: tenant) }.keys)
         }
         let recent = changes.written.values.filter {

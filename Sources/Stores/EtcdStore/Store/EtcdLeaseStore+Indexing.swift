@@ -1,13 +1,9 @@
 // Keeping the index of runs up to date, apart from claims and finishes.
 
 internal import LockLease
-internal import Platform
-internal import Synchronization
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// The index is left alone for this long after another node has worked on it.
-    private static let indexRest = Duration.seconds(15)
     /// One update builds this many pages at most, so that it ends before its revision is compacted.
     private static let pagesPerUpdate = 100
 
@@ -18,23 +14,6 @@ extension EtcdLeaseStore {
         var written: Int64
     }
 
-    /// Starts an update once a minute; after a failure, the next update or the readers make up.
-    ///
-    /// Only renewals call this. A member that refuses a restored store must not write to it: the
-    /// rising revision would hide that the store went back.
-    nonisolated func updateRunIndexIfDue() {
-        guard indexTimer.withLock({ $0.isDue(at: SystemClock.monotonic) }) else { return }
-        Task { [gateway, keys, settings] in
-            await bestEffort {
-                let state = RunIndexState(try await gateway.read(.one(keys.runIndexState)).0)
-                let age = state.updatedAt.duration(to: gateway.clock)
-                guard max(age, .zero - age) >= Self.indexRest else { return }
-                // A store of its own, so that neither its work nor its failures hold up claims.
-                try await EtcdLeaseStore(settings).updateRunIndex()
-            }
-        }
-    }
-
     /// Applies the changes since the last update, and goes on building an incomplete index.
     func updateRunIndex() async throws(StoreError) {
         let stored = try await read([.one(keys.runIndexState)]).answers[0]
@@ -42,16 +21,23 @@ extension EtcdLeaseStore {
             state: RunIndexState(stored),
             written: stored.entries.first?.modified ?? 0
         )
+        if !update.state.isComplete, await !hasRoomForIndex() { return }
         try await write([], in: &update)
         let revision = update.written
         if let changes = try await runChanges(since: update.state, through: revision) {
+            guard changes.seen == revision else {
+                throw .unavailable("the etcd server that was asked for changes is behind")
+            }
             let old = try await records(
                 Array(changes.replaced),
                 RunFilter(),
                 at: update.state.revision
             )
             let new = Array(changes.written.values)
-            try await write(indexWrites(from: old, to: new, at: revision), in: &update)
+            try await write(
+                indexWrites(from: old + changes.shortLived, to: new, at: revision),
+                in: &update
+            )
         } else {
             update.state = RunIndexState(resumeKey: keys.runs.bytes)
             try await pages(under: keys.runIndex, size: 5_000, .keysOnly) {
@@ -111,7 +97,6 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) {
         let size = EtcdTransaction.width - 1
         for start in stride(from: 0, to: max(1, operations.count), by: size) {
-            update.state.updatedAt = gateway.clock
             let part = Array(operations[start...].prefix(size))
             let answer = try await send(
                 EtcdTransaction(

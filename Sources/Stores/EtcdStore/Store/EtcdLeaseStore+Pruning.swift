@@ -17,6 +17,10 @@ extension EtcdLeaseStore {
         count += try await pruneBatches(keeping: retention.batches)
         try await forgetRequests()
         try await forgetReservations()
+        do throws(StoreError) { try await updateRunIndex() } catch {
+            // A full etcd takes deletions and no index; every claim reports that it is full.
+            guard case .full = error else { throw error }
+        }
         return count
     }
 

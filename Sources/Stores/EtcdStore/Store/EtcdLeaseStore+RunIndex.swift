@@ -8,7 +8,13 @@ struct RunChanges {
     /// Beyond this many, reading all records is no worse.
     static let limit = 200_000
 
-    let revision: Int64
+    /// The revision of the index.
+    let base: Int64
+    /// The revision of the newest change that was read.
+    var seen: Int64
+    var revision: Int64
+    /// The records that were written and removed again; an interrupted update may list them.
+    var shortLived: [RunRecord] = []
     /// The written records as they are at ``revision``.
     var written: [RunID: RunRecord] = [:]
     /// The written and removed records that existed before.
@@ -33,9 +39,13 @@ extension EtcdLeaseStore {
         through revision: Int64
     ) async throws(StoreError) -> RunChanges? {
         guard state.revision > 0, state.revision <= revision else { return nil }
-        var changes = RunChanges(revision: revision)
-        var seen = state.revision
+        var changes = RunChanges(base: state.revision, seen: state.revision, revision: revision)
+        if let known = knownRunChanges, known.base == state.revision, known.seen <= revision {
+            changes = known
+            changes.revision = revision
+        }
         while changes.written.count < RunChanges.limit {
+            let seen = changes.seen
             try ReadRequest.check()
             let history = await gateway.history(
                 under: keys.runsAndIndexState,
@@ -47,13 +57,17 @@ extension EtcdLeaseStore {
             for entry in entries where entry.modified > seen && entry.key != keys.runIndexState {
                 let id = try runID(entry, under: keys.runs)
                 // A deletion has neither a version nor a revision of creation.
+                if entry.version == 0, let run = changes.written[id] {
+                    changes.shortLived.append(run)
+                }
                 changes.written[id] = entry.version == 0 ? nil : try runRecord(entry)
                 if entry.created <= state.revision { changes.replaced.insert(id) }
             }
-            guard let last = entries.last?.modified, last > seen, last < revision else {
+            changes.seen = max(seen, entries.last?.modified ?? seen)
+            if changes.seen == seen || changes.seen >= revision {
+                knownRunChanges = changes
                 return changes
             }
-            seen = last
         }
         return nil
     }

@@ -26,7 +26,8 @@ package actor EtcdLeaseStore: LeaseStore {
     var identity: IdentityValue?
     var random = SeededGenerator(seed: SecureRandom.seed())
     var housekeeping = Housekeeping()
-    let indexTimer = Mutex(Housekeeping())
+    /// What the last reader has found, so that the next one reads only what has come since.
+    var knownRunChanges: RunChanges?
     var backlogs = Backlogs()
     var triggerNumbers = TriggerNumbers()
     private let renewals: EtcdRenewals
@@ -40,9 +41,7 @@ package actor EtcdLeaseStore: LeaseStore {
     }
 
     package nonisolated func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
-        let renewal = try await renewals.renew(session)
-        updateRunIndexIfDue()
-        return renewal
+        try await renewals.renew(session)
     }
 
     /// Looks at the store afresh, whatever could not be reached before.
@@ -52,6 +51,7 @@ package actor EtcdLeaseStore: LeaseStore {
         cache.forgetAll()
         triggerNumbers = TriggerNumbers()
         identity = nil
+        knownRunChanges = nil
     }
 
     // MARK: Reading

@@ -31,8 +31,6 @@ struct RunIndexState {
     var revision: Int64 = 0
     /// The key of the first record that is not indexed yet; empty once all are.
     var resumeKey: [UInt8] = []
-    /// When a node last worked on the index; it only keeps others from interrupting.
-    var updatedAt = Instant.epoch
 
     var isComplete: Bool { revision > 0 && resumeKey.isEmpty }
 }
@@ -42,7 +40,6 @@ extension RunIndexState {
         var writer = CompactWriter()
         writer.put(revision)
         writer.put(resumeKey)
-        writer.put(updatedAt)
         return writer.bytes
     }
 
@@ -52,8 +49,7 @@ extension RunIndexState {
         let state = ifValid {
             try Self(
                 revision: reader.number(),
-                resumeKey: reader.data(),
-                updatedAt: reader.instant()
+                resumeKey: reader.data()
             )
         }
         self = state ?? Self()
