@@ -25,7 +25,7 @@ final class PostgresLogLink {
 
     /// A pool for the links of one process, which holds no connection while nothing is logged.
     static func pool(for url: SchemaAddress) -> ConnectionPool {
-        ConnectionPool(limit: url.connections ?? 1, keeping: 0)
+        ConnectionPool(limit: url.connections ?? 1, keeping: 0, idleTimeout: .seconds(3))
     }
 
     /// Sends `steps`, which are done all or not at all, however often they arrive.
