@@ -1,6 +1,6 @@
 // How the SQL log stores share their total limit among tenants.
 
-/// Statements that SQLite and PostgreSQL both understand.
+/// The table of tenants that both stores have, and SQLite's statements on it.
 enum LogShares {
     /// Earlier releases pass this table over, so it needs no new version of the schema.
     static let table = "log_tenant(job text PRIMARY KEY, tenant text NOT NULL)"

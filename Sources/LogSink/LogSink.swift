@@ -66,6 +66,7 @@ package protocol LogSink: LogReader {
     ///
     /// What a job's newest run was opened with holds for the job, and `policy` for all. Open logs
     /// are never removed. Long work is done in small steps, between which others get on.
+    /// Of the sinks that share a server, only one removes logs; each should be asked once a minute.
     func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs
 }
 

@@ -181,33 +181,6 @@ enum PostgresLogQueries {
         return ends
     }
 
-    // MARK: Retention
-
-    /// Closed logs that a job or the policy gives up by age and count.
-    static func surplusOfJobs(_ policy: LogRetention) -> Step {
-        Step(
-            """
-            SELECT id, run FROM (
-                SELECT id, run, closed_at, row_number() OVER runs AS place,
-                    first_value(keep_runs) OVER runs AS keep_runs,
-                    first_value(keep_age) OVER runs AS keep_age
-                FROM log WINDOW runs AS (PARTITION BY job ORDER BY run DESC)
-            ) AS ranked WHERE closed_at IS NOT NULL
-                AND (place > least($1, keep_runs) OR closed_at < $2 - least($3, keep_age))
-            LIMIT $4
-            """,
-            [
-                .integer(max(0, policy.runsPerJob)), .integer(policy.now.unixMilliseconds),
-                .integer(policy.ageInMilliseconds), .integer(ExpiredLog.batch),
-            ]
-        )
-    }
-
-    /// Closed logs that are too much for the whole.
-    static func surplusBySize(_ policy: LogRetention) -> Step {
-        Step(LogShares.surplus, [.integer(policy.totalBytes), .integer(ExpiredLog.batch)])
-    }
-
     static func remember(_ tenants: [UID: String]) -> Step {
         // In one order, so that two nodes cannot deadlock.
         let rows = tenants.sorted { $0.key < $1.key }
@@ -217,24 +190,6 @@ enum PostgresLogQueries {
             ON CONFLICT DO NOTHING
             """,
             [.texts(rows.map(\.key.text)), .texts(rows.map(\.value))]
-        )
-    }
-
-    static func surplus(_ answer: Rows) -> [ExpiredLog] {
-        answer.map { row -> ExpiredLog? in
-            guard let number = row.integer(0), let run = row.text(1) else { return nil }
-            return ExpiredLog(number: number, run: RunID(run))
-        }.compactMap { $0 }
-    }
-
-    /// Removes `logs`; answers a row for each that was there.
-    static func remove(_ logs: ArraySlice<ExpiredLog>) -> Step {
-        Step(
-            """
-            WITH gone AS (DELETE FROM chunk WHERE log = ANY($1))
-            DELETE FROM log WHERE id = ANY($1) RETURNING id
-            """,
-            [.integers(logs.map(\.number))]
         )
     }
 }

@@ -28,7 +28,7 @@ struct PostgresLogSchema {
             "synchronous_commit": "'off'", "idle_in_transaction_session_timeout": "'5s'",
         ]
         try connection.configure(schema: schema, settings: settings, until: deadline)
-        if try has(table: "log_tenant"), try number() == Self.version { return }
+        if try has(table: "log_upkeep"), try number() == Self.version { return }
         // Whoever waits here for another's making of the tables makes none then.
         let lock = Step.once(
             "SELECT pg_advisory_xact_lock(1383036002, hashtext($1))",
@@ -50,6 +50,9 @@ struct PostgresLogSchema {
                 knows \(Self.version). Run the newer release
                 """
             )
+        }
+        if try !has(table: "log_upkeep") {
+            try connection.execute(PostgresLogInventory.tables, until: deadline)
         }
         _ = try connection.run(
             [.once("CREATE TABLE IF NOT EXISTS \(LogShares.table)"), .commit],
@@ -85,8 +88,9 @@ struct PostgresLogSchema {
     }
 
     private func has(table: String) throws(PostgresError) -> Bool {
-        let name = "\(schema).\(table)"
-        return try ask("SELECT to_regclass($1) IS NOT NULL", [.text(name)]).first?.flag(0) == true
+        // Unlike to_regclass, this sees what was committed while we waited for the lock.
+        let sql = "SELECT 1 FROM pg_tables WHERE schemaname = $1 AND tablename = $2"
+        return try ask(sql, [.text(schema), .text(table)]).first != nil
     }
 
     @discardableResult

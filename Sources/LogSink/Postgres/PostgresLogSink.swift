@@ -15,6 +15,7 @@ package actor PostgresLogSink: LogSink {
     private let loop: EventLoop
     private let link: PostgresLogLink
     private let reader: PostgresLogReader
+    private let upkeep: PostgresLogUpkeep
     private let clock: @Sendable () -> Instant
     private var open: [RunID: LogBuffer] = [:]
     /// Logs as they are if what was sent last was done, of which no answer came.
@@ -40,6 +41,7 @@ package actor PostgresLogSink: LogSink {
         self.clock = clock
         link = PostgresLogLink(url, pool: pool)
         reader = PostgresLogReader(url, pool: pool)
+        upkeep = PostgresLogUpkeep(url, pool: pool)
         loop = EventLoop(name: "rota-log")
     }
 
@@ -114,28 +116,7 @@ package actor PostgresLogSink: LogSink {
     }
 
     package func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
-        let expired = try await removeAll(PostgresLogQueries.surplusOfJobs(policy))
-        _ = try link.repeated([Step(LogShares.forgetUnused, [])])
-        _ = try link.repeated([PostgresLogQueries.remember(policy.tenants)])
-        var pruned = PrunedLogs()
-        pruned.overLimit = try await removeAll(PostgresLogQueries.surplusBySize(policy))
-        pruned.count = expired + pruned.overLimit
-        return pruned
-    }
-
-    /// Removes logs until `query` finds none; answers how many went.
-    private func removeAll(_ query: Step) async throws(LogError) -> Int {
-        var removed = 0
-        while true {
-            let surplus = PostgresLogQueries.surplus(try link.repeated([query])[0])
-            guard !surplus.isEmpty else { return removed }
-            for start in stride(from: 0, to: surplus.count, by: ExpiredLog.step) {
-                let logs = surplus[start..<min(start + ExpiredLog.step, surplus.count)]
-                removed += try link.repeated([PostgresLogQueries.remove(logs)])[0].count
-                for log in logs { await reader.ended(log.run) }
-                await Task.yield()
-            }
-        }
+        try await upkeep.prune(policy)
     }
 
     // MARK: Storing

@@ -1,0 +1,175 @@
+// The tables from which upkeep learns what to remove, without reading all logs.
+
+/// Statements on the inventory: one entry for each log, with running sums by job and by tenant.
+///
+/// Only upkeep writes the inventory, and it derives it from `log`. So the writers of every release
+/// are counted, and `log` needs no new index or trigger. Each statement handles one batch.
+enum PostgresLogInventory {
+    /// So many logs are compared with their entries in one transaction.
+    static let page = 500
+
+    /// Earlier releases ignore these, so they need no new version of the schema.
+    static let tables = """
+        CREATE TABLE log_entry(
+            id bigint PRIMARY KEY, closed_at bigint, kept bigint NOT NULL,
+            run text COLLATE "C" NOT NULL, job text COLLATE "C" NOT NULL,
+            tenant text COLLATE "C" NOT NULL
+        ) WITH (autovacuum_vacuum_scale_factor = 0.02);
+        CREATE INDEX ON log_entry(id) WHERE closed_at IS NULL;
+        CREATE INDEX ON log_entry(job, run);
+        CREATE INDEX ON log_entry(job, closed_at) WHERE closed_at IS NOT NULL;
+        CREATE INDEX ON log_entry(tenant, closed_at, run) WHERE closed_at IS NOT NULL;
+        CREATE TABLE log_job(
+            job text COLLATE "C" PRIMARY KEY, logs bigint NOT NULL,
+            keep_runs bigint, keep_age bigint, due_at bigint
+        ) WITH (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.02);
+        CREATE INDEX ON log_job(due_at);
+        CREATE TABLE log_share(tenant text COLLATE "C" PRIMARY KEY, bytes bigint NOT NULL);
+        CREATE TABLE log_upkeep(holder bigint, began timestamptz, settled bigint, audited bigint);
+        INSERT INTO log_upkeep VALUES(NULL, '-infinity', 0, 0);
+        """
+
+    /// Begins each transaction; statistics lag behind while the inventory is first filled.
+    static let settings = """
+        SELECT set_config('lock_timeout', '20ms', true), set_config('jit', 'off', true),
+            set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)
+        """
+
+    /// Returns a row if the sink `$1` did the last round, or if another one has missed its round.
+    static let takeTurn = """
+        UPDATE log_upkeep SET holder = $1, began = now() WHERE EXISTS (
+            SELECT FROM log_upkeep
+            WHERE holder = $1 OR began NOT BETWEEN now() - interval '90s' AND now() + interval '90s'
+            FOR UPDATE SKIP LOCKED)
+        RETURNING least(settled, (SELECT coalesce(max(id), 0) FROM log)), audited
+        """
+
+    /// Keeps the sums right even if two rounds overlap.
+    static let lock = "SELECT FROM log_upkeep FOR UPDATE NOWAIT"
+
+    // MARK: Finding logs
+
+    /// The page of logs after the id `$1`, and whether each was opened within 90 s of `$2`.
+    static let newLogs = """
+        SELECT id, job, kept, abs($2 - opened_at) < 90000 FROM log
+        WHERE id > $1 ORDER BY id LIMIT \(page)
+        """
+
+    static let openLogs = """
+        SELECT id, job, kept, false FROM log_entry
+        WHERE closed_at IS NULL AND id > $1 ORDER BY id LIMIT \(page)
+        """
+
+    /// Includes logs without an entry, and entries without a log.
+    static let allLogs = """
+        (SELECT id, job, kept, false FROM log WHERE id > $1 ORDER BY id LIMIT \(page))
+        UNION (SELECT id, job, kept, false FROM log_entry WHERE id > $1 ORDER BY id LIMIT \(page))
+        ORDER BY id LIMIT \(page)
+        """
+
+    /// Closed logs that their jobs no longer keep at the time `$1`.
+    static let expiredLogs = """
+        SELECT id, due.job, kept, false FROM (
+            SELECT * FROM log_job WHERE due_at < $1 ORDER BY due_at LIMIT \(ExpiredLog.step)
+        ) AS due, LATERAL (
+            (SELECT id, kept FROM (
+                SELECT * FROM log_entry WHERE job = due.job
+                ORDER BY run LIMIT greatest(0, logs - keep_runs)
+            ) AS surplus WHERE closed_at IS NOT NULL LIMIT \(ExpiredLog.step))
+            UNION (SELECT id, kept FROM log_entry WHERE job = due.job AND closed_at < $1 - keep_age
+                ORDER BY closed_at LIMIT \(ExpiredLog.step))
+        ) AS expired LIMIT \(ExpiredLog.step)
+        """
+
+    /// Closed logs that do not fit into `$1` bytes, in the order of ``LogShares/surplus``.
+    ///
+    /// It reads at most 1,000 entries of 100 tenants, and stops where an unread one could be next.
+    static let logsOverLimit = """
+        WITH total AS (SELECT sum(bytes) - $1 AS excess FROM log_share), largest AS (
+            SELECT tenant, bytes FROM log_share WHERE (TABLE total) > 0
+                AND (SELECT min(closed_at) FROM log_entry WHERE tenant = log_share.tenant) NOTNULL
+            ORDER BY bytes DESC LIMIT \(ExpiredLog.step)
+        ), affected AS (
+            SELECT *, least(\(ExpiredLog.step), 1000 / count(*) OVER ()) AS portion FROM largest
+            WHERE bytes > (SELECT max(bytes) FROM largest) - (TABLE total)
+        ), ranked AS (
+            SELECT oldest.*, bytes + kept - sum(kept) OVER own AS depth,
+                row_number() OVER own = portion AS is_last
+            FROM affected, LATERAL (
+                SELECT * FROM log_entry WHERE tenant = affected.tenant AND closed_at IS NOT NULL
+                ORDER BY closed_at, run LIMIT portion) AS oldest
+            WINDOW own AS (PARTITION BY affected.tenant ORDER BY closed_at, run)
+        )
+        SELECT id, job, kept, false FROM (
+            SELECT *, sum(kept) OVER (ORDER BY depth DESC, closed_at, run) - kept AS freed
+            FROM ranked
+        ) AS summed WHERE freed < (TABLE total)
+            AND depth >= (SELECT coalesce(max(depth), 0) FROM ranked WHERE is_last)
+        ORDER BY depth DESC, closed_at, run LIMIT \(ExpiredLog.step)
+        """
+
+    // MARK: Changing
+
+    /// Removes the logs with the ids `$1`, and returns a row for each that was there.
+    static let remove = """
+        WITH gone AS (DELETE FROM chunk WHERE log = ANY($1))
+        DELETE FROM log WHERE id = ANY($1) RETURNING id
+        """
+
+    /// Makes the entries with the ids `$1` equal to their logs, and corrects the sums.
+    static let reconcile = """
+        WITH actual AS (
+            SELECT id, closed_at, kept, run, job, coalesce((SELECT tenant FROM log_tenant
+                WHERE job = log.job COLLATE "default"), '') COLLATE "C" AS tenant
+            FROM log WHERE id = ANY($1)
+        ), known AS (SELECT * FROM log_entry WHERE id = ANY($1)
+        ), added AS (TABLE actual EXCEPT TABLE known
+        ), changes AS (
+            SELECT 1 AS sign, * FROM added
+            UNION ALL SELECT -1, * FROM (TABLE known EXCEPT TABLE actual) AS outdated
+        ), gone AS (
+            DELETE FROM log_entry
+            WHERE id = ANY(ARRAY(SELECT id FROM known EXCEPT SELECT id FROM actual))
+        ), written AS (
+            INSERT INTO log_entry TABLE added ON CONFLICT(id) DO UPDATE
+            SET (closed_at, kept, run, job, tenant) =
+                (excluded.closed_at, excluded.kept, excluded.run, excluded.job, excluded.tenant)
+        ), shared AS (
+            INSERT INTO log_share SELECT tenant, sum(sign * kept) FROM changes GROUP BY tenant
+            ON CONFLICT(tenant) DO UPDATE SET bytes = log_share.bytes + excluded.bytes
+        )
+        INSERT INTO log_job SELECT job, sum(sign) FROM changes GROUP BY job
+        ON CONFLICT(job) DO UPDATE SET logs = log_job.logs + excluded.logs
+        """
+
+    /// Notes when each of the jobs `$1` next loses a log; none keeps more than `$2` for `$3` ms.
+    ///
+    /// If somebody else has removed all logs of a job, its entries are due at once.
+    static let schedule = """
+        WITH keeping AS MATERIALIZED (
+            SELECT known.*, least($2, coalesce(newest.keep_runs, 0)) AS runs,
+                least($3, newest.keep_age) AS age
+            FROM log_job AS known LEFT JOIN LATERAL (
+                SELECT keep_runs, keep_age FROM log WHERE job >= known.job AND job <= known.job
+                ORDER BY job DESC, run DESC LIMIT 1) AS newest ON true
+            WHERE known.job = ANY($1)
+        ), planned AS MATERIALIZED (
+            SELECT *, CASE WHEN EXISTS (SELECT FROM (
+                    SELECT closed_at FROM log_entry WHERE job = keeping.job
+                    ORDER BY run LIMIT greatest(0, logs - runs)
+                ) AS surplus WHERE closed_at IS NOT NULL) THEN -1
+                ELSE age + (SELECT closed_at FROM log_entry WHERE job = keeping.job
+                    AND closed_at IS NOT NULL ORDER BY closed_at LIMIT 1) END AS due
+            FROM keeping WHERE logs > 0
+        ), unused AS (
+            DELETE FROM log_job WHERE job = ANY(ARRAY(SELECT job FROM keeping WHERE logs = 0))
+            RETURNING job
+        ), forgotten AS (
+            DELETE FROM log_tenant WHERE job = ANY(ARRAY(TABLE unused) COLLATE "default")
+        )
+        INSERT INTO log_job SELECT job, logs, runs, age, due FROM planned
+        WHERE (runs, age, due) IS DISTINCT FROM (keep_runs, keep_age, due_at)
+        ON CONFLICT(job) DO UPDATE SET (keep_runs, keep_age, due_at) =
+            (excluded.keep_runs, excluded.keep_age, excluded.due_at)
+        """
+}

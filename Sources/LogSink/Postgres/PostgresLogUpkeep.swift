@@ -1,0 +1,159 @@
+// Removes old logs from the central log store, on behalf of all its writers.
+
+internal import Platform
+internal import Postgres
+internal import Vocabulary
+
+/// Brings ``PostgresLogInventory`` up to date, and removes the logs that it shows to be surplus.
+///
+/// It runs short transactions on a thread of its own, and leaves the connection to the writers for
+/// at least half of the time. All progress is stored, so any sink can continue after any other.
+actor PostgresLogUpkeep {
+    private typealias Inventory = PostgresLogInventory
+
+    private struct Log {
+        let id: Int64
+        let job: String
+        let bytes: Int64
+        let isRecent: Bool
+    }
+
+    private struct Round {
+        let policy: LogRetention
+        /// The rest is left to the next round, which begins a minute after this one.
+        let end = ContinuousClock.now.advanced(by: .seconds(50))
+
+        var hasTime: Bool { ContinuousClock.now < end && !Task.isCancelled }
+        var now: Parameter { .integer(policy.now.unixMilliseconds) }
+    }
+
+    /// One transaction removes no further log once it has reached so many bytes.
+    private static let bytesAtOnce: Int64 = 8 << 20
+
+    private let loop: EventLoop
+    private let link: PostgresLogLink
+    private let holder = Int64.random(in: 0...Int64.max)
+
+    nonisolated var unownedExecutor: UnownedSerialExecutor {
+        unsafe loop.asUnownedSerialExecutor()
+    }
+
+    init(_ url: SchemaAddress, pool: ConnectionPool) {
+        link = PostgresLogLink(url, pool: pool)
+        loop = EventLoop(name: "rota-log-prune")
+    }
+
+    deinit {
+        loop.stop()
+    }
+
+    /// Stores the tenants of `policy`, and does a round unless another sink is in charge.
+    func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
+        var pruned = PrunedLogs()
+        let answers = try send([
+            PostgresLogQueries.remember(policy.tenants),
+            .once(Inventory.takeTurn, [.integer(holder)]),
+        ])
+        guard let settled = answers[1].first?.integer(0), let audited = answers[1].first?.integer(1)
+        else { return pruned }
+        let round = Round(policy: policy)
+        try await countOpenLogs(in: round)
+        try await countNewLogs(after: settled, in: round)
+        try await audit(after: audited, in: round)
+        let expired = try await removeAll(Inventory.expiredLogs, round.now, in: round)
+        let limit = Parameter.integer(policy.totalBytes)
+        pruned.overLimit = try await removeAll(Inventory.logsOverLimit, limit, in: round)
+        pruned.count = expired + pruned.overLimit
+        return pruned
+    }
+
+    private func countOpenLogs(in round: Round) async throws(LogError) {
+        var last: Int64 = 0
+        while round.hasTime {
+            let logs = try find(Inventory.openLogs, [.integer(last)])
+            guard let end = logs.last else { return }
+            try await reconcile(logs, after: nil, in: round)
+            last = end.id
+        }
+    }
+
+    /// Recent logs are read again in the next round.
+    ///
+    /// By then lower ids have been committed, and each writer has named the tenants of its jobs.
+    private func countNewLogs(after start: Int64, in round: Round) async throws(LogError) {
+        var (last, settled) = (start, start)
+        while round.hasTime {
+            let logs = try find(Inventory.newLogs, [.integer(last), round.now])
+            guard let end = logs.last else { return }
+            if settled == last { settled = logs.prefix { !$0.isRecent }.last?.id ?? settled }
+            let progress = Step.once("UPDATE log_upkeep SET settled = $1", [.integer(settled)])
+            try await reconcile(logs, after: progress, in: round)
+            guard logs.count == Inventory.page else { return }
+            last = end.id
+        }
+    }
+
+    /// Checks the next page of all logs, since people and earlier releases remove logs too.
+    private func audit(after start: Int64, in round: Round) async throws(LogError) {
+        let logs = try find(Inventory.allLogs, [.integer(start)])
+        let next: Int64 = logs.count == Inventory.page ? logs.last?.id ?? 0 : 0
+        let progress = Step.once("UPDATE log_upkeep SET audited = $1", [.integer(next)])
+        try await reconcile(logs, after: progress, in: round)
+    }
+
+    /// Removes logs until `query` finds none, and returns their number.
+    private func removeAll(
+        _ query: String,
+        _ value: Parameter,
+        in round: Round
+    ) async throws(LogError) -> Int {
+        var removed = 0
+        while round.hasTime {
+            var logs: [Log] = []
+            var bytes: Int64 = 0
+            for log in try find(query, [value]) where bytes < Self.bytesAtOnce {
+                logs.append(log)
+                bytes += log.bytes
+            }
+            guard !logs.isEmpty else { break }
+            let removal = Step.once(Inventory.remove, [.integers(logs.map(\.id))])
+            removed += try await reconcile(logs, after: removal, in: round)
+        }
+        return removed
+    }
+
+    /// Does `change` and updates the inventory in one transaction; counts the rows of `change`.
+    @discardableResult
+    private func reconcile(
+        _ logs: [Log],
+        after change: Step?,
+        in round: Round
+    ) async throws(LogError) -> Int {
+        let jobs: [Parameter] = [
+            .texts(logs.map(\.job)), .integer(max(0, round.policy.runsPerJob)),
+            .integer(round.policy.ageInMilliseconds),
+        ]
+        let steps: [Step?] = [
+            Step.once(Inventory.lock), change,
+            Step.once(Inventory.reconcile, [.integers(logs.map(\.id))]),
+            Step.once(Inventory.schedule, jobs),
+        ]
+        let start = ContinuousClock.now
+        let count = try send(steps.compactMap { $0 })[1].count
+        await Task.pause(for: start.duration(to: .now))
+        return count
+    }
+
+    private func find(_ query: String, _ values: [Parameter]) throws(LogError) -> [Log] {
+        try send([.once(query, values)])[0].map { row -> Log? in
+            guard let id = row.integer(0), let job = row.text(1), let bytes = row.integer(2) else {
+                return nil
+            }
+            return Log(id: id, job: job, bytes: bytes, isRecent: row.flag(3) == true)
+        }.compactMap { $0 }
+    }
+
+    private func send(_ steps: [Step]) throws(LogError) -> [Rows] {
+        Array(try link.repeated([Step(Inventory.settings)] + steps).dropFirst())
+    }
+}

@@ -1,0 +1,70 @@
+// Who removes logs from a central log store, and how the logs of earlier releases are counted.
+
+import LogSink
+import Postgres
+import TestSupport
+import Testing
+import Vocabulary
+
+@Suite(.tags(.integration))
+struct PostgresLogUpkeepTests {
+    let url: String
+    let sink: PostgresLogSink
+
+    /// Twelve jobs in twelve tenants have 60 logs of 10 bytes each, and there is no inventory yet.
+    init() async throws {
+        url = try PostgresServer.freshURL()
+        sink = try PostgresLogSink(url: url)
+        _ = try await PostgresLogReader(url: url).stands(of: [RunID("none")])
+        try execute(
+            """
+            DROP TABLE log_entry, log_job, log_share, log_upkeep;
+            INSERT INTO log(run, job, byte_limit, keep_runs, keep_age, opened_at, closed_at, kept)
+            SELECT 1000 + n, n % 12, 99, 60, 1e9, n, n, 10 FROM generate_series(1, 720) AS n;
+            INSERT INTO log_tenant SELECT DISTINCT job, job FROM log; COMMIT
+            """
+        )
+    }
+
+    /// Runs `script` in a transaction, which it has to end itself.
+    @discardableResult
+    private func execute(_ script: String) throws -> Connection {
+        let schema = try #require(url.split(separator: "=").last)
+        let address = try ServerAddress(String(url.split(separator: "?")[0]))
+        let end = ContinuousClock.now.advanced(by: .deadline)
+        let connection = try Connection(to: address, within: .deadline, until: end)
+        try connection.execute("BEGIN; SET LOCAL search_path = \(schema); \(script)", until: end)
+        return connection
+    }
+
+    private func limit(_ bytes: Int64) -> LogRetention {
+        let now = Instant(unixSeconds: 1_000)
+        return LogRetention(age: .seconds(9_000), runsPerJob: 99, totalBytes: bytes, now: now)
+    }
+
+    @Test func `what an earlier release has written or removed is counted`() async throws {
+        #expect(try await sink.prune(limit(7_200)).count == 0)
+        try execute("DELETE FROM log WHERE id <= 24; COMMIT")
+        #expect(try await sink.prune(limit(6_960)).count == 0)
+        #expect(try await sink.prune(limit(6_000)).overLimit == 96)
+        let last = try await sink.stands(of: [RunID("1120"), RunID("1121")])
+        #expect(Array(last.keys) == [RunID("1121")])
+    }
+
+    @Test func `one sink removes logs, until it misses a round`() async throws {
+        let other = try PostgresLogSink(url: url)
+        #expect(try await sink.prune(limit(7_190)).count == 1)
+        #expect(try await other.prune(limit(0)).count == 0)
+        try execute("UPDATE log_upkeep SET began = began - interval '2min'; COMMIT")
+        #expect(try await other.prune(limit(7_180)).count == 1)
+        #expect(try await sink.prune(limit(0)).count == 0)
+    }
+
+    @Test func `a lock ends the round, and the next one continues`() async throws {
+        let holder = try execute("LOCK TABLE log IN SHARE MODE")
+        let error = await #expect(throws: LogError.self) { try await sink.prune(limit(7_190)) }
+        #expect(error?.description.contains("55P03") == true)
+        try holder.execute("COMMIT", until: .now.advanced(by: .deadline))
+        #expect(try await sink.prune(limit(7_190)).count == 1)
+    }
+}
