@@ -22,7 +22,7 @@ enum BackEnd: Sendable {
         switch self {
         case .memory: InMemoryLogSink { clock.now }
         case .sqlite: try SQLiteLogSink(path: folder.path + "/logs.db") { clock.now }
-        case .postgres: try PostgresLogSink(url: PostgresServer.freshURL()) { clock.now }
+        case .postgres: try PostgresLogSink(url: PostgresServer.freshURL(), clock: { clock.now })
         }
     }
 }
