@@ -1,93 +1,172 @@
-"""What commands cost with 1,000,000 jobs and 10,000,000 kept runs, beside a tenth of that. A word gives another number of jobs."""
+"""Compares what commands read at two sizes, one ten times the other: growth [sqlite] [postgres] [etcd] [short | JOBS]
 
-import sqlite3
+It fails if an everyday command reads more than twice as much. Except in the short form, it also shows a node's background work.
+"""
+
+import contextlib
 import sys
 import time
-from datetime import datetime
-from functools import lru_cache
-from pathlib import Path
-from statistics import median
+from collections.abc import Iterator
+from itertools import pairwise
+from statistics import median, median_low
+from typing import NamedTuple
 
-from cluster import Cluster, eventually
+from cluster import STORES, Cluster, eventually
+from growth_data import FAILING_JOBS, Size, add_jobs, fill_postgres, fill_sqlite
+from growth_meters import MEMBERS, Meter, etcd_keys, postgres_blocks, psql, sqlite_pages
+from store_move import Move, server
 
-DAY = 86_400_000
-FIELDS = """id, uid, instant, shard, shards, attempt, tenant, name, cause, detail, by_hand, retries, losses, fence, epoch, sequence, node,
-    session, state, claimed_at, finished_at, exit_kind, exit"""
-
-
-@lru_cache(maxsize=4096)
-def base32(number, width):
-    return "".join("0123456789ABCDEFGHJKMNPQRSTVWXYZ"[number >> 5 * place & 31] for place in reversed(range(width)))
-
-
-def write_runs(cluster, jobs):
-    """Ten daily runs of each job, of which one in 100,000 has failed; and for the job `second`, 2.592 runs for each job there is."""
-    store, now = sqlite3.connect(cluster.folder / "store.db", isolation_level=None), int(time.time()) * 1000
-    store.create_function("ulid", 2, lambda at, number: base32(at >> 10, 8) + base32(at & 1023, 2) + f"{number:016}")
-    indexes = store.execute("SELECT name, sql FROM sqlite_master WHERE tbl_name = 'run' AND type = 'index' AND sql NOT NULL").fetchall()
-    store.executescript("PRAGMA journal_mode = OFF; PRAGMA cache_size = -2000000;" + "".join(f"DROP INDEX {name};" for name, _ in indexes))
-    store.execute("CREATE TEMP TABLE job AS SELECT uid, name FROM object WHERE kind = 'job' AND name LIKE 'job%'")
-
-    def insert(source):
-        store.execute(f"""INSERT INTO run({FIELDS}) SELECT ulid(at, n), uid, at, 1, 1, 1, 'default', name, 'schedule', '', 0, 0, 0, n, 1, 1,
-            'n1', 1, iif(n % 100000 = 7, 'failed', 'succeeded'), at, at + 40, 'code', n % 100000 = 7 FROM ({source})""")
-
-    for day in range(10):
-        due = f"{now - (10 - day) * DAY} + rowid * {DAY} / {jobs} / 1000 * 1000"
-        insert(f"SELECT uid, name, rowid + {day * jobs} AS n, {due} AS at FROM job")
-    seconds = jobs * 2592 // 1000
-    insert(f"""WITH RECURSIVE s(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM s WHERE i < {seconds - 1})
-        SELECT uid, name, {20 * jobs} + i AS n, {now} - ({seconds} - i) * 1000 AS at FROM s, object WHERE name = 'second'""")
-    store.executescript("".join(f"{sql};" for _, sql in indexes) + "PRAGMA journal_mode = WAL")
-    store.close()
-
-
-def lasted(cluster, line):
-    began = time.monotonic()
-    cluster.rota(*line.split(), codes=range(7) if line == "status" else [0])
-    return (time.monotonic() - began) * 1000
+FULL = {"sqlite": Size(100_000), "postgres": Size(100_000), "etcd": Size(5_000, runs=10)}
+SHORT = {"sqlite": Size(2_000, timers=2), "postgres": Size(2_000, timers=2), "etcd": Size(600, runs=4, timers=2, logs=2)}
+UNITS = {"sqlite": "pages", "postgres": "blocks", "etcd": "keys"}
+# Smaller counts are taken as this one, since one poll or one more level of an index would double them.
+FLOOR = 25
+COMMANDS = {
+    "status": "status",
+    "job-list": "job list --limit 10",
+    "runs": "run list",
+    "failed-runs": "run list --failed --since 1d",
+    "node-runs": "run list --node n9",
+    "tenant-runs": "run list --tenant small",
+    "search": "run search done --failed --since 1d",
+    "why": "why job7",
+    "edit": "job set job7 description=lap{lap}",
+    "timers": "timer list later --limit 50",
+    "incidents": "incident list",
+    "log": "run logs {run}",
+    "start": "job run job8",
+}
+# These are shown but not judged: this job has ten times the runs within the day that they ask about.
+BUSY_JOB = {
+    "busy-job-runs": "run list --job second",
+    "busy-job-failed-runs": "run list --job second --failed --since 1d",
+    "busy-job-why": "why second",
+    "busy-job-start": "job run second",
+}
+# For the others only the master is counted, which keeps the node's background work out of their figures.
+USING_THE_NODE = {"search", "log", "start", "busy-job-start"}
 
 
-def claim(cluster, job):
-    """From a start by hand to its claim."""
-    cluster.rota("job", "run", job, "--wait")
-    run = cluster.ask("GET", "runs", job=job, limit=1)["items"][0]
-    claimed, asked = (datetime.fromisoformat(run[field]).timestamp() for field in ("claimed", "instant"))
-    return max(1, (claimed - asked) * 1000)
+class Cost(NamedTuple):
+    reads: int
+    milliseconds: float = 0
+
+    @property
+    def allowance(self) -> int:
+        """The most that may be read at ten times the size."""
+        return 2 * max(FLOOR, self.reads)
 
 
-def measure(jobs):
-    with Cluster() as cluster:
-        cluster.testnet("kill", "n1")
-        spec = {"schedule": "0 0 29 2 *", "shell": "true"}
-        cluster.add({f"job{n}": spec for n in range(jobs)} | {"second": spec | {"keep": {"runs": 100_000}}, "last": spec}, portion=5000)
-        cluster.testnet("kill", "m1")
-        # Threads of a killed process may hold the file for a moment longer.
-        eventually(lambda: f":{(cluster.folder / 'store.db').stat().st_ino} " not in Path("/proc/locks").read_text())
-        write_runs(cluster, jobs)
-        cluster.testnet("start", "m1", may_fail=True)
-        cluster.testnet("start", "n1", may_fail=True)
-        for member in "m1", "n1":
-            eventually(lambda: cluster.session.get(f"{cluster.url_of(member)}/readyz").ok, 300)
-        # The node was away while the jobs were made, and this one comes last.
-        print(f"# {jobs} jobs: the node has caught up after {claim(cluster, 'last') / 1000:.0f} s")
-        lines = {
-            "status": "status",
-            "job-list": "job list --limit 50",
-            "failed-runs": "run list --failed --since 1d",
-            "why": "why job7",
-            "edit": "job set job7 description=lap{lap}",
-            "month-runs": "run list --job second",
-            "month-failed-runs": "run list --job second --failed --since 1d",
-            "month-why": "why second",
-        }
-        found = {name: [lasted(cluster, line.format(lap=lap)) for lap in range(4)] for name, line in lines.items()}
-        found |= {name: [claim(cluster, job) for _ in range(4)] for name, job in [("claim", "job8"), ("month-claim", "second")]}
-        print(f"# {jobs} jobs, the first time, in ms:", ", ".join(f"{name} {times[0]:.0f}" for name, times in found.items()))
-        return {name: median(times[1:]) for name, times in found.items()}
+def start(cluster: Cluster) -> None:
+    for member in MEMBERS:
+        cluster.testnet("start", member, may_fail=True)
+        eventually(lambda: cluster.session.get(f"{cluster.url_of(member)}/readyz").ok, 600)
 
 
-count = int(sys.argv[1]) if sys.argv[1:] else 1_000_000
-tenth, whole = measure(count // 10), measure(count)
-for name in whole:
-    print(f"BENCH growth-{name} {whole[name]:.0f} {tenth[name]:.0f} ms {tenth[name] / whole[name]:.2f}")
+def stop(cluster: Cluster) -> None:
+    for member in MEMBERS:
+        cluster.testnet("kill", member)
+
+
+@contextlib.contextmanager
+def filled(store: str, size: Size) -> Iterator[tuple[Cluster, Meter]]:
+    with contextlib.ExitStack() as stack:
+        etcd = stack.enter_context(server(store)) if store == "etcd" else ""
+        cluster = stack.enter_context(Cluster("sqlite" if etcd else store))
+        if store == "postgres":
+            # This also ends the runner, which has to change its log store.
+            cluster.testnet("down")
+            cluster.testnet("start", "store")
+            meter = stack.enter_context(postgres_blocks(cluster))
+            start(cluster)
+        add_jobs(cluster, size)
+        cluster.rota("job", "run", "last", "--wait")
+        eventually(lambda: "done" in cluster.rota("run", "logs", cluster.ask("GET", "runs")["items"][0]["id"], codes=range(7)))
+        stop(cluster)
+        if store == "postgres":
+            fill_postgres(cluster, size)
+        else:
+            fill_sqlite(cluster, size)
+            if etcd:
+                Move(cluster.folder, etcd, None).finish()
+            meter = stack.enter_context(etcd_keys(cluster) if etcd else sqlite_pages(cluster))
+        start(cluster)
+        assert len(cluster.ask("GET", "runs", state="failed")["items"]) == FAILING_JOBS
+        eventually(lambda: "bad0" in cluster.rota("status", codes=range(7)), 600, "rota status names a failed job")
+        yield cluster, meter
+
+
+def command_cost(cluster: Cluster, meter: Meter, name: str, laps: int, smaller: Cost | None) -> Cost:
+    """The least count of `laps` calls, or of up to twenty while it is too high, since background work can only add to a count."""
+    run = cluster.ask("GET", "runs", job="bad0", limit=1)["items"][0]["id"]
+    line, started = (COMMANDS | BUSY_JOB)[name], cluster.folder / "started"
+    readers = ["m1", "n1", "logs"] if name in USING_THE_NODE else ["m1"]
+    reads, times = [], []
+    for lap in range(1, 21):
+        eventually(lambda: not cluster.ask("GET", "runs", state="running")["items"])
+        started.unlink(missing_ok=True)
+        before, began = meter(readers), time.monotonic()
+        output = cluster.rota(*line.format(lap=lap, run=run).split(), codes=range(7) if name == "status" else [0])
+        if line.startswith("job run"):
+            # With --wait, a slow machine would poll more often.
+            eventually(started.exists)
+        times.append((time.monotonic() - began) * 1000)
+        reads.append(meter(readers) - before)
+        assert name != "status" or "bad0" in output, cluster.notes
+        if lap >= laps and (not smaller or name in BUSY_JOB or min(reads) <= smaller.allowance):
+            break
+    return Cost(min(reads), median(times))
+
+
+def background_costs(cluster: Cluster, meter: Meter, store: str) -> dict[str, Cost]:
+    """What a node reads in a minute. Upkeep happens once in it, so the median of its sixths is the notifier's checks and the polling."""
+    if store == "postgres" and psql(cluster, "SELECT to_regclass('log_upkeep')"):
+        while psql(cluster, "SELECT (SELECT max(id) FROM log_entry) = (SELECT max(id) FROM log)") != "t":
+            assert "prune.failed" not in cluster.warnings()
+            time.sleep(5)
+    # The first round of upkeep looks further back than the others.
+    time.sleep(75)
+    logs, counts = meter(["logs"]), [meter(["n1"])]
+    for _ in range(6):
+        time.sleep(10)
+        counts.append(meter(["n1"]))
+    checks = 6 * median_low(after - before for before, after in pairwise(counts))
+    return {"checks": Cost(checks), "upkeep": Cost(max(0, counts[-1] - counts[0] - checks)), "log-upkeep": Cost(meter(["logs"]) - logs)}
+
+
+def measure(store: str, size: Size, smaller: dict[str, Cost], is_full: bool) -> dict[str, Cost]:
+    with filled(store, size) as (cluster, meter):
+        background = background_costs(cluster, meter, store) if is_full else {}
+        names, laps = (COMMANDS | BUSY_JOB, 5) if is_full else (COMMANDS, 2)
+        return {name: command_cost(cluster, meter, name, laps, smaller.get(name)) for name in names} | background
+
+
+def compare(store: str, size: Size, is_full: bool) -> list[str]:
+    """Prints all figures, and returns a sentence for each command that reads too much."""
+    tenth = measure(store, size._replace(jobs=size.jobs // 10), {}, is_full)
+    whole = measure(store, size, tenth, is_full)
+    assert tenth["runs"].reads > 0, "the meter counts nothing"
+    for name in whole:
+        for suffix, unit, large, small in zip(["-reads", ""], [UNITS[store], "ms"], whole[name], tenth[name]):
+            if large:
+                print(f"BENCH growth-{store}-{name}{suffix} {large:.0f} {small:.0f} {unit} {small / large:.2f}", flush=True)
+    return [
+        f"On {store}, rota {line} reads {whole[name].reads} {UNITS[store]}, and {tenth[name].reads} at a tenth of the size."
+        for name, line in COMMANDS.items()
+        if whole[name].reads > tenth[name].allowance
+    ]
+
+
+def main(words: list[str]) -> None:
+    counts = [int(word) for word in words if word.isdecimal()]
+    if any(word not in [*STORES, "short"] and not word.isdecimal() for word in words) or any(count < 600 for count in counts):
+        sys.exit("Write any of sqlite, postgres and etcd, and either short or a number of jobs from 600 up.")
+    faults = []
+    for store in [word for word in words if word in STORES] or STORES:
+        size = (SHORT if "short" in words else FULL)[store]
+        faults += compare(store, size._replace(jobs=counts[0]) if counts else size, is_full="short" not in words)
+    sys.exit("\n".join(faults) or None)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1:])
