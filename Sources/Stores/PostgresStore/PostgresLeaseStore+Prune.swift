@@ -9,29 +9,27 @@ extension PostgresLeaseStore {
         let reading = try link.read("SELECT \(SliceQuery.clock(1))", [clock]).first?.integer(0)
         let now = Instant(unixMilliseconds: reading ?? 0)
         func ago(_ age: Duration) -> Instant { now.advanced(by: .zero - age) }
-        var count = 0
-        let oldSkips = "(uid, through) IN (SELECT uid, through FROM skip WHERE at<$1 LIMIT $2)"
-        let steps: [() throws -> Void] = [
-            { try HistoryTables(link: self.link).merge() },
-            { count += try self.pruneRuns(at: now) },
-            { count += try self.sweepAll(oldSkips, from: "skip", before: ago(retention.skips)) },
-            { try self.link.sweep([Self.forgetEvents(before: ago(retention.events))]) },
-            { count += try self.pruneSessions(ago(deadSessionMemory)) },
-            { count += try self.pruneTombstones(ago(retention.tombstones)) },
-            { count += try self.pruneBatches(keeping: retention.batches) },
-            {
-                try self.link.sweep([
-                    Self.forgetRequests(before: ago(self.settings.requestMemory), limit: 100_000)
-                ])
-            },
-            { if count > 0 { try self.link.sweep([Step("UPDATE meta SET writes=writes+1")]) } },
-            { try self.forgetPastFailures() },
-        ]
-        // A step that fails for good must not let everything else pile up.
         var failure: (any Error)?
-        for step in steps {
-            do { try step() } catch { failure = failure ?? error }
+        // A step that fails for good must not let everything else pile up.
+        @discardableResult func attempt(_ step: @autoclosure () throws -> Int) -> Int {
+            do { return try step() } catch {
+                failure = failure ?? error
+                return 0
+            }
         }
+        do { try HistoryTables(link: link).merge() } catch { failure = error }
+        var count = attempt(try pruneRuns(at: now))
+        let oldSkips = "(uid, through) IN (SELECT uid, through FROM skip WHERE at<$1 LIMIT $2)"
+        count += attempt(try sweepAll(oldSkips, from: "skip", before: ago(retention.skips)))
+        count += attempt(try pruneSessions(ago(deadSessionMemory)))
+        count += attempt(try pruneTombstones(ago(retention.tombstones)))
+        count += attempt(try pruneBatches(keeping: retention.batches))
+        attempt(try sweep([Self.forgetEvents(before: ago(retention.events))]))
+        attempt(
+            try sweep([Self.forgetRequests(before: ago(settings.requestMemory), limit: 100_000)])
+        )
+        if count > 0 { attempt(try sweep([Step("UPDATE meta SET writes=writes+1")])) }
+        try forgetPastFailures()
         if let failure { throw failure as? StoreError ?? .unavailable("\(failure)") }
         return count
     }

@@ -74,6 +74,7 @@ extension EtcdLeaseStore: MoveTarget {
     }
 
     package func activate(_ ticket: MoveTicket) async throws(StoreError) {
+        try await updateRunIndex()
         let naming = KeyOperation.put(keys.identity, IdentityValue(id: ticket.storeID).bytes)
         try await commit([naming, .delete(keys.accepting)], ifStoreIs: ticket.text)
     }
