@@ -59,6 +59,8 @@ final class StoreLine: Sendable {
         state.withLock { state in
             state.severedBy = reason
             state.generation += 1
+            // The witness judges the history from here on.
+            state.writes = 0
         }
         pool.closeAll()
     }
