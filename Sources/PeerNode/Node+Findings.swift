@@ -32,7 +32,8 @@ extension NodeParts {
                 mend: "journalctl -u rota-node"
             )
         return [session, await runnerFinding(), cgroupFinding()] + ruleFindings() + traceFindings()
-            + logFindings() + keyFindings() + (await PodWarden(self).findings())
+            + logFindings() + logStoreFindings() + keyFindings()
+            + (await PodWarden(self).findings())
     }
 
     /// A node that is forgotten when it stops comes back with its key file and nothing else.
@@ -44,6 +45,13 @@ extension NodeParts {
         return [
             .fail(.settings, Reasons.checks.keyFileOutdated(path), mend: Reasons.checks.saveKeys())
         ]
+    }
+
+    private func logStoreFindings() -> [Finding] {
+        let path = RunnerPlace.logFailureFile(in: settings.member.dataFolder)
+        guard let bytes = ifAvailable({ try FileStore.read(path) }) else { return [] }
+        let failure = Reasons.checks.logStoreFails(String(decoding: bytes, as: UTF8.self))
+        return [.fail(.runner, failure, mend: "journalctl -u rota-runner -g failed")]
     }
 
     /// Tells for a day that `log-limit` has removed logs.

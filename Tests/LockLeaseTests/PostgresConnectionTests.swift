@@ -53,18 +53,27 @@ import Vocabulary
 
     @Test(arguments: [
         "ALTER TABLE meta RENAME TO old; CREATE TABLE meta AS TABLE old",
-        "UPDATE meta SET writes=writes-1",
+        "UPDATE meta SET writes=0",
     ])
     func `a store that was restored meanwhile is not used before it is identified`(
         restore: String
     ) async throws {
         let store = try PostgresLeaseStore(url: url, settings: settings)
+        try await store.post([.put("welcomed", [1])])
         _ = try await store.identify()
         try dropConnections()
         try execute("SET ROLE \(role); \(restore)")
         await expectFailure(\.isUnavailable) { try await store.sessions() }
         _ = try await store.identify()
         #expect(try await store.sessions().isEmpty)
+    }
+
+    @Test func `a schema that was dropped for a restore is not made again`() async throws {
+        let store = try PostgresLeaseStore(url: url, settings: settings)
+        _ = try await store.identify()
+        try execute("DROP SCHEMA \(role) CASCADE; CREATE SCHEMA AUTHORIZATION \(role)")
+        let error = await expectFailure(\.isIncompatible) { try await store.identify() }
+        #expect(error?.description.contains("holds no store") == true)
     }
 
     @Test func `all lanes work on one connection if the server grants no more`() async throws {

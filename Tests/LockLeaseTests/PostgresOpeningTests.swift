@@ -127,6 +127,7 @@ import Vocabulary
         ("postgres://u:s3cret@h/db?schema=Röta", "the schema \"Röta\" is no name of one"),
         ("postgres://u:s3cret@h/db?schema=pg_x", "not a digit or pg_ first"),
         ("postgres://u:s3cret@h:port/db?x=1", "in the postgres:// URL"),
+        ("postgres://u:s3cret%@h/db", "in the postgres:// URL"),
         ("postgres://u:s3cret@[::1/db", "in the postgres:// URL"),
     ])
     func `is named by a setting that makes sense`(text: String, reason: String) throws {

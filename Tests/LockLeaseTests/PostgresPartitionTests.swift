@@ -9,10 +9,7 @@ import Vocabulary
 @testable import PostgresStore
 
 @Suite(.tags(.integration)) struct PostgresPartitionTests {
-    @Test func `are merged without a loss, and without waiting for a dump`() async throws {
-        // Upkeep that waited for a lock would hang.
-        let bench = try PostgresBench { $0.lockLimit = .seconds(86_400) }
-        let admin = try bench.connection()
+    private func fillPartitions(of bench: PostgresBench, by admin: Connection) async throws {
         try admin.execute(
             """
             CREATE SCHEMA \(bench.schema);
@@ -38,6 +35,13 @@ import Vocabulary
             """,
             until: PostgresBench.soon
         )
+    }
+
+    @Test func `are merged without a loss, and without waiting for a dump`() async throws {
+        // Upkeep that waited for a lock would hang.
+        let bench = try PostgresBench { $0.lockLimit = .seconds(86_400) }
+        let admin = try bench.connection()
+        try await fillPartitions(of: bench, by: admin)
         var filter = RunFilter()
         filter.limit = 10_000
         let runs = try await bench.store.runs(filter)

@@ -203,7 +203,8 @@ import Vocabulary
         try set("fsync = on")
         try set("default_transaction_read_only = on")
         try admin.waitForSetting("default_transaction_read_only", "on")
-        let closed = try PostgresLeaseStore(url: url)
+        // Behind a pooler, another client may have left this setting, so it is overridden there.
+        let closed = try PostgresLeaseStore(url: PostgresServer.direct(url))
         let refusal = await expectFailure(\.isUnavailable) { try await closed.identify() }
         #expect(refusal?.description.contains("read-only") == true)
         try await PostgresServer.run(["remove", folder])

@@ -52,7 +52,9 @@ import Vocabulary
         // So much must fit together for a hook's header or for choices that chance hardly draws
         // them.
         let hook: Value = ["verify": "token", "secret": "word", "header": "X-Token"]
-        let parameters: Value = ["size": ["choices": ["s", "m"], "default": "s"]]
+        let parameters: Value = [
+            "size": ["choices": ["s", "m"], "default": "s"], "count": ["max": 9, "default": "1"],
+        ]
         let hooked: Value = [
             "shell": "true", "timers": [:], "hook": hook, "parameters": parameters,
         ]

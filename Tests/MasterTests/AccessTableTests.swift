@@ -178,6 +178,7 @@ struct `Every route` {
     private static func demands(of method: String, _ pattern: String) -> (query: String, Value?) {
         let span: Value = ["from": "2026-01-01T00:00:00Z", "to": "2026-01-02T00:00:00Z"]
         if pattern.hasSuffix(":backfill") { return ("", span) }
+        if pattern.hasSuffix(":rename") { return ("", ["name": "another"]) }
         if pattern.hasSuffix(":mark") { return ("", ["state": "skipped"]) }
         if pattern.hasSuffix("graph:retry") { return ("?at=2026-01-01T00:00:00Z", nil) }
         if pattern.hasSuffix("timers:batch") { return ("", ["items": [["key": "a", "in": "1h"]]]) }

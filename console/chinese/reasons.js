@@ -126,6 +126,7 @@ export default {
   'check-no-certificate': '还没有证书',
   'check-ran-out': '{what:word}已于 {end} 过期',
   'check-runs-out': '{what:word}将于 {end} 过期',
+  'check-log-store-fails': '其日志存储出错，运行的输出可能丢失：{error}',
   'check-see-store': '检查存储服务器和 /etc/rota/store.url',
   'check-gossip-slow': '{member} 的 gossip 最近没有响应',
   'check-open-address': '开放 {address}（UDP 和 TCP）',

@@ -300,7 +300,7 @@ export default {
   'Find in the logs': '在日志中查找',
   Finding: '检查结果',
   'Fill names in all values': '填充所有值中的名称',
-  'The browser would round {0}. Save this job with rota instead.': '浏览器会对 {0} 进行舍入。请改用 rota 保存此任务。',
+  'The browser would round {0}. Save this job from the command line.': '浏览器会对 {0} 进行舍入。请改用 rota 保存此任务。',
   'Count intervals from': '间隔的起算点',
   'First day': '起始日',
   'First delay': '首次间隔',

@@ -14,7 +14,7 @@ const AS_TEXT = { accept: 'application/json' };
 function parseExactly(json) {
   const number = inexactNumber(json);
   if (!number) return JSON.parse(json);
-  throw new Problem({ status: 422, detail: t`The browser would round ${number}. Save this job with rota instead.` });
+  throw new Problem({ status: 422, detail: t`The browser would round ${number}. Save this job from the command line.` });
 }
 
 /**

@@ -76,6 +76,11 @@ package enum LocalDoctor {
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = SocketAddress.join(MemberAddress.host(of: settings), port)
         var findings = [Finding.ok(.settings, "its settings are right")]
+        // With a new connection: those of a running member have signed in with an earlier password.
+        let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen
+        let store = await Finding.store {
+            try openStore(settings.storeURL, isThere: true, witness: HistoryWitness(seen: seen))
+        }
         if port == 0 {
             findings.append(
                 .warn(
@@ -94,6 +99,7 @@ package enum LocalDoctor {
         }),
             let own = MemberDoctor.findings(in: answer)
         {
+            if store.status != .ok { findings.append(store) }
             return (findings + [.ok(.members, "it runs")]).views(of: name) + own
         } else {
             findings.append(
@@ -107,7 +113,7 @@ package enum LocalDoctor {
         findings +=
             Finding.ofHost(folder: settings.dataFolder)
             + Finding.certificates(keeper, at: SystemClock.wall)
-        findings.append(await .store { try openStore(settings.storeURL, isThere: true) })
+        findings.append(store)
         return findings.views(of: name)
     }
 }

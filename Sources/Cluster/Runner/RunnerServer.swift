@@ -32,6 +32,7 @@ package actor RunnerServer {
     private var takesStarts = true
     /// Of the jobs that have run since the logs were last pruned.
     private var newTenants: [UID: String] = [:]
+    private var hasPruningFailed = false
     private var waiter: CheckedContinuation<Void, Never>?
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -273,11 +274,15 @@ package actor RunnerServer {
         if let trust, hasEnds { prolongHold(until: trust.until.advanced(by: trust.grace)) }
     }
 
+    /// It is also the regular check of the log store, whose second failure in a row is reported.
     private func prune(_ wanted: LogRetention) async {
         var policy = wanted
         policy.tenants = exchange(&newTenants, with: [:])
+        let failureFile = RunnerPlace.logFailureFile(in: settings.dataFolder)
         do {
             let pruned = try await sink.prune(policy)
+            hasPruningFailed = false
+            FileStore.discard(failureFile)
             if pruned.count > 0 { log.info("logs.pruned", ["logs": "\(pruned.count)"]) }
             guard pruned.overLimit > 0 else { return }
             log.warning("logs.over-limit", ["removed": "\(pruned.overLimit)"])
@@ -286,6 +291,8 @@ package actor RunnerServer {
         } catch {
             newTenants.merge(policy.tenants) { $1 }
             log.warning("prune.failed", ["error": "\(error)"])
+            guard exchange(&hasPruningFailed, with: true) else { return }
+            bestEffort { try FileStore.replace(failureFile, with: Array("\(error)".utf8)) }
         }
     }
 

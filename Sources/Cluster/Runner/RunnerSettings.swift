@@ -158,6 +158,11 @@ package enum RunnerPlace {
     /// Names the session that the node resumes after a restart.
     package static func sessionFile(in dataFolder: String) -> String { dataFolder + "/session" }
 
+    /// Says why the log store does not work; it is there only for as long as that lasts.
+    package static func logFailureFile(in dataFolder: String) -> String {
+        folder(in: dataFolder) + "/log-failure"
+    }
+
     /// Has the time at which `log-limit` has last removed logs.
     package static func logLimitFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/log-limit-reached"

@@ -56,7 +56,8 @@ struct HistoryTables {
         return """
             WITH moved AS (DELETE FROM \(partition) WHERE id=ANY(ARRAY(
                 SELECT id FROM \(partition) AS run WHERE CASE
-                    WHEN state<>'lost' OR NOT EXISTS (SELECT FROM cursor WHERE uid=run.uid) THEN true
+                    WHEN state<>'lost' OR NOT EXISTS (SELECT FROM cursor WHERE uid=run.uid)
+                    THEN true
                     ELSE EXISTS (SELECT FROM cursor WHERE uid=run.uid FOR SHARE SKIP LOCKED) END
                 ORDER BY id LIMIT \(batchSize))) RETURNING *)
             INSERT INTO closed_run(\(columns)) SELECT \(columns) FROM moved ON CONFLICT DO NOTHING

@@ -37,9 +37,9 @@ extension PostgresLeaseStore {
         // No index has the first order, so the runs are then found by their scheduled times.
         let order = filter.isOfDistantPeriod(at: SystemClock.wall) ? "id || ''" : "id"
         let parts = Self.sources(of: filter.states).map { table, state in
-            let isWanted = (conditions + [state]).joined(separator: " AND ")
+            let wanted = (conditions + [state]).joined(separator: " AND ")
             return
-                "(SELECT \(columns) FROM \(table) WHERE \(isWanted) ORDER BY \(order) DESC LIMIT $1)"
+                "(SELECT \(columns) FROM \(table) WHERE \(wanted) ORDER BY \(order) DESC LIMIT $1)"
         }
         let sql = """
             SELECT \(columns) FROM (\(parts.joined(separator: " UNION ALL "))) AS run

@@ -174,8 +174,8 @@ extension PostgresLeaseStore {
 
     /// Takes ids for `new` triggers in a row, or for a session.
     ///
-    /// A sequence and not a row, whose lock would last until the commit. The lock here keeps others'
-    /// numbers from coming in between; the rollback releases it, and leaves the sequence as it is.
+    /// A sequence and not a row, whose lock would last until the commit. The lock here keeps the
+    /// numbers together; the rollback releases it, and leaves the sequence as it is.
     private func number(
         _ new: (triggers: Int64, sessions: Int64),
         _ slice: inout Slice,

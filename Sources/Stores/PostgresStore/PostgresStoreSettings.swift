@@ -29,6 +29,8 @@ package struct PostgresStoreSettings: Sendable {
     package var pulseInterval = Duration.seconds(1)
     /// The largest number of rows a single call answers.
     package var rowLimit = 10_000
+    /// Whether an empty schema gets the tables; not for a member that has had a store before.
+    package var makesStore = true
 
     package init() {}
 }

@@ -92,6 +92,8 @@ final class StoreLine: Sendable {
         }
         do throws(StoreError) {
             let writes = state.withLock { $0.writes }
+            var settings = settings
+            if server != nil { settings.makesStore = false }
             let greeting = try ServerGreeting(url, settings, until: deadline)
             let found = try greeting.identify()
             // A snapshot of a running machine comes back with the same identity.

@@ -17,6 +17,14 @@ struct StoreTables {
         if let space = try find(), try version() == Migration.newest, try hasAdditions() {
             return space
         }
+        if !server.settings.makesStore, try version() == 0 {
+            throw .incompatible(
+                """
+                the schema \(schema) of \(server.url.address) holds no store, and this member has \
+                had one. Correct the URL or restore the dump; for a new cluster, empty --data
+                """
+            )
+        }
         // Whoever waits here for another's migrations does none of its own then.
         try server.ask(.begin)
         try server.ask(

@@ -26,10 +26,13 @@ package func openStore(
 ) throws(StoreError) -> any LeaseStore {
     var settings = SQLiteStoreSettings()
     settings.makesStore = !isThere
+    var postgres = PostgresStoreSettings()
+    postgres.makesStore = witness.view.seen == nil
     let store: any LeaseStore =
         switch try StoreURL(url) {
         case .sqlite(let path): try SQLiteLeaseStore(path: path, settings: settings)
-        case .postgres(let url): try PostgresLeaseStore(url: url, reread: reread)
+        case .postgres(let url):
+            try PostgresLeaseStore(url: url, reread: reread, settings: postgres)
         case .etcd(let url): EtcdLeaseStore(try EtcdSettings(url: url, reread: reread))
         }
     return WitnessedStore(store, witness: witness, monitor: monitor)

@@ -243,8 +243,11 @@ extension Connection {
             code = SQLState(String(mark))
         }
         // PgBouncer has one code for all its refusals, and only English words.
-        if code == SQLState("08P01"), words.contains("authentication failed") {
-            code = .invalidPassword
+        if code == SQLState("08P01") {
+            if words.contains("authentication failed") { code = .invalidPassword }
+            if words.contains(/no such database|database ".*" does not exist/) {
+                code = .invalidDatabase
+            }
         }
         return PostgresError(kind: .lost, code: code, message: words.onOneLine, work: work)
     }

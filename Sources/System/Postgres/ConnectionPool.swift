@@ -10,7 +10,7 @@ internal import Synchronization
 package final class ConnectionPool: Sendable {
     /// A connection of the pool; only its present borrower may use it.
     ///
-    /// It passes from thread to thread under the pool's lock.
+    /// Guarded by the pool's lock, under which it passes from thread to thread.
     package final class Entry: @unchecked Sendable {
         package let connection: Connection
         fileprivate let generation: Int

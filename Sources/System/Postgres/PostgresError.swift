@@ -107,7 +107,7 @@ extension String {
     var onOneLine: String {
         split(separator: "\n")
             .map {
-                $0.split(separator: " ", omittingEmptySubsequences: true).joined(separator: " ")
+                $0.split(whereSeparator: \.isWhitespace).joined(separator: " ")
             }
             .filter { !$0.isEmpty && !$0.hasPrefix("LOCATION:") }
             .joined(separator: "; ")

@@ -74,10 +74,10 @@ package struct ServerAddress: Equatable, Sendable {
         guard var option = unsafe found else {
             // libpq quotes the text as it is, so its words are kept only where they do not.
             let words = unsafe complaint.map { unsafe String(cString: $0) } ?? "out of memory"
+            let isSafe = !["://", "percent-encoded", "@", text].contains { words.contains($0) }
             throw PostgresError(
                 kind: .misconfigured,
-                message: words.contains("://") || words.contains(text)
-                    ? "it cannot be read" : words.onOneLine,
+                message: isSafe ? words.onOneLine : "it cannot be read",
                 work: "reading the connection string"
             )
         }

@@ -1,15 +1,35 @@
 """PostgreSQL behind a pooler, with few connections, and with a password that changes."""
 
 import os
+import subprocess
 from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 
-from cluster import eventually
+from cluster import PROGRAMS, Cluster, eventually
 from company_postgres import CompanyCluster, psql
 
 SETTINGS = "SELECT name, setting FROM pg_settings WHERE name <> 'application_name'"
 DROP_ALL = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename='cron'"
+
+
+def local_doctor(cluster: CompanyCluster) -> str:
+    words = (cluster.folder / "n1/command").read_text().split("\0")
+    names = "name", "data", "store-file", "listen", "cluster-key-file"
+    (settings := cluster.folder / "node.conf").write_text("".join(f"{name} = {words[words.index('--' + name) + 1]}\n" for name in names))
+    return subprocess.check_output([PROGRAMS / "rota-node", "doctor", "--config", settings], text=True)
+
+
+@pytest.mark.slow
+def test_a_log_store_that_refuses_the_runner_is_listed() -> None:
+    with Cluster("postgres") as cluster:
+        (file := cluster.folder / "logs.url").write_text((cluster.folder / "store.url").read_text().replace("//rota:", "//rota:stale"))
+        cluster.testnet("down")
+        cluster.add_flags("n1", "--log-store-file", file)
+        for member in "store", "m1", "n1":
+            cluster.testnet("start", member)
+        eventually(lambda: any(cluster.folder.glob("n1/*/log-failure")), 300)
+        eventually(lambda: "its log store fails" in str(cluster.ask("GET", "cluster")["attention"]))
 
 
 def test_a_fleet_shares_a_pooler_with_an_application(is_full: bool, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -43,7 +63,10 @@ def test_a_node_needs_few_connections_and_takes_a_new_password() -> None:
         busy.result()
         assert 2 <= max(counts) <= 4
 
+        psql(cluster.admin, "ALTER ROLE cron PASSWORD 'second'")
+        assert "password authentication failed" in local_doctor(cluster)
         cluster.set_password("second")
+        assert "password authentication failed" not in local_doctor(cluster)
         psql(cluster.admin, DROP_ALL)
         eventually(lambda: cluster.session.get(f"{cluster.url}/readyz").ok)
         cluster.await_work()

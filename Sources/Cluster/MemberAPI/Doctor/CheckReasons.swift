@@ -233,4 +233,8 @@ package final class CheckReasons: Catalogue {
         "check-held-by",
         "{value} on {members}[[ and {more} more]]"
     )
+    package let logStoreFails = Sentence<String>(
+        "check-log-store-fails",
+        "its log store fails, so the output of runs may be lost: {error}"
+    )
 }

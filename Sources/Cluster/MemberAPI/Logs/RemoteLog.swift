@@ -169,7 +169,10 @@ struct RemoteLog: LogReader {
         let answer = try await ask(run, query, patience)
         guard answer.status != 404 else { throw .noSuchLog(run) }
         guard answer.status == 200 else {
-            throw .unavailable("\(address) answered HTTP \(answer.status)")
+            let cause = JSON.parseIfValid(answer.body)?["detail"]?.string.map {
+                ": \($0.cut(to: 500))"
+            }
+            throw .unavailable("\(address) answered HTTP \(answer.status)\(cause ?? "")")
         }
         return answer
     }
