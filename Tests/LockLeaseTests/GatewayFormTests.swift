@@ -218,6 +218,15 @@ import Vocabulary
         )
     }
 
+    @Test func `keeps the arrow between two addresses`() {
+        let error = GatewayError(
+            status: 503,
+            body: Array(#"{"error":"a-\u003eb"}"#.utf8),
+            from: "h"
+        )
+        #expect(error == .lost("h: a->b"))
+    }
+
     @Test(arguments: [
         ("no healthy\r\nupstream\n", ": no healthy upstream"), ("<html>Bad</html>", ""),
     ])

@@ -17,6 +17,8 @@ final class EtcdGateway: Sendable {
         var endpoints: EndpointChoice
         var witness = ClockWitness()
         var token: String?
+        /// The last sign-in that was refused; etcd spends a slow hash on each repetition.
+        var refusal: (request: [UInt8], error: GatewayError, until: ContinuousClock.Instant)?
         /// The newest revision that an answer has named.
         var revision: Int64 = 0
         var random = SeededGenerator(seed: SecureRandom.seed())
@@ -250,6 +252,11 @@ final class EtcdGateway: Sendable {
         writer.write(",\"password\":")
         writer.write(text: password ?? "")
         writer.write("}")
+        if let refusal = state.withLock({ $0.refusal }), refusal.request == writer.bytes,
+            .now < refusal.until
+        {
+            throw refusal.error
+        }
         let answer: HTTPAnswer
         do throws(GatewayError) {
             answer = try await post(endpoint, "/v3/auth/authenticate", writer.bytes, nil)
@@ -258,6 +265,9 @@ final class EtcdGateway: Sendable {
         }
         guard answer.status == 200 else {
             let error = GatewayError(status: answer.status, body: answer.body, from: endpoint)
+            if case .refused = error {
+                state.withLock { $0.refusal = (writer.bytes, error, .now + .seconds(3)) }
+            }
             throw error.ofRead
         }
         var scanner = GatewayScanner(answer.body)

@@ -43,15 +43,17 @@ extension GatewayError {
         case .cannotResolve, .cannotConnect, .noRoute, .offeredTLSFailed, .connectTimedOut,
             .forbiddenAddress:
             self = .notDone(why)
-        case .malformedURL, .unsupportedScheme, .unsendable, .notTrusted, .unusableCertificate:
-            self = .refused(why)
+        case .malformedURL, .unsupportedScheme, .unsendable: self = .refused(why)
+        case .notTrusted: self = .refused("\(why). Name etcd's certificate authority by ?ca=FILE")
+        case .unusableCertificate:
+            self = .refused("\(why). Check that the files in the URL exist and belong together")
         case .tooLarge: self = .answerTooLarge(why)
         // With TLS 1.3, etcd refuses a certificate after the handshake, and its alert may be lost.
         case .broken where isEncrypted:
             self = .lost(
                 """
                 \(why). If this persists and etcd has --client-cert-auth, give a certificate that \
-                it trusts by ?cert=FILE&key=FILE
+                it trusts and that has not expired, by ?cert=FILE&key=FILE
                 """
             )
         case .timedOut, .tooManyRedirects, .broken, .cancelled: self = .lost(why)

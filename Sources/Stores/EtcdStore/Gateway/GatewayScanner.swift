@@ -104,7 +104,10 @@ struct GatewayScanner {
 
     /// Text for people; of an escape only what follows the backslash is kept.
     mutating func text() throws(GatewayFault) -> String {
-        String(decoding: try rawText().filter { $0 != UInt8(ascii: "\\") }, as: UTF8.self)
+        // Go writes the arrow between two addresses with this escape.
+        String(decoding: try rawText(), as: UTF8.self).replacing("\\u003e", with: ">").filter {
+            $0 != "\\"
+        }
     }
 
     /// What is between the quotes, escapes as they are.
