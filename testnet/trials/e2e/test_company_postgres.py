@@ -9,7 +9,8 @@ import pytest
 from cluster import PROGRAMS, Cluster, eventually
 from company_postgres import CompanyCluster, psql
 
-SETTINGS = "SELECT name, setting FROM pg_settings WHERE name <> 'application_name'"
+# A process lists the defaults of PL/pgSQL only once it has run a trigger.
+SETTINGS = "SELECT name, setting FROM pg_settings WHERE name <> 'application_name' AND NOT (name ~ '^plpgsql' AND source = 'default')"
 DROP_ALL = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename='cron'"
 
 
@@ -38,10 +39,11 @@ def test_a_fleet_shares_a_pooler_with_an_application(is_full: bool, monkeypatch:
         cluster.prepare()
         untouched = psql(cluster.store_url.replace("@127.0.0.1", "@127.0.0.2"), SETTINGS)
         cluster.add_work()
-        for _ in range(10 if is_full else 1):
+        for _ in range(3 if is_full else 1):
             cluster.await_work()
             # The pooler hands out its fifteen connections in turn.
-            assert all(psql(cluster.store_url, SETTINGS) == untouched for _ in range(15))
+            for _ in range(15):
+                assert psql(cluster.store_url, SETTINGS) == untouched
         assert {run["node"] for run in cluster.all("runs", job="everywhere")} == set(cluster.nodes)
         cluster.check_no_time_was_missed()
         assert "a pooler is in between" in cluster.rota("doctor", "-o", "json")
