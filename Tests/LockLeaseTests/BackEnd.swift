@@ -24,14 +24,6 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
 
     var testDescription: String { rawValue }
 
-    /// Whether it can tell that the process behind a session is gone: only on one host.
-    var knowsTheGone: Bool {
-        switch self {
-        case .model, .sqlite: true
-        case .postgres, .etcd: false
-        }
-    }
-
     /// An empty store as two processes see it; no call times out because the machine is slow.
     func open(_ clock: ManualClock, requestMemory: Duration = .seconds(900)) throws -> StorePair {
         switch self {

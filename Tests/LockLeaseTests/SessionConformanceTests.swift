@@ -20,7 +20,8 @@ import Vocabulary
         #expect(try await bench.session() > first)
     }
 
-    @Test(arguments: BackEnd.allCases.filter(\.knowsTheGone))
+    /// Only a store on the same host can tell that.
+    @Test(arguments: [BackEnd.model, .sqlite])
     func `are replaced at once when their process is gone`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let dead = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
