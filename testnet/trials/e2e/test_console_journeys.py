@@ -455,18 +455,21 @@ def test_see_who_has_a_trouble_and_that_other_tenants_have_some(tab: Tab, cluste
 
 
 def test_eight_tabs_share_one_feed(tab: Tab, cluster: Cluster) -> None:
-    feeds = []
-    tab.context.on("request", lambda request: "/v1/events" in request.url and request.frame.page != tab.page and feeds.append(request))
+    readers = set()
+    # A page would ask by itself after 30 s. Without that timer, only the feed can bring it news.
+    tab.context.add_init_script("{ const real = setTimeout; window.setTimeout = (work, ms) => ms >= 30_000 ? 0 : real(work, ms); }")
     others = [tab.context.new_page() for _ in range(7)]
     for page in others:
+        page.on("request", lambda request: "/v1/events" in request.url and readers.add(request.frame))
         page.goto(f"{tab.url}/#/jobs?filter=news")
         expect(page.locator("main")).to_contain_text("No job matches")
     for number in 0, 1:
         cluster.add({f"news{number}": {"shell": "true"}})
         for page in others:
-            # After 30 s the page would ask by itself.
-            expect(page.locator("main")).to_contain_text(f"news{number}", timeout=20_000)
-        assert len(feeds) == number, "another tab takes over only when the first has gone"
+            expect(page.locator("main")).to_contain_text(f"news{number}")
+        # Playwright delivers events only during a call.
+        eventually(lambda: others[0].title() and len(readers) >= number)
+        assert len(readers) == number, "another tab takes over only when the first has gone"
         tab.page.close()
 
 

@@ -1,5 +1,6 @@
 """One tenant takes all that it can get, on etcd, and another goes on working."""
 
+import itertools
 import json
 import os
 import socket
@@ -124,14 +125,23 @@ def test_workers(cluster: Cluster) -> None:
     assert count >= 1000, f"an app is refused after {count} workers"
     environment = os.environ | {"ROTA_URL": node, "ROTA_TOKEN": greedy, "PYTHONPATH": str(ROOT / "clients/python")}
     said = cluster.folder / "worker.err"
-    with open(said, "w") as stderr:
-        worker = subprocess.Popen([sys.executable, "-B", ROOT / "examples/billing.py"], env=environment, stderr=stderr)
-    try:
-        eventually(lambda: [report(number) for number in range(count, count + 5)] and "places for workers" in said.read_text())
-        assert worker.poll() is None, "its next worker says why, and keeps trying"
-    finally:
-        worker.kill()
-        worker.wait()
+    numbers = itertools.count(count)
+
+    def is_worker_refused() -> bool:
+        """A worker can get the place of one that was just forgotten; the next call then tries another."""
+        with open(said, "w") as stderr:
+            worker = subprocess.Popen([sys.executable, "-B", ROOT / "examples/billing.py"], env=environment, stderr=stderr)
+        try:
+            for number in itertools.islice(numbers, 2000):
+                report(number)
+                if "places for workers" in said.read_text():
+                    return worker.poll() is None
+            return False
+        finally:
+            worker.kill()
+            worker.wait()
+
+    eventually(is_worker_refused, 300, "its next worker says why, and keeps trying")
     cluster.add({"pay": {"worker": {"app": "payroll", "handler": "pay"}}}, "bank")
     cluster.ask("POST", "jobs/pay/runs", {}, tenant="bank")
     poll = {"app": "payroll", "worker": "h/1/y", "handlers": ["pay"], "wait_ms": 2000}
