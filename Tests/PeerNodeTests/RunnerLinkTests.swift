@@ -355,7 +355,6 @@ final class RunnerFixture: Sendable {
         let door = RunnerServer(
             loop: world.loop,
             settings: settings,
-            sink: world.sink,
             log: DaemonLog(name: "test", lowest: .error)
         )
         relay.door = door

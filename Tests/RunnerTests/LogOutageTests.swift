@@ -37,6 +37,7 @@ struct LogOutageTests {
         try Data().write(to: URL(filePath: file))
         #expect(try await world.report(of: order).state == .succeeded)
         try await requireEventually { sink.tries >= 3 }
+        #expect(await world.keeper.logStoreHealth.calls.failureCounts[.storeCall("append")] != nil)
         sink.mood = .well
         let expected = ["out before"] + (1...4_000).map { "out \($0)" }
         #expect(try await world.log(of: order) == expected)

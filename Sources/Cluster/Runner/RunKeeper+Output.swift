@@ -89,7 +89,10 @@ extension RunKeeper {
         var next: RunLog.Work? = first
         while let work = next {
             do throws(LogError) {
-                let end = try await carryOut(work, of: run)
+                let end = try await callLogStore(.storeCall(work.name)) {
+                    () async throws(LogError) in
+                    try await carryOut(work, of: run)
+                }
                 logs[run]?.succeeded(work, end: end)
                 if case .append = work { isSinkDoubted = false }
                 endRemnants()

@@ -24,7 +24,7 @@ extension RunKeeper {
         while !shortLogs.isEmpty {
             let batch = Array(shortLogs.prefix(Self.commitLimit))
             shortLogs.removeFirst(batch.count)
-            let isStored = await ifSuccessful { try await sink.add(batch) } != nil
+            let isStored = await ifSuccessful { try await storeWhole(batch) } != nil
             isSinkDoubted = !isStored
             for log in batch {
                 logs[log.run]?.isWriting = false
@@ -36,6 +36,12 @@ extension RunKeeper {
             if shortLogs.count < Self.commitLimit { await loop.sleep(for: Self.commitPause) }
         }
         isWritingShortLogs = false
+    }
+
+    private func storeWhole(_ batch: [WholeLog]) async throws(LogError) {
+        try await callLogStore(.storeCall("add")) { () async throws(LogError) in
+            try await sink.add(batch)
+        }
     }
 
     /// Makes a report once its log is there: whoever hears of the end may read that at once.

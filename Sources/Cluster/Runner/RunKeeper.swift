@@ -67,6 +67,7 @@ package actor RunKeeper {
     var shortLogs: [WholeLog] = []
     /// Whether the sink has failed or been slow, and taken no lines since.
     var isSinkDoubted = false
+    var logStoreHealth: LogStoreHealth
     var lastBegin: MonotonicInstant?
     var isWritingShortLogs = false
     /// Noted on the disk, and not made before their logs are stored.
@@ -136,6 +137,7 @@ package actor RunKeeper {
         self.reapsStrays = reapsStrays
         self.takeSnapshot = takeSnapshot
         self.takeOrphanSnapshot = takeOrphanSnapshot
+        logStoreHealth = LogStoreHealth(dataFolder: dataFolder, log: log)
         journal = try RunJournal(dataFolder: dataFolder)
         folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, on: loop, log: log)
         containers = ContainerEngine(

@@ -22,6 +22,16 @@ struct RunLog {
         case append(LogBatch, at: Int64)
         case note(RunFacts)
         case close
+
+        var name: String {
+            switch self {
+            case .open: "open"
+            case .find: "find"
+            case .append: "append"
+            case .note: "note"
+            case .close: "close"
+            }
+        }
     }
 
     /// How often a run's facts are noted at most.

@@ -36,7 +36,6 @@ package enum RunnerProcess {
         let door = RunnerServer(
             loop: loop,
             settings: settings,
-            sink: sink,
             cgroups: host.cgroups,
             log: log
         )

@@ -10,7 +10,6 @@ internal import Workers
 package actor RunnerServer {
     private let loop: EventLoop
     private let settings: RunnerSettings
-    private let sink: any LogSink
     private let cgroups: CgroupRoot?
     private let log: DaemonLog
     private var keeper: RunKeeper?
@@ -32,7 +31,6 @@ package actor RunnerServer {
     private var takesStarts = true
     /// Of the jobs that have run since the logs were last pruned.
     private var newTenants: [UID: String] = [:]
-    private var hasPruningFailed = false
     private var waiter: CheckedContinuation<Void, Never>?
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -42,7 +40,6 @@ package actor RunnerServer {
     package init(
         loop: EventLoop,
         settings: RunnerSettings,
-        sink: any LogSink,
         cgroups: CgroupRoot? = nil,
         log: DaemonLog
     ) {
@@ -50,7 +47,6 @@ package actor RunnerServer {
         self.loop = loop
         decoder = SideThread(name: "rota-orders", beside: loop)
         self.settings = settings
-        self.sink = sink
         self.log = log
     }
 
@@ -274,15 +270,12 @@ package actor RunnerServer {
         if let trust, hasEnds { prolongHold(until: trust.until.advanced(by: trust.grace)) }
     }
 
-    /// It is also the regular check of the log store, whose second failure in a row is reported.
     private func prune(_ wanted: LogRetention) async {
+        guard let keeper else { return }
         var policy = wanted
         policy.tenants = exchange(&newTenants, with: [:])
-        let failureFile = RunnerPlace.logFailureFile(in: settings.dataFolder)
         do {
-            let pruned = try await sink.prune(policy)
-            hasPruningFailed = false
-            FileStore.discard(failureFile)
+            let pruned = try await keeper.pruneLogs(policy)
             if pruned.count > 0 { log.info("logs.pruned", ["logs": "\(pruned.count)"]) }
             guard pruned.overLimit > 0 else { return }
             log.warning("logs.over-limit", ["removed": "\(pruned.overLimit)"])
@@ -291,8 +284,6 @@ package actor RunnerServer {
         } catch {
             newTenants.merge(policy.tenants) { $1 }
             log.warning("prune.failed", ["error": "\(error)"])
-            guard exchange(&hasPruningFailed, with: true) else { return }
-            bestEffort { try FileStore.replace(failureFile, with: Array("\(error)".utf8)) }
         }
     }
 

@@ -48,7 +48,7 @@ import Vocabulary
     private func save(
         _ names: [String],
         _ spec: Value = ["shell": "true"]
-    ) async throws -> ObjectRecord {
+    ) async throws -> [ObjectRecord] {
         let job = Job(spec: try JobDocument.decodeSpec(spec, zones: node.zones), pause: nil)
         let change = ObjectEdit.Change.put(body: JobDocument.encodeBody(job), gate: JobGate(job))
         let edits = names.map {
@@ -65,19 +65,29 @@ import Vocabulary
             author: "ann"
         )
         _ = await node.tailer.catchUp()
-        return batch.records[0]
+        return batch.records
+    }
+
+    private static let other = NodeIdentity(
+        name: NodeName("n2"),
+        bootID: "b",
+        processID: 1,
+        address: ""
+    )
+
+    private func start(_ job: ObjectRecord, as run: String) async throws -> ClaimItem {
+        let start = try await node.store.trigger(job.key, id: RequestID(run), author: "ann")
+        return ClaimItem(
+            job: job.uid,
+            revision: job.revision,
+            subject: .trigger(start.id, run: RunID(run))
+        )
     }
 
     private func giveBackRun(of job: ObjectRecord) async throws {
         let store = node.store
-        let identity = NodeIdentity(name: NodeName("n2"), bootID: "b", processID: 1, address: "")
-        let session = try await store.openSession(identity, term: .seconds(600))
-        let start = try await store.trigger(job.key, id: RequestID("start"), author: "ann")
-        let item = ClaimItem(
-            job: job.uid,
-            revision: job.revision,
-            subject: .trigger(start.id, run: RunID("run"))
-        )
+        let session = try await store.openSession(Self.other, term: .seconds(600))
+        let item = try await start(job, as: "run")
         let outcomes = try await store.claim(session, id: RequestID("claim"), items: [item])
         let grants: [Grant] = if case .won(let won)? = outcomes.first { won } else { [] }
         let grant = try #require(grants.first)
@@ -106,13 +116,24 @@ import Vocabulary
         async throws
     {
         try await save((0..<2 * Patrol.page).map { "job-\($0)" } + ["z-quiet"])
-        let returned = try await save(["z-returned"])
+        let returned = try await save(["z-returned"])[0]
         let position = try await node.store.eventHead()
         _ = try await patrol(after: position)
         try await save(["z-saved"])
         try await giveBackRun(of: returned)
         let names = try await patrol(after: position).sight?.jobs.map(\.key.name)
         #expect(names?.filter { $0.hasPrefix("z-") }.sorted() == ["z-returned", "z-saved"])
+    }
+
+    @Test func `reads more open runs at a time the longer a round lasts`() async throws {
+        let jobs = try await save((0...3 * Patrol.page).map { "job-\($0)" })
+        let session = try await node.store.openSession(Self.other, term: .seconds(600))
+        var items: [ClaimItem] = []
+        for job in jobs { items.append(try await start(job, as: job.key.name)) }
+        _ = try await node.store.claim(session, id: RequestID("claim"), items: items)
+        var counts: [Int?] = []
+        for _ in 1...4 { counts.append(try await patrol(after: nil).sight?.runs.count) }
+        #expect(counts == [Patrol.page, Patrol.page, Patrol.page + 1, Patrol.page])
     }
 
     @Test func `plans one look at a job for when its ping can be missing`() async throws {

@@ -29,8 +29,8 @@ def test_a_log_store_that_refuses_the_runner_is_listed() -> None:
         cluster.add_flags("n1", "--log-store-file", file)
         for member in "store", "m1", "n1":
             cluster.testnet("start", member)
-        eventually(lambda: any(cluster.folder.glob("n1/*/log-failure")), 300)
-        eventually(lambda: "its log store fails" in str(cluster.ask("GET", "cluster")["attention"]))
+        cluster.add({"tick": {"schedule": "*/10 * * * * *", "shell": "echo tick"}})
+        eventually(lambda: "its log store fails" in str(cluster.ask("GET", "cluster")["attention"]), 300)
 
 
 def test_a_fleet_shares_a_pooler_with_an_application(is_full: bool, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,0 +1,88 @@
+// Tells the node when the runner's calls to the log store keep failing.
+
+internal import LogSink
+internal import Platform
+internal import Vocabulary
+
+/// Keeps ``RunnerPlace/logFailureFile(in:)`` in place while a kind of call fails or hangs.
+///
+/// A failure is reported well before ``RunLog/patience`` runs out and a log is given up.
+struct LogStoreHealth {
+    private(set) var calls = ActivityHealth(patience: Timings().failingActivity)
+    private let file: String
+    private let log: DaemonLog
+    private var reported: String?
+    private var nextCheck: MonotonicInstant?
+
+    init(dataFolder: String, log: DaemonLog) {
+        file = RunnerPlace.logFailureFile(in: dataFolder)
+        self.log = log
+        FileStore.discard(file)
+    }
+
+    /// Returns the ticket with which the call is ended; `isSlow`: it may take many minutes.
+    mutating func begin(_ call: Activity, isSlow: Bool = false, at now: MonotonicInstant) -> Int {
+        updateFile(at: now)
+        return calls.begin(call, isSlow: isSlow, at: now)
+    }
+
+    /// Records the outcome of a call; an error about one log is no failure of the store.
+    mutating func end(_ ticket: Int, error: LogError?, at now: MonotonicInstant) {
+        let failure: LogError? =
+            switch error {
+            case .unavailable?, .misconfigured?, .full?: error
+            case .closed?, .noSuchLog?, .gap?, nil: nil
+            }
+        calls.end(ticket, error: failure.map { "\($0)" }, at: now)
+        if (failure == nil) != (reported == nil) { nextCheck = nil }
+        updateFile(at: now)
+    }
+
+    private mutating func updateFile(at now: MonotonicInstant) {
+        guard nextCheck ?? now <= now else { return }
+        nextCheck = now.advanced(by: .seconds(1))
+        let failure: String? =
+            switch calls.faults(at: now).min(by: { $0.key < $1.key })?.value {
+            case .failing(let error)?: error
+            case .hanging?: "it does not answer"
+            case nil: nil
+            }
+        guard failure != reported else { return }
+        do {
+            if let failure {
+                try FileStore.replace(file, with: Array(failure.utf8))
+            } else {
+                FileStore.discard(file)
+            }
+            reported = failure
+        } catch {
+            log.warning("log.failure-not-reported", ["error": "\(error)"])
+        }
+    }
+}
+
+extension RunKeeper {
+    /// Makes a call to the log store, and records its outcome in ``logStoreHealth``.
+    func callLogStore<Result>(
+        _ call: Activity,
+        isSlow: Bool = false,
+        _ body: () async throws(LogError) -> Result
+    ) async throws(LogError) -> Result {
+        let ticket = logStoreHealth.begin(call, isSlow: isSlow, at: SystemClock.monotonic)
+        var failure: LogError?
+        defer { logStoreHealth.end(ticket, error: failure, at: SystemClock.monotonic) }
+        do {
+            return try await body()
+        } catch {
+            failure = error
+            throw error
+        }
+    }
+
+    /// Removes old logs, which also checks the log store while no task prints.
+    func pruneLogs(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
+        try await callLogStore(.loop("prune"), isSlow: true) { () async throws(LogError) in
+            try await sink.prune(policy)
+        }
+    }
+}

@@ -1,0 +1,46 @@
+// When a runner reports its log store to the node.
+
+import LogSink
+import Platform
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+@testable import RunnerFixtures
+
+@Suite(.tags(.integration)) struct `A log store` {
+    @Test(
+        arguments: [
+            (LogError.unavailable("down"), true), (.full("no room"), true),
+            (.misconfigured("wrong password"), true), (.closed(RunID("run")), false), (nil, true),
+        ] as [(LogError?, Bool)]
+    )
+    func `that fails or hangs is reported before a log is given up`(
+        error: LogError?,
+        isFault: Bool
+    ) throws {
+        let world = try RunFixture(sink: FlakySink())
+        try FileStore.makeFolder(RunnerPlace.folder(in: world.folder))
+        let log = DaemonLog(name: "test", lowest: .error)
+        var health = LogStoreHealth(dataFolder: world.folder, log: log)
+        var isReported: Bool { FileStore.exists(RunnerPlace.logFailureFile(in: world.folder)) }
+        let start = SystemClock.monotonic
+        var now = start
+        var append = health.begin(.storeCall("append"), at: now)
+        while start.duration(to: now) < RunLog.patience - .seconds(15) {
+            now = now.advanced(by: RunLog.longestPause)
+            if let error {
+                health.end(append, error: error, at: now)
+                append = health.begin(.storeCall("append"), at: now)
+            }
+            // Calls of another kind succeed meanwhile.
+            let open = health.begin(.storeCall("open"), at: now)
+            health.end(open, error: nil, at: now)
+            if start.duration(to: now) < .seconds(20) { #expect(!isReported) }
+        }
+        #expect(isReported == isFault)
+        health.end(append, error: nil, at: now)
+        #expect(!isReported)
+    }
+}
