@@ -70,8 +70,6 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
     func `fires at the union of its clauses, or is refused`(seed: UInt64) throws {
         var chance = SeededGenerator(seed: seed)
         var read = 0
-        // Like "daily at 9am and 5pm mon-fri".
-        let spellsOneClause = /daily (at|11pm)[^;]*(,| and) 11pm (weekdays|fri)/
         for _ in 0..<500 {
             var clauses: [String] = []
             var expected: Set<Int> = []
@@ -89,7 +87,6 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
             let sentence = clauses.joined(
                 separator: [" and ", ", ", "; "].shuffled(using: &chance)[0]
             )
-            if sentence.contains(spellsOneClause) { continue }
             guard let cron = ifValid({ try ScheduleSentence.cron(of: sentence) }) else { continue }
             read += 1
             let minutes = try fires(of: cron, count: 300).map {

@@ -13,4 +13,13 @@ import Vocabulary
         #expect(await fake.rota(line: line) == .done)
         #expect(fake.transcript.contains("30 9 * * MON-FRI") || fake.output.contains("T09:30:00Z"))
     }
+
+    @Test(arguments: ["job add a --shell true --schedule ", "job set etl schedule="])
+    func `that release 0.3.0 read in one of two ways is taken with a warning`(line: String) async {
+        let job = Canned.json(Canned.job("etl"))
+        let fake = FakeWorld(answer: { _ in job })
+        #expect(await fake.rota(line: line + "'daily at 9am and 5pm mon-fri'") == .done)
+        #expect(fake.transcript.contains(#""0 9,17 * * MON-FRI""#))
+        #expect(fake.errors.contains("has two readings"))
+    }
 }

@@ -112,8 +112,18 @@ enum ScheduleQuestions {
     ]
 
     /// `text` without sentences, which masters before 0.4.0 do not read.
-    static func cron(of text: String) throws(Failure) -> String {
+    static func cron(of text: String, warn: (String) -> Void) throws(Failure) -> String {
         do { return try ScheduleSentence.cron(of: text) } catch {
+            // Scripts written for 0.3.0 have to keep working.
+            if let cron = ifValid({ try ScheduleSentence.cron(of: text, narrowsEveryDay: true) }) {
+                warn(
+                    """
+                    \(text.quoted) has two readings. Its days are applied to all of its times: \
+                    \(cron). To be clear, name the days first, as in "mon-fri at 9 and 17".
+                    """
+                )
+                return cron
+            }
             let namesFields = error.reason.code == Reasons.sentences.wordsNotUnderstood("").code
             let options =
                 ". As options, these are --\(zoneOption.name) and --\(firstDayOption.name)"
@@ -136,7 +146,7 @@ enum ScheduleQuestions {
         bounds.first = try bound(firstDayOption, session)
         bounds.last = try bound(lastDayOption, session)
         bounds.anchor = bounds.first == nil ? nil : .firstDay
-        let cron = try cron(of: text)
+        let cron = try cron(of: text, warn: session.warn)
         do throws(ScheduleError) {
             // With a fixed seed H can be tried out; a real job's depends on the job.
             return try Schedule(

@@ -87,7 +87,7 @@ enum SpecDocument {
     private static func schedule(_ session: Session) throws(Failure) -> String? {
         let given = session.invocation
         if let text = given.text(scheduleOption) {
-            return try ScheduleQuestions.cron(of: text)
+            return try ScheduleQuestions.cron(of: text, warn: session.warn)
         }
         if let length = given.text(interval) {
             let sentence = "every \(length)"

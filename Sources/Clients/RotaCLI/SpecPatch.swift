@@ -38,9 +38,9 @@ struct SpecPatch {
     }
 
     /// Dotted keys go into mappings; an empty value removes the member.
-    func make(_ edits: [String]) throws(Failure) -> Value {
+    func make(_ edits: [String], warn: (String) -> Void = { _ in }) throws(Failure) -> Value {
         var all: [Assignment] = []
-        for edit in edits { all += try assignment(of: edit).leaves }
+        for edit in edits { all += try assignment(of: edit, warn: warn).leaves }
         let outer = Set(all.flatMap { one in one.path.indices.map { one.path[..<$0] } })
         var patch = Value.object([:])
         for one in all {
@@ -52,7 +52,10 @@ struct SpecPatch {
         return patch
     }
 
-    private func assignment(of edit: String) throws(Failure) -> Assignment {
+    private func assignment(
+        of edit: String,
+        warn: (String) -> Void = { _ in }
+    ) throws(Failure) -> Assignment {
         guard let equals = edit.firstIndex(of: "="), equals != edit.startIndex else {
             throw .usage(
                 "\(edit.quoted) sets nothing. Write KEY=VALUE",
@@ -64,7 +67,9 @@ struct SpecPatch {
             throw .usage("\"\(edit[..<equals])\" is no key. Write one like retries.limit")
         }
         var text = String(edit[edit.index(after: equals)...])
-        if path == [JobSpec.scheduleField] { text = try ScheduleQuestions.cron(of: text) }
+        if path == [JobSpec.scheduleField] {
+            text = try ScheduleQuestions.cron(of: text, warn: warn)
+        }
         try Self.refuseFileReference(text, at: path)
         let value = Self.formerValue(of: text, at: path) ?? shape.value(typedAs: text)
         return Assignment(edit: edit, path: path, value: text.isEmpty ? .null : value)

@@ -37,7 +37,10 @@ extension ObjectNoun {
             }
             var beside = BroughtFiles(beside: path, in: session.world)
             let written = try beside.filling(manifest[.spec] ?? .null)
-            let patch = try SpecPatch(of: self).make(session.invocation.words(edits))
+            let patch = try SpecPatch(of: self).make(
+                session.invocation.words(edits),
+                warn: session.warn
+            )
             spec = patch == [:] ? written : written.patched(by: patch)
         } else {
             spec = try typed()
@@ -99,7 +102,7 @@ extension ObjectNoun {
             throw .usage("KEY=VALUE is missing: \(self.edits.summary)", next: exampleOf(.set))
         }
         let patching = SpecPatch(of: self)
-        let patch = try patching.make(edits)
+        let patch = try patching.make(edits, warn: session.warn)
         var names = Array(words[..<firstEdit])
         // The table knows only the first for a name.
         for index in names.indices.dropFirst() {
@@ -160,7 +163,7 @@ extension ObjectNoun {
                 next: exampleOf(.add)
             )
         }
-        return Value.null.patched(by: try SpecPatch(of: self).make(edits))
+        return Value.null.patched(by: try SpecPatch(of: self).make(edits, warn: session.warn))
     }
 
     private func manifest(at path: String, _ session: Session) throws(Failure) -> Value {

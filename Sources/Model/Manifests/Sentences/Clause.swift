@@ -14,6 +14,8 @@ struct Clause {
     private var times: [ClockTime]?
     private var window: (from: ClockTime, to: ClockTime)?
     private var minutesPast: [Int]?
+    /// Whether days after a list of times limit an "every day" before it, which is a guess.
+    private(set) var narrowsEveryDay = false
 
     init(_ phrases: ArraySlice<Phrase>) throws(Fault) {
         func set<Part>(_ slot: inout Part?, _ part: Part) throws(Fault) {
@@ -36,11 +38,11 @@ struct Clause {
             case .times(let named):
                 // "Daily at 9 and 10 on Monday" may be one clause or two.
                 let sides = [phrases[..<index], phrases[index...]]
-                if named.count > 1, sides.allSatisfy({ $0.contains(where: \.saysDay) }),
-                    !Self.isEveryDayOfRange(phrases)
-                        || named.dropFirst().contains(where: \.hasOwnAt)
-                {
-                    throw .unclearClauses
+                if named.count > 1, sides.allSatisfy({ $0.contains(where: \.saysDay) }) {
+                    narrowsEveryDay =
+                        Self.isEveryDayOfRange(phrases)
+                        && !named.dropFirst().contains(where: \.hasOwnAt)
+                    guard narrowsEveryDay else { throw .unclearClauses }
                 }
                 try set(&times, named)
             case .and, .comma: break

@@ -24,11 +24,17 @@ package enum ScheduleSentence {
 
     /// `text` as ``Schedule`` reads it: each sentence in it is replaced, and cron text stays as it
     /// is.
-    package static func cron(of text: String) throws(Fault) -> String {
+    ///
+    /// With `narrowsEveryDay`, the days in "daily at 9am and 5pm mon-fri" apply to both times, as
+    /// they did in release 0.3.0. Otherwise that sentence is refused, since it may be two clauses.
+    package static func cron(of text: String, narrowsEveryDay: Bool = false) throws(Fault) -> String
+    {
         let entries = Schedule.alternatives(in: text)
         guard entries.contains(where: isSentence) else { return text }
         var lines: [String] = []
-        for entry in entries { lines += isSentence(entry) ? try self.lines(of: entry) : [entry] }
+        for entry in entries {
+            lines += isSentence(entry) ? try self.lines(of: entry, narrowsEveryDay) : [entry]
+        }
         let cron = lines.joined(separator: Schedule.separator)
         guard ScheduleList.counts.contains(lines.count), cron.utf8.count <= Limits.scheduleBytes
         else { throw .tooLong }
@@ -44,18 +50,22 @@ package enum ScheduleSentence {
         return start.contains { $0 == ":" || $0.isLetter && $0 != "H" }
     }
 
-    private static func lines(of sentence: String) throws(Fault) -> [String] {
+    private static func lines(
+        of sentence: String,
+        _ narrowsEveryDay: Bool
+    ) throws(Fault) -> [String] {
         guard sentence.utf8.count <= byteLimit else { throw .tooLong }
         guard !["holiday", "假日"].contains(where: { sentence.lowercased().contains($0) }) else {
             throw Fault(reason: Reasons.sentences.holidaysNeedCalendar())
         }
         // Like "every 2d" and unlike "every day", this is elapsed time.
-        if sentence.lowercased().trimmed.wholeMatch(of: /every\s+(1\s*day|1?\s*d(ays)?)/) != nil {
+        if sentence.lowercased().trimmed.wholeMatch(of: /every\s+1?\s*d(ays)?/) != nil {
             return ["@every 1d"]
         }
         var reader = PhraseReader(sentence)
         var lines: [String] = []
         for clause in try clauses(of: try reader.phrases()) {
+            guard narrowsEveryDay || !clause.narrowsEveryDay else { throw .unclearClauses }
             lines += try clause.cronLines().filter { !lines.contains($0) }
         }
         return lines
