@@ -67,6 +67,20 @@ final class RunnerLagTests: Sendable {
         await runner.end()
     }
 
+    @Test(arguments: [SpokenVersions(1...3), runnerWords])
+    func `a run says so if its runner is too old to obey a first line`(
+        words: SpokenVersions
+    ) async throws {
+        let runner = try await RunnerFixture(folder: folder, words: words)
+        let link = await link { _ in }
+        await link.start(.shell("#!/bin/bash\ntrue"))
+        try await requireEventually { reports.withLock(\.count) == 1 }
+        let result = reports.withLock { $0[0].results["rota_interpreter"] }
+        #expect((result == nil) == (words == runnerWords))
+        await link.close()
+        await runner.end()
+    }
+
     @Test func `an idle runner of an older release is replaced, and orders wait for the next`()
         async throws
     {

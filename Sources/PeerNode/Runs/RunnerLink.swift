@@ -128,9 +128,6 @@ package actor RunnerLink {
             log.warning("runner.too-old-for-outage-grace", ["job": order.name.name])
             order.spec.flow.outageGrace = .zero
         }
-        if version < 4, case .shell(let task) = order.spec.task, task.asStarted != task {
-            log.warning("runner.too-old-for-first-line", ["job": order.name.name])
-        }
         let isTooNew =
             !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || version < 3 && order.spec.needsVersion3
@@ -515,8 +512,9 @@ package actor RunnerLink {
             )
         case .rule(let path): if path != demands.ruleFile { lag = lag ?? .otherRule(path: path) }
         case .known(let order): known[order.grant.run] = order
-        case .report(let report):
+        case .report(var report):
             if !isReady { tellKnown(report.run) }
+            if version < 4 { report.recordIgnoredInterpreter(of: ordered[report.run]?.spec.task) }
             if let job = (ordered[report.run] ?? known[report.run])?.spec, !job.mailTo.isEmpty {
                 tell(.output(report, of: job))
             }

@@ -5,12 +5,12 @@ internal import LogSink
 internal import Manifests
 internal import Platform
 internal import Synchronization
-internal import Vocabulary
+package import Vocabulary
 
 /// A command under way in a session of its own, and in a cgroup of its own where there are any.
 final class ShellRun: RunningTask {
     /// The result that names the program which has run in place of that of the `#!` line.
-    private static let interpreterResult = "rota_interpreter"
+    fileprivate static let interpreterResult = "rota_interpreter"
 
     private let child: ChildProcess
     private let cgroup: CgroupFolder?
@@ -154,5 +154,14 @@ final class ShellRun: RunningTask {
         child.release()
         cgroup?.remove()
         if let folder { folders.remove(folder) }
+    }
+}
+
+extension RunReport {
+    /// Adds the result that a runner before 0.4.0 omits when it ignores a `#!` line in `task`.
+    package mutating func recordIgnoredInterpreter(of task: TaskSpec?) {
+        guard exit != nil, case .shell(let task)? = task, task.asStarted != task else { return }
+        results[ShellRun.interpreterResult] =
+            "\(task.executable), since this host's runner is of an older release"
     }
 }
