@@ -4,9 +4,9 @@ package import Vocabulary
 
 /// Writes fixed-width big-endian numbers, and texts behind their length.
 package struct PackedBytes {
-    package private(set) var bytes: [UInt8] = []
+    package private(set) var bytes: [UInt8]
 
-    package init() {}
+    package init(bytes: [UInt8] = []) { self.bytes = bytes }
 
     mutating func put(_ number: Int64) {
         put(UInt64(bitPattern: number))

@@ -16,7 +16,7 @@ from typing import Any
 from cluster import PROGRAMS, ROOT
 
 TARGETS = ["postgres", "etcd"]
-# A move prints about 200 bytes of progress, and retires the old store after about 150. No line is longer than this.
+# A move prints about 220 bytes of progress, and retires the old store after about 170. No line is longer than this.
 LINE_BYTES = 30
 
 

@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// The kinds of records that a move copies and counts, in the order in which it copies them.
 package enum MovedKind: String, CaseIterable, Sendable {
-    case objects, jobs, records, runs, starts, skips, timers
+    case objects, jobs, records, runs, starts, skips, timers, requests
 }
 
 /// One record with everything that the store knows of it.
@@ -16,6 +16,8 @@ package enum MovedItem: Sendable {
     case start(PendingTrigger)
     case skip(StoredSkip, of: UID)
     case timer(TimerRecord)
+    /// The outcome of a recent request as ``PackedBytes``, for a caller who repeats it.
+    case request(RequestID, outcome: [UInt8])
     /// A commit of the feed, which is always written by itself.
     case events(RunEventBatch)
 
@@ -25,7 +27,7 @@ package enum MovedItem: Sendable {
         case .run(let run): run.record.key.job
         case .start(let waiting): waiting.trigger.key.job
         case .skip(_, let job): job
-        case .object, .job, .record, .timer, .events: nil
+        case .object, .job, .record, .timer, .request, .events: nil
         }
     }
 
@@ -38,7 +40,7 @@ package enum MovedItem: Sendable {
     var payloadSize: Int {
         switch self {
         case .object(let object): object.body.count
-        case .record(_, let value): value.count
+        case .record(_, let value), .request(_, let value): value.count
         case .run(let run): run.record.details.count
         case .timer(let timer): timer.bytes.count
         case .job, .start, .skip, .events: 0
@@ -66,6 +68,7 @@ extension StoreModel {
             case .start(let waiting): add(waiting)
             case .skip(let skip, let job): jobs[job]?.skips[skip.range.through] = skip
             case .timer(let timer): timers[timer.id] = timer
+            case .request(let id, let outcome): requests[id] = .moved(outcome)
             case .events(let batch): events.append(batch)
             }
         }

@@ -100,6 +100,7 @@ extension PackedBytes {
         case .commit(let sequence): put(Int64(clamping: sequence))
         case .trigger(let trigger): self = PackedBytes(trigger)
         case .backfill(let verdicts): self = PackedBytes(verdicts)
+        case .moved(let bytes): self = PackedBytes(bytes: bytes)
         }
     }
 }

@@ -35,6 +35,8 @@ package struct StoreModel {
         case commit(UInt64)
         case trigger(Trigger)
         case backfill([BackfillVerdict])
+        /// The ``PackedBytes`` of another store, which do not say of which kind they are.
+        case moved([UInt8])
 
         /// Whether this is a claim of which every item won runs.
         ///

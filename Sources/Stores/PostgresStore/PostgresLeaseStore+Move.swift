@@ -68,6 +68,7 @@ extension PostgresLeaseStore: MoveTarget {
             case .starts: ["pending"]
             case .skips: ["skip"]
             case .timers: ["timer"]
+            case .requests: ["request"]
             }
         let sum = tables.map { "(SELECT count(*) FROM \($0))" }.joined(separator: " + ")
         return Int(try link.read("SELECT \(sum)").first?.integer(0) ?? 0)

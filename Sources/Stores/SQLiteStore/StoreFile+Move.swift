@@ -98,6 +98,7 @@ extension MovedKind {
         case .starts: ("pending", PendingTrigger.columns, "id")
         case .skips: ("skip", "since, through, count, reason, at, uid", "uid")
         case .timers: ("timer INDEXED BY timer_place", "job, key, body", "job")
+        case .requests: ("request", "id, outcome", "number")
         }
     }
 
@@ -109,6 +110,7 @@ extension MovedKind {
         case .records: return .record(key: row.text(0), value: row.blob(1))
         case .runs: return StoredRun(row: row).map(MovedItem.run)
         case .starts: return PendingTrigger(row: row).map(MovedItem.start)
+        case .requests: return .request(RequestID(row.text(0)), outcome: row.blob(1))
         case .skips:
             guard let range = SkipRange(row: row) else { return nil }
             let skip = StoredSkip(range: range, at: Instant(unixMilliseconds: row.integer(4)))

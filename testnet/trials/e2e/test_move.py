@@ -42,12 +42,23 @@ def test_the_old_cluster_runs_on_between_two_attempts(store: str) -> None:
             now = time.time()
             eventually(lambda: any(datetime.fromisoformat(run["instant"]).timestamp() > now for run in runs("tick")))
 
+        def send_with_keys() -> list[int]:
+            """Starts and backfills a job that no node may run, and edits another."""
+            period = {"from": "2020-06-01T00:00:00Z", "to": "2021-06-01T00:00:00Z"}
+            edit = {"items": [{"name": "edited", "spec": {"shell": "echo first"}}]}
+            answers = [
+                cluster.session.post(f"{cluster.url}/v1/{path}", json=body, headers={"Idempotency-Key": "once"})
+                for path, body in [("jobs/keyed/runs", {}), ("jobs/keyed:backfill", period), ("apply", edit)]
+            ]
+            return [answer.status_code for answer in answers]
+
         gate, copy = cluster.folder / "gate", cluster.folder / "copy.db"
         script = f"echo begun; until [ -e {gate} ]; do sleep 0.1; done; echo ended"
         cluster.add(
             {
                 "tick": {"schedule": "* * * * * *", "overlap": "allow", "misfire": "all(1000)", "shell": "true"},
                 "long": {"overlap": "queue", "outage_grace": "10m", "shell": script},
+                "keyed": {"schedule": "0 0 1 7 *", "overlap": "allow", "where": {"nodes": ["none"]}, "shell": "true"},
                 "later": {"timers": {}, "shell": "true"},
             }
         )
@@ -68,9 +79,15 @@ def test_the_old_cluster_runs_on_between_two_attempts(store: str) -> None:
         (waiting,) = cluster.ask("GET", "triggers", job="long")["items"]
         cluster.ask("DELETE", f"triggers/{waiting['id']}")
         await_tick()
+        statuses = send_with_keys()
+        cluster.add({"edited": {"shell": "echo second"}})
         members("kill")
         assert move.finish()["timers"] == 600
         members("start")
+
+        assert send_with_keys() == [*statuses[:2], 410]
+        assert len(cluster.ask("GET", "triggers", job="keyed")["items"]) == 2
+        assert "echo second" in str(cluster.ask("GET", "jobs/edited")["spec"])
 
         await_tick()
         assert cluster.ask("GET", "triggers", job="long")["items"] == []

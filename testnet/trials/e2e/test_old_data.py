@@ -267,7 +267,7 @@ def test_it_survives_a_killed_move(point: int, store: str) -> None:
         site.token = record["tokens"]["admin"]
         site.open_store()
         move = Move(site.folder, url, site.environment)
-        move.kill(after_bytes=point * 20 + dice.randrange(20), delay=dice.uniform(0, 0.005))
+        move.kill(after_bytes=point * 22 + dice.randrange(22), delay=dice.uniform(0, 0.005))
         move.finish()
         for answer in record["answers"].values():
             if "items" in answer and "rev" in answer:

@@ -40,13 +40,14 @@ extension EtcdLeaseStore {
         _ id: RequestID,
         floor: HeadValue
     ) async throws(StoreError) -> ChangeBatch {
+        let gone = StoreError.compacted(floor: Revision(epoch: floor.epoch, sequence: floor.floor))
+        // A move does not copy the log of changes.
+        if case .moved = kept { throw gone }
         guard case .commit(let sequence) = kept else {
             throw .incompatible("request \(id) was used for something else before")
         }
         let found = try await read([.one(keys.batch(sequence))]).answers[0].entries.first
-        guard let found else {
-            throw .compacted(floor: Revision(epoch: floor.epoch, sequence: floor.floor))
-        }
+        guard let found else { throw gone }
         return try reading("commit \(sequence)") { () throws(UnreadableValue) in
             try ChangeBatch(found.value)
         }

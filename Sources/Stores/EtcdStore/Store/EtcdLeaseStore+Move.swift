@@ -47,6 +47,9 @@ extension EtcdLeaseStore: MoveTarget {
             : slice.jobWrites(delta, to: model, keys).flatMap(\.operations)
         operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
         operations += delta.ledgerOperations(keys)
+        for case .request(let id, let outcome) in items {
+            operations.append(.put(requestKeys(id)[0], RememberedValue.moved(outcome).bytes))
+        }
         if let job = items.first?.timerJob {
             operations += steps(from: slice.model, to: model, of: job)
         }
@@ -67,6 +70,7 @@ extension EtcdLeaseStore: MoveTarget {
             case .starts: keys.waiting
             case .skips: keys.skips
             case .timers: keys.timers
+            case .requests: keys.requests
             }
         let count = Int(try await read([.all(under: prefix, .countOnly)]).answers[0].count)
         // A job has a gate and a cursor.

@@ -22,6 +22,10 @@ extension EtcdLeaseStore {
                 var slice = slice()
                 switch try remembered(places, first.answers[2..<4], in: &slice) {
                 case .trigger(let kept): return kept
+                case .moved(let packed):
+                    var reader = PackedReader(packed)
+                    if let kept = reader.trigger(author: author) { return kept }
+                    fallthrough
                 case .claim, .commit, .backfill:
                     throw .incompatible("request \(id) was used for something else before")
                 case nil: break

@@ -10,6 +10,8 @@ enum RememberedValue: Equatable {
     case commit(UInt64)
     case trigger(Trigger)
     case backfill([BackfillVerdict])
+    /// The ``PackedBytes`` of the store that the cluster has moved from.
+    case moved([UInt8])
 
     var bytes: [UInt8] {
         var writer = CompactWriter()
@@ -30,6 +32,9 @@ enum RememberedValue: Equatable {
         case .backfill(let verdicts):
             writer.put(UInt64(3))
             writer.put(each: verdicts) { $0.put(Int64($1.rawValue)) }
+        case .moved(let packed):
+            writer.put(UInt64(4))
+            return writer.bytes + packed
         }
         return writer.bytes
     }
@@ -63,6 +68,9 @@ extension RememberedValue {
                     return verdict
                 }
             )
+        case 4:
+            self = .moved(Array(bytes.dropFirst()))
+            return
         case _: throw UnreadableValue()
         }
     }
