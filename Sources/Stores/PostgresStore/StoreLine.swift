@@ -95,6 +95,7 @@ final class StoreLine: Sendable {
             var settings = settings
             if server != nil { settings.makesStore = false }
             let greeting = try ServerGreeting(url, settings, until: deadline)
+            if !pool.isEmpty { try greeting.demandRoomForOthers() }
             let found = try greeting.identify()
             // A snapshot of a running machine comes back with the same identity.
             if try greeting.writes() < writes || server ?? found != found {

@@ -35,6 +35,7 @@ package final class ConnectionPool: Sendable {
         var queue = PoolQueue<Waiter>()
         /// The oldest first: those are lent, so that the others become superfluous.
         var idle: [Entry] = []
+        var openCount = 0
         var generation = 0
         var isListening = false
         var isTrimScheduled = false
@@ -56,6 +57,9 @@ package final class ConnectionPool: Sendable {
         self.idleTimeout = idleTimeout
     }
 
+    /// Whether it has no connection, neither idle nor lent.
+    package var isEmpty: Bool { state.withLock { $0.openCount == 0 } }
+
     // MARK: Lending
 
     /// Blocks until a connection is free or `open` has made one; `nil`: the deadline has passed.
@@ -70,6 +74,7 @@ package final class ConnectionPool: Sendable {
             let (idle, generation) = state.withLock { (Self.takeIdle(&$0), $0.generation) }
             do throws(Failure) {
                 let entry = if let idle { idle } else { Entry(try open(), generation: generation) }
+                if idle == nil { state.withLock { $0.openCount += 1 } }
                 entry.priority = priority
                 return entry
             } catch {
@@ -178,6 +183,7 @@ package final class ConnectionPool: Sendable {
 
     private static func close(_ entry: Entry, _ state: inout State) {
         entry.connection.close()
+        state.openCount -= 1
         guard let listener = entry.listener else { return }
         state.isListening = false
         listener.notify()

@@ -79,3 +79,11 @@ def test_a_node_needs_few_connections_and_takes_a_new_password() -> None:
         eventually(lambda: cluster.connections()["node"] <= 2, what="the idle node has closed its further connections")
         psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT 6")
         assert "up to 7 connections when they are busy, and the server has 6" in cluster.rota("doctor", "-o", "json")
+
+        # This is one each for the master, the node, its runner, and whoever reads a log.
+        psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT 4")
+        for job in "tick", "first":
+            cluster.rota("job", "resume", job)
+        psql(cluster.admin, DROP_ALL)
+        eventually(lambda: cluster.session.get(f"{cluster.url}/readyz").ok)
+        cluster.await_work()
