@@ -1,13 +1,9 @@
 // How the SQL log stores share their total limit among tenants.
 
-/// The table of tenants that both stores have, and SQLite's statements on it.
+/// The table of tenants that both stores have, and SQLite's query on it.
 enum LogShares {
     /// Earlier releases pass this table over, so it needs no new version of the schema.
     static let table = "log_tenant(job text PRIMARY KEY, tenant text NOT NULL)"
-
-    static let forgetUnused = """
-        DELETE FROM log_tenant WHERE NOT EXISTS (SELECT 1 FROM log WHERE log.job = log_tenant.job)
-        """
 
     /// The closed logs that do not fit into `$1` bytes; at most `$2`, the first to go first.
     ///

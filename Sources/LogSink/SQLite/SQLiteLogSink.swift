@@ -15,6 +15,7 @@ package actor SQLiteLogSink: LogSink {
     private let loop: EventLoop
     private let path: String
     private let tables: SQLiteLogTables
+    private var inventory: SQLiteLogInventory
     private let clock: @Sendable () -> Instant
     private var open: [RunID: LogBuffer] = [:]
     private var waiters = LogWaiters()
@@ -35,9 +36,11 @@ package actor SQLiteLogSink: LogSink {
         clock: @escaping @Sendable () -> Instant = { SystemClock.wall }
     ) throws(LogError) {
         do throws(SQLiteError) {
-            tables = SQLiteLogTables(connection: try Connection(path: path))
+            let connection = try Connection(path: path)
             PrivateFile.take(path)
-            try SQLiteLogSchema.prepare(tables.connection)
+            try SQLiteLogSchema.prepare(connection)
+            inventory = try SQLiteLogInventory(connection)
+            tables = SQLiteLogTables(connection: connection)
         } catch {
             throw .unavailable("\(path): \(error)")
         }
@@ -190,17 +193,16 @@ package actor SQLiteLogSink: LogSink {
 
     package func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs {
         let expired = try await removeAll { () throws(SQLiteError) in
-            try tables.surplus(under: policy)
+            try inventory.surplus(under: policy)
         }
         try LogError.translating { () throws(SQLiteError) in
             try inTransaction { () throws(SQLiteError) in
-                try tables.connection.execute(LogShares.forgetUnused)
                 try tables.remember(policy.tenants)
             }
         }
         var pruned = PrunedLogs()
         pruned.overLimit = try await removeAll { () throws(SQLiteError) in
-            try tables.surplus(beyondTotalOf: policy)
+            try inventory.surplus(beyondTotalOf: policy)
         }
         pruned.count = expired + pruned.overLimit
         return pruned

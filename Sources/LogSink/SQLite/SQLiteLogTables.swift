@@ -200,28 +200,6 @@ struct SQLiteLogTables {
 
     // MARK: Retention
 
-    /// Closed logs that `policy` and the jobs themselves give up by age and count.
-    func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
-        try connection.query(
-            Self.surplusOfJobs,
-            [
-                .integer(max(0, policy.runsPerJob)), .integer(policy.now.unixMilliseconds),
-                .integer(policy.ageInMilliseconds), .integer(ExpiredLog.batch),
-            ]
-        ) { ExpiredLog(number: $0.integer(0), run: RunID($0.text(1))) }
-    }
-
-    /// Closed logs that do not fit into the total of `policy`.
-    func surplus(beyondTotalOf policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
-        // The next query sorts all logs.
-        let sums = try connection.query("SELECT sum(kept) FROM log") { $0.integer(0) }
-        guard sums.first ?? 0 > policy.totalBytes else { return [] }
-        return try connection.query(
-            LogShares.surplus,
-            [.integer(policy.totalBytes), .integer(ExpiredLog.batch)]
-        ) { ExpiredLog(number: $0.integer(0), run: RunID($0.text(1))) }
-    }
-
     func remember(_ tenants: [UID: String]) throws(SQLiteError) {
         for (job, tenant) in tenants {
             try connection.run(
@@ -237,18 +215,6 @@ struct SQLiteLogTables {
             try connection.run("DELETE FROM log WHERE id = ?", [.integer(log.number)])
         }
     }
-
-    /// What a job's newest run was opened with holds for all of them.
-    private static let surplusOfJobs = """
-        SELECT id, run FROM (
-            SELECT id, run, closed_at, row_number() OVER runs AS place,
-                first_value(keep_runs) OVER runs AS keep_runs,
-                first_value(keep_age) OVER runs AS keep_age
-            FROM log WINDOW runs AS (PARTITION BY job ORDER BY run DESC)
-        ) WHERE closed_at IS NOT NULL
-            AND (place > min(?1, keep_runs) OR closed_at < ?2 - min(?3, keep_age))
-        LIMIT ?4
-        """
 }
 
 extension LogError {

@@ -1,0 +1,123 @@
+// Finds the logs to remove from the embedded log store without reading those that stay.
+
+internal import SQLite
+internal import Vocabulary
+
+/// Knows for each job how many bytes its logs take, and when one of them can next expire.
+///
+/// The table is in memory, so the file stays as earlier releases know it. Temporary triggers keep
+/// it up to date. It is rebuilt when the policy changes or another process has written the file.
+struct SQLiteLogInventory {
+    /// What the table was built for.
+    private struct Basis: Equatable {
+        let dataVersion: Int64?
+        let runsPerJob: Int
+        let age: Int64
+    }
+
+    private let connection: Connection
+    private var basis: Basis?
+
+    init(_ connection: Connection) throws(SQLiteError) {
+        self.connection = connection
+        try connection.execute(Self.table)
+    }
+
+    /// A batch of the closed logs that `policy` and the jobs themselves give up by age and count.
+    mutating func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
+        let present = Basis(
+            dataVersion: try number("PRAGMA data_version"),
+            runsPerJob: max(0, policy.runsPerJob),
+            age: policy.ageInMilliseconds
+        )
+        if basis != present { try connection.execute(Self.rebuild) }
+        basis = present
+        let times: [SQLValue] = [.integer(policy.now.unixMilliseconds), .integer(present.age)]
+        let found = try logs(
+            Self.surplusOfDueJobs,
+            times + [.integer(present.runsPerJob), .integer(ExpiredLog.batch)]
+        )
+        if found.isEmpty {
+            _ = try connection.run(Self.reschedule, times)
+            try connection.execute(Self.forgetJobsWithoutLogs)
+        }
+        return found
+    }
+
+    /// A batch of the closed logs that exceed the total of `policy`, after ``surplus(under:)``.
+    func surplus(beyondTotalOf policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
+        // The next query sorts all logs.
+        guard try number("SELECT sum(kept) FROM job_logs") ?? 0 > policy.totalBytes else {
+            return []
+        }
+        return try logs(
+            LogShares.surplus,
+            [.integer(policy.totalBytes), .integer(ExpiredLog.batch)]
+        )
+    }
+
+    private func number(_ sql: String) throws(SQLiteError) -> Int64? {
+        try connection.query(sql) { $0.integer(0) }.first
+    }
+
+    private func logs(_ sql: String, _ values: [SQLValue]) throws(SQLiteError) -> [ExpiredLog] {
+        try connection.query(sql, values) {
+            ExpiredLog(number: $0.integer(0), run: RunID($0.text(1)))
+        }
+    }
+
+    // MARK: Statements
+
+    /// A job is examined once `due` has passed, and any change of its logs makes it due.
+    private static let table = """
+        ATTACH ':memory:' AS inventory;
+        CREATE TABLE inventory.job_logs(
+            job TEXT PRIMARY KEY, kept INTEGER NOT NULL, due INTEGER DEFAULT \(Int64.min)
+        ) WITHOUT ROWID;
+        \(trigger("INSERT", on: "log", adding: "NEW.job, NEW.kept"))
+        \(trigger("UPDATE", on: "log", adding: "NEW.job, NEW.kept - OLD.kept"))
+        \(trigger("DELETE", on: "log", adding: "OLD.job, -OLD.kept"))
+        \(trigger("INSERT", on: "log_tenant", adding: "NEW.job, 0"))
+        """
+
+    private static func trigger(_ event: String, on table: String, adding row: String) -> String {
+        """
+        CREATE TEMP TRIGGER \(table)_\(event) AFTER \(event) ON main.\(table) BEGIN
+            INSERT INTO job_logs(job, kept) VALUES(\(row))
+            ON CONFLICT(job) DO UPDATE SET kept = kept + excluded.kept, due = excluded.due;
+        END;
+        """
+    }
+
+    private static let rebuild = """
+        DELETE FROM job_logs;
+        INSERT INTO job_logs(job, kept) SELECT job, sum(kept) FROM log GROUP BY job;
+        INSERT OR IGNORE INTO job_logs(job, kept) SELECT job, 0 FROM log_tenant;
+        """
+
+    /// What a job's newest run was opened with holds for all of them.
+    private static let surplusOfDueJobs = """
+        SELECT id, run FROM (
+            SELECT id, run, closed_at, row_number() OVER runs AS place,
+                first_value(keep_runs) OVER runs AS keep_runs,
+                first_value(keep_age) OVER runs AS keep_age
+            FROM log WHERE job IN (SELECT job FROM job_logs WHERE due < ?1)
+            WINDOW runs AS (PARTITION BY job ORDER BY run DESC)
+        ) WHERE closed_at IS NOT NULL
+            AND (place > min(?3, keep_runs) OR closed_at < ?1 - min(?2, keep_age))
+        LIMIT ?4
+        """
+
+    /// `due` becomes null for a job without logs.
+    private static let reschedule = """
+        UPDATE job_logs SET due =
+            (SELECT min(coalesce(closed_at, ?1)) FROM log WHERE job = job_logs.job) +
+            (SELECT min(?2, keep_age) FROM log WHERE job = job_logs.job ORDER BY run DESC LIMIT 1)
+        WHERE due < ?1
+        """
+
+    private static let forgetJobsWithoutLogs = """
+        DELETE FROM log_tenant WHERE job IN (SELECT job FROM job_logs WHERE due IS NULL);
+        DELETE FROM job_logs WHERE due IS NULL;
+        """
+}

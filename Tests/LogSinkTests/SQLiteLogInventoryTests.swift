@@ -1,0 +1,41 @@
+// What the upkeep of the embedded log store reads.
+
+import LogFixtures
+import SQLite
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import LogSink
+
+@Suite struct `The inventory of a log file` {
+    @Test func `examines only the jobs whose logs have changed or can have expired`() throws {
+        let folder = try TemporaryFolder()
+        let own = try Connection(path: folder.path + "/logs.db")
+        try SQLiteLogSchema.prepare(own)
+        var inventory = try SQLiteLogInventory(own)
+        func add(_ job: String, closedAt: Int, by connection: Connection) throws {
+            try connection.execute(
+                """
+                INSERT INTO log(run, job, byte_limit, opened_at, closed_at, keep_age)
+                VALUES('\(job)', '\(job)', 1, 0, \(closedAt), 100)
+                """
+            )
+        }
+        func expired(at time: Int64) throws -> [String] {
+            let policy = LogRetention(now: Instant(unixMilliseconds: time))
+            return try inventory.surplus(under: policy).map(\.run.text).sorted()
+        }
+        try add("old", closedAt: 1_000, by: own)
+        try add("unread", closedAt: 2_000, by: own)
+        #expect(try expired(at: 1_100) == [])
+        // Only a round that reads this job's logs can notice this change.
+        try own.execute(
+            "DROP TRIGGER log_update; UPDATE log SET closed_at = 0 WHERE job = 'unread'"
+        )
+        try add("new", closedAt: 0, by: own)
+        #expect(try expired(at: 1_101) == ["new", "old"])
+        try add("foreign", closedAt: 0, by: Connection(path: folder.path + "/logs.db"))
+        #expect(try expired(at: 1_101) == ["foreign", "new", "old", "unread"])
+    }
+}
