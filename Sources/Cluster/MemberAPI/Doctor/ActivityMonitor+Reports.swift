@@ -5,16 +5,32 @@ internal import API
 internal import Vocabulary
 
 extension ActivityMonitor {
-    /// One for each activity that keeps failing or does not finish.
-    var findings: [Finding] {
-        faults.sorted { $0.key < $1.key }.map { activity, fault in
+    /// What keeps failing or does not finish.
+    var findings: [Finding] { Finding.all(of: faults) }
+}
+
+extension Finding {
+    /// One for each activity, except that those which fail with the same error share one.
+    package static func all(of faults: [Activity: ActivityHealth.Fault]) -> [Finding] {
+        var groups: [(isLoop: Bool, error: String?, names: [String])] = []
+        for (activity, fault) in faults.sorted(by: { $0.key < $1.key }) {
             let error: String? = if case .failing(let error) = fault { error } else { nil }
-            let reason =
+            let (isLoop, name) =
                 switch activity {
-                case .loop(let name): Reasons.checks.loopFails(name, error)
-                case .storeCall(let name):
-                    Reasons.checks.storeCallFails(String(name.prefix { $0 != "(" }), error)
+                case .loop(let name): (true, name)
+                case .storeCall(let name): (false, String(name.prefix { $0 != "(" }))
                 }
+            if let error,
+                let index = groups.firstIndex(where: { $0.isLoop == isLoop && $0.error == error })
+            {
+                groups[index].names.append(name)
+            } else {
+                groups.append((isLoop, error, [name]))
+            }
+        }
+        return groups.map { isLoop, error, names in
+            let sentence = isLoop ? Reasons.checks.loopFails : Reasons.checks.storeCallFails
+            let reason = sentence(names.joined(separator: ", "), error)
             return .fail(.background, reason, mend: "journalctl -u 'rota-*'")
         }
     }

@@ -1,0 +1,20 @@
+import MemberAPI
+import Platform
+import Testing
+
+@Suite struct `Activities that fail` {
+    @Test func `share a finding if they have the same error`() {
+        let refused = ActivityHealth.Fault.failing(error: "wrong password")
+        let findings = Finding.all(of: [
+            .loop("prune"): refused, .loop("windows"): refused, .loop("self-check"): .hanging,
+            .storeCall("renew(_:)"): refused, .storeCall("pulse()"): refused,
+        ])
+        #expect(
+            findings.map(\.detail) == [
+                #"its background work "prune, windows" keeps failing: wrong password"#,
+                #"its background work "self-check" does not finish"#,
+                #"its "pulse, renew" calls to the store keep failing: wrong password"#,
+            ]
+        )
+    }
+}
