@@ -23,7 +23,12 @@ import Vocabulary
             )
         }
         func expired(at time: Int64) throws -> [String] {
-            let policy = LogRetention(now: Instant(unixMilliseconds: time))
+            let policy = LogRetention(
+                age: .seconds(9),
+                runsPerJob: 9,
+                totalBytes: 9,
+                now: Instant(unixMilliseconds: time)
+            )
             return try inventory.surplus(under: policy).map(\.run.text).sorted()
         }
         try add("old", closedAt: 1_000, by: own)
