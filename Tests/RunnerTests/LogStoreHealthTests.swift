@@ -37,10 +37,12 @@ import Vocabulary
             // Calls of another kind succeed meanwhile.
             let open = health.begin(.storeCall("open"), at: now)
             health.end(open, error: nil, at: now)
+            health.updateFile(at: now)
             if start.duration(to: now) < .seconds(20) { #expect(!isReported) }
         }
         #expect(isReported == isFault)
         health.end(append, error: nil, at: now)
+        health.updateFile(at: now)
         #expect(!isReported)
     }
 }

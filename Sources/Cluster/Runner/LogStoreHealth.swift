@@ -12,7 +12,8 @@ struct LogStoreHealth {
     private let file: String
     private let log: DaemonLog
     private var reported: String?
-    private var nextCheck: MonotonicInstant?
+    private var openCalls = 0
+    fileprivate var isCheckScheduled = false
 
     init(dataFolder: String, log: DaemonLog) {
         file = RunnerPlace.logFailureFile(in: dataFolder)
@@ -22,7 +23,7 @@ struct LogStoreHealth {
 
     /// Returns the ticket with which the call is ended; `isSlow`: it may take many minutes.
     mutating func begin(_ call: Activity, isSlow: Bool = false, at now: MonotonicInstant) -> Int {
-        updateFile(at: now)
+        openCalls += 1
         return calls.begin(call, isSlow: isSlow, at: now)
     }
 
@@ -34,13 +35,14 @@ struct LogStoreHealth {
             case .closed?, .noSuchLog?, .gap?, nil: nil
             }
         calls.end(ticket, error: failure.map { "\($0)" }, at: now)
-        if (failure == nil) != (reported == nil) { nextCheck = nil }
-        updateFile(at: now)
+        openCalls -= 1
     }
 
-    private mutating func updateFile(at now: MonotonicInstant) {
-        guard nextCheck ?? now <= now else { return }
-        nextCheck = now.advanced(by: .seconds(1))
+    /// Whether the state can change by time alone.
+    fileprivate var needsCheck: Bool { openCalls > 0 || reported != nil }
+
+    /// Writes or removes the file, according to the calls so far.
+    mutating func updateFile(at now: MonotonicInstant) {
         let failure: String? =
             switch calls.faults(at: now).min(by: { $0.key < $1.key })?.value {
             case .failing(let error)?: error
@@ -69,6 +71,7 @@ extension RunKeeper {
         _ body: () async throws(LogError) -> Result
     ) async throws(LogError) -> Result {
         let ticket = logStoreHealth.begin(call, isSlow: isSlow, at: SystemClock.monotonic)
+        scheduleLogStoreCheck()
         var failure: LogError?
         defer { logStoreHealth.end(ticket, error: failure, at: SystemClock.monotonic) }
         do {
@@ -76,6 +79,17 @@ extension RunKeeper {
         } catch {
             failure = error
             throw error
+        }
+    }
+
+    private func scheduleLogStoreCheck() {
+        guard !exchange(&logStoreHealth.isCheckScheduled, with: true) else { return }
+        loop.call(at: SystemClock.monotonic.advanced(by: .seconds(2))) { [weak self] in
+            self?.assumeIsolated { keeper in
+                keeper.logStoreHealth.isCheckScheduled = false
+                keeper.logStoreHealth.updateFile(at: SystemClock.monotonic)
+                if keeper.logStoreHealth.needsCheck { keeper.scheduleLogStoreCheck() }
+            }
         }
     }
 

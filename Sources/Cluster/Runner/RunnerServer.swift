@@ -1,7 +1,7 @@
 // Where a runner hears from its node: one connection at a time, the newest counts.
 
 internal import LockLease
-package import LogSink
+internal import LogSink
 package import Platform
 internal import Vocabulary
 internal import Workers

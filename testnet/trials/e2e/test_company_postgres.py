@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 
-from cluster import PROGRAMS, Cluster, eventually
+from cluster import PROGRAMS, eventually
 from company_postgres import CompanyCluster, psql
 
 # A process lists the defaults of PL/pgSQL only once it has run a trigger.
@@ -21,16 +21,20 @@ def local_doctor(cluster: CompanyCluster) -> str:
     return subprocess.check_output([PROGRAMS / "rota-node", "doctor", "--config", settings], text=True)
 
 
-@pytest.mark.slow
-def test_a_log_store_that_refuses_the_runner_is_listed() -> None:
-    with Cluster("postgres") as cluster:
-        (file := cluster.folder / "logs.url").write_text((cluster.folder / "store.url").read_text().replace("//rota:", "//rota:stale"))
-        cluster.testnet("down")
-        cluster.add_flags("n1", "--log-store-file", file)
-        for member in "store", "m1", "n1":
-            cluster.testnet("start", member)
-        cluster.add({"tick": {"schedule": "*/10 * * * * *", "shell": "echo tick"}})
-        eventually(lambda: "its log store fails" in str(cluster.ask("GET", "cluster")["attention"]), 300)
+@pytest.mark.parametrize("table, privilege", [("chunk", "INSERT"), pytest.param("log_upkeep", "UPDATE", marks=pytest.mark.full)])
+def test_a_log_store_is_listed_while_it_refuses_writing_or_pruning(table: str, privilege: str) -> None:
+    with CompanyCluster(nodes=1) as cluster:
+
+        def is_listed() -> bool:
+            return "its log store fails" in str(cluster.ask("GET", "cluster")["attention"])
+
+        cluster.prepare()
+        cluster.add({"tick": {"schedule": "*/3 * * * * *", "shell": "echo tick"}})
+        eventually(lambda: psql(cluster.admin, f"SELECT 1 FROM pg_tables WHERE tablename = '{table}'"))
+        psql(cluster.admin, f"REVOKE {privilege} ON rota_logs.{table} FROM cron")
+        eventually(is_listed, 300)
+        psql(cluster.admin, f"GRANT {privilege} ON rota_logs.{table} TO cron")
+        eventually(lambda: not is_listed(), 300)
 
 
 def test_a_fleet_shares_a_pooler_with_an_application(is_full: bool, monkeypatch: pytest.MonkeyPatch) -> None:
