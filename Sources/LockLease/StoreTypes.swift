@@ -294,6 +294,11 @@ package struct Grant: Equatable, Sendable {
 
 /// How a run ended.
 package struct Completion: Equatable, Sendable {
+    /// The result that names the program which has run in place of that of the `#!` line.
+    ///
+    /// It is stored with every run, since the log of an older runner lacks it.
+    package static let interpreterResult = "rota_interpreter"
+
     package let run: RunID
     package let fence: Fence
     package var state: RunState

@@ -242,7 +242,9 @@ extension StoreModel {
         run.record.finishedAt = now
         if !completion.results.isEmpty || !completion.dropped.isEmpty {
             let isFollowed = jobs[run.record.key.job]?.cursor.flow.followers.isEmpty == false
-            if isFollowed { run.record.values.results = completion.results }
+            run.record.values.results = completion.results.filter {
+                isFollowed || $0.key == Completion.interpreterResult
+            }
             run.record.values.dropped = completion.dropped.filter { isFollowed || $1 != .total }
         }
         runs[run.record.id] = run

@@ -514,8 +514,9 @@ package actor RunnerLink {
         case .known(let order): known[order.grant.run] = order
         case .report(var report):
             if !isReady { tellKnown(report.run) }
-            if version < 4 { report.recordIgnoredInterpreter(of: ordered[report.run]?.spec.task) }
-            if let job = (ordered[report.run] ?? known[report.run])?.spec, !job.mailTo.isEmpty {
+            let job = (ordered[report.run] ?? known[report.run])?.spec
+            if version < 4 { report.recordIgnoredInterpreter(of: job?.task) }
+            if let job, !job.mailTo.isEmpty {
                 tell(.output(report, of: job))
             }
             ordered[report.run] = nil

@@ -9,9 +9,6 @@ package import Vocabulary
 
 /// A command under way in a session of its own, and in a cgroup of its own where there are any.
 final class ShellRun: RunningTask {
-    /// The result that names the program which has run in place of that of the `#!` line.
-    fileprivate static let interpreterResult = "rota_interpreter"
-
     private let child: ChildProcess
     private let cgroup: CgroupFolder?
     private let cgroups: CgroupRoot?
@@ -40,7 +37,7 @@ final class ShellRun: RunningTask {
                 ?? (task.isRunByShell ? written : nil)
         {
             let words = "\(other.executable), since this host lacks or forbids \(task.executable)"
-            loop.call { receive(.result(Self.interpreterResult, words)) }
+            loop.call { receive(.result(Completion.interpreterResult, words)) }
             task = other
         }
         var command = try host.command(for: task, of: order, secrets: secrets)
@@ -161,7 +158,7 @@ extension RunReport {
     /// Adds the result that a runner before 0.4.0 omits when it ignores a `#!` line in `task`.
     package mutating func recordIgnoredInterpreter(of task: TaskSpec?) {
         guard exit != nil, case .shell(let task)? = task, task.asStarted != task else { return }
-        results[ShellRun.interpreterResult] =
+        results[Completion.interpreterResult] =
             "\(task.executable), since this host's runner is of an older release"
     }
 }
