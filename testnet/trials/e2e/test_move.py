@@ -85,7 +85,7 @@ def test_the_old_cluster_runs_on_between_two_attempts(store: str) -> None:
         assert move.finish()["timers"] == 600
         members("start")
 
-        assert send_with_keys() == [*statuses[:2], 410]
+        assert send_with_keys() == [*statuses[:2], 409]
         assert len(cluster.ask("GET", "triggers", job="keyed")["items"]) == 2
         assert "echo second" in str(cluster.ask("GET", "jobs/edited")["spec"])
 

@@ -65,7 +65,9 @@ struct IdempotencyKeys {
             if isFirst, error.kind.status < 500 {
                 await bestEffort { try await ledger.post([.remove(keys[0])]) }
             }
-            throw error
+            // The store knows the edit, but after a move or a compaction no longer what it wrote.
+            throw !isFirst && error.kind == .revisionExpired
+                ? Refusals.routes.answerNotKept() : error
         }
     }
 
