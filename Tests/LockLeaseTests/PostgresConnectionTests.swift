@@ -76,11 +76,8 @@ import Vocabulary
         #expect(error?.description.contains("holds no store") == true)
     }
 
-    @Test(arguments: [1, 4])
-    func `all lanes work on one connection if the server has no more to spare`(
-        limit: Int
-    ) async throws {
-        try execute("ALTER ROLE \(role) CONNECTION LIMIT \(limit)")
+    @Test func `all lanes work on one connection if the server grants no more`() async throws {
+        try execute("ALTER ROLE \(role) CONNECTION LIMIT 1")
         let store = try PostgresLeaseStore(url: url, settings: settings)
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
         let seen = try await store.pulse()
@@ -96,7 +93,7 @@ import Vocabulary
         #expect(try await store.examine().map(\.code) == ["store-connection-refused"])
         #expect(
             try await store.connectionBudget()
-                == .direct(available: limit, perMember: 3, hasLogs: false)
+                == .direct(available: 1, perMember: 3, hasLogs: false)
         )
     }
 

@@ -25,8 +25,6 @@ struct ServerIdentity: Equatable, Sendable {
 struct ServerGreeting {
     /// The oldest server whose behaviour is known to be what the store needs.
     private static let oldestVersion = 130_000
-    /// For a master, a runner that writes logs, and a reader of logs.
-    private static let connectionsForOthers: Int64 = 3
 
     let url: SchemaAddress
     let settings: PostgresStoreSettings
@@ -76,22 +74,6 @@ struct ServerGreeting {
             lockSpace: lockSpace,
             types: try RowTypes(ask(.once(RowTypes.query, [.text(url.schema)]))),
             isPooled: connection.isPooled
-        )
-    }
-
-    /// Throws if this is one of the last connections that the user's `CONNECTION LIMIT` allows.
-    ///
-    /// A member that already has a connection leaves those to processes that have none.
-    func demandRoomForOthers() throws(StoreError) {
-        guard !connection.isPooled else { return }
-        let query = """
-            SELECT rolconnlimit - (SELECT count(*) FROM pg_stat_activity WHERE usename = rolname)
-            FROM pg_roles WHERE rolname = session_user AND rolconnlimit >= 0 AND NOT rolsuper
-            """
-        guard let free = try ask(.once(query)).first?.integer(0), free < Self.connectionsForOthers
-        else { return }
-        throw .unavailable(
-            "\(connection.place) has few connections left for this user. Raise its CONNECTION LIMIT"
         )
     }
 

@@ -214,9 +214,14 @@ final class ServerLink {
     }
 
     private func borrow(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
+        let emergency = ContinuousClock.now + ConnectionPool.urgentWait
         do throws(StoreError) {
             borrowed = try line.pool.borrow(priority, until: deadline) { () throws(StoreError) in
-                try line.connect(until: deadline)
+                let connection = try line.connect(until: deadline)
+                if priority != .urgent || .now < emergency {
+                    try line.demandRoomForOthers(beside: connection, until: deadline)
+                }
+                return connection
             }
         } catch {
             if case .unavailable(let reason) = error { line.sever(reason) }

@@ -95,7 +95,6 @@ final class StoreLine: Sendable {
             var settings = settings
             if server != nil { settings.makesStore = false }
             let greeting = try ServerGreeting(url, settings, until: deadline)
-            if !pool.isEmpty { try greeting.demandRoomForOthers() }
             let found = try greeting.identify()
             // A snapshot of a running machine comes back with the same identity.
             if try greeting.writes() < writes || server ?? found != found {
@@ -111,6 +110,28 @@ final class StoreLine: Sendable {
             backOff(after: error)
             throw error
         }
+    }
+
+    /// Throws if `connection` is a further one of this member, and one of the last for its user.
+    ///
+    /// Three are left to processes that have none: a master, a runner, and a reader of logs.
+    func demandRoomForOthers(
+        beside connection: Connection,
+        until deadline: Connection.Deadline
+    ) throws(StoreError) {
+        guard !pool.isEmpty, !connection.isPooled else { return }
+        let query = Step.once(
+            """
+            SELECT FROM pg_roles WHERE rolname = session_user AND rolconnlimit >= 0 AND NOT rolsuper
+            AND rolconnlimit < 3 + (SELECT count(*) FROM pg_stat_activity WHERE usename = rolname)
+            """
+        )
+        do throws(PostgresError) {
+            if try connection.run([query], until: deadline)[0].first == nil { return }
+        } catch { throw StoreError(error, at: url, isCommitSent: false) }
+        throw .unavailable(
+            "\(connection.place) has few connections left for this user. Raise its CONNECTION LIMIT"
+        )
     }
 
     /// Full jitter: all nodes that lost one server must not come back in step.

@@ -43,6 +43,8 @@ package final class ConnectionPool: Sendable {
         var shortage: (limit: Int, until: Connection.Deadline)?
     }
 
+    /// How long an urgent caller waits before it tries to open a connection beyond any limit.
+    package static let urgentWait = Duration.seconds(1)
     private static let shortageTerm = Duration.seconds(10)
 
     private let limit: Int
@@ -116,9 +118,10 @@ package final class ConnectionPool: Sendable {
     ) -> Bool {
         let waiter = Waiter()
         change { $0.queue.add(waiter, priority) }
-        if priority == .urgent, .now + .seconds(1) < deadline {
-            if waiter.admission.wait(timeout: .now() + 1) == .success { return true }
-            if change({ $0.shortage == nil && $0.queue.admitBeyondLimit(waiter) }) { return true }
+        if priority == .urgent, .now + Self.urgentWait < deadline {
+            let seconds = Self.urgentWait / .seconds(1)
+            if waiter.admission.wait(timeout: .now() + seconds) == .success { return true }
+            if change({ $0.queue.admitBeyondLimit(waiter) }) { return true }
         }
         let left = ContinuousClock.now.duration(to: deadline) / .seconds(1)
         return waiter.admission.wait(timeout: .now() + left) == .success
