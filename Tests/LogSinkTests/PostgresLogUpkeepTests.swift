@@ -51,6 +51,21 @@ struct PostgresLogUpkeepTests {
         #expect(Array(last.keys) == [RunID("1121")])
     }
 
+    @Test(arguments: [
+        "DELETE FROM log WHERE id BETWEEN 400 AND 423",
+        """
+        TRUNCATE log, chunk RESTART IDENTITY;
+        INSERT INTO log(run, job, byte_limit, keep_runs, keep_age, opened_at)
+        SELECT 5000 + n, n % 12, 99, 60, 1e9, n FROM generate_series(1, 24) AS n
+        """,
+    ])
+    func `no log goes to make room for those that somebody has deleted`(sql: String) async throws {
+        #expect(try await sink.prune(limit(7_200)).count == 0)
+        // The audit is far from those logs.
+        try execute("\(sql); UPDATE log_upkeep SET audited = 719; COMMIT")
+        #expect(try await sink.prune(limit(6_960)).count == 0)
+    }
+
     @Test func `one sink removes logs, until it misses a round`() async throws {
         let other = try PostgresLogSink(url: url)
         #expect(try await sink.prune(limit(7_190)).count == 1)

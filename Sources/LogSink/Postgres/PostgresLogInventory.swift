@@ -2,8 +2,8 @@
 
 /// Statements on the inventory: one entry for each log, with running sums by job and by tenant.
 ///
-/// Only upkeep writes the inventory, and it derives it from `log`. So the writers of every release
-/// are counted, and `log` needs no new index or trigger. Each statement handles one batch.
+/// Upkeep derives the inventory from `log`, so the writers of every release are counted and share
+/// no row. A trigger marks what anybody deletes. Each statement handles one batch.
 enum PostgresLogInventory {
     /// So many logs are compared with their entries in one transaction.
     static let page = 500
@@ -27,6 +27,21 @@ enum PostgresLogInventory {
         CREATE TABLE log_share(tenant text COLLATE "C" PRIMARY KEY, bytes bigint NOT NULL);
         CREATE TABLE log_upkeep(holder bigint, began timestamptz, settled bigint, audited bigint);
         INSERT INTO log_upkeep VALUES(NULL, '-infinity', 0, 0);
+        DROP FUNCTION IF EXISTS mark_removed_logs CASCADE;
+        CREATE FUNCTION mark_removed_logs() RETURNS trigger LANGUAGE plpgsql
+        SET search_path FROM CURRENT AS $body$ BEGIN
+            IF TG_OP = 'TRUNCATE' THEN
+                UPDATE log_upkeep SET settled = 0, audited = 0;
+                TRUNCATE log_entry, log_job, log_share;
+            ELSE
+                -- Every round compares the entries of open logs with the logs.
+                UPDATE log_entry SET closed_at = NULL WHERE id = ANY(ARRAY(SELECT id FROM gone));
+            END IF;
+            RETURN NULL;
+        END $body$;
+        CREATE TRIGGER log_deleted AFTER DELETE ON log REFERENCING OLD TABLE AS gone
+            EXECUTE FUNCTION mark_removed_logs();
+        CREATE TRIGGER log_truncated AFTER TRUNCATE ON log EXECUTE FUNCTION mark_removed_logs();
         """
 
     /// Begins each transaction; statistics lag behind while the inventory is first filled.

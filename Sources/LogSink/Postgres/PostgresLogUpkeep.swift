@@ -93,7 +93,7 @@ actor PostgresLogUpkeep {
         }
     }
 
-    /// Checks the next page of all logs, since people and earlier releases remove logs too.
+    /// Checks the next page of all logs, which finds any that was committed very late.
     private func audit(after start: Int64, in round: Round) async throws(LogError) {
         let logs = try find(Inventory.allLogs, [.integer(start)])
         let next: Int64 = logs.count == Inventory.page ? logs.last?.id ?? 0 : 0

@@ -1,4 +1,4 @@
-// Finds the logs to remove from the embedded log store without reading those that stay.
+// Finds the logs to remove from the embedded log store without reading those of idle jobs.
 
 internal import SQLite
 internal import Vocabulary
