@@ -76,6 +76,7 @@ struct PostgresLogUpkeepTests {
     }
 
     @Test func `a lock ends the round, and the next one continues`() async throws {
+        #expect(try await sink.prune(limit(7_200)).count == 0)
         let holder = try execute("LOCK TABLE log IN SHARE MODE")
         let error = await #expect(throws: LogError.self) { try await sink.prune(limit(7_190)) }
         #expect(error?.description.contains("55P03") == true)
