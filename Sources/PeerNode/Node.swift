@@ -57,7 +57,7 @@ package struct Node: Sendable {
                 return true
             }
             if await parts.runner.open() {
-                await parts.keys.look()
+                await parts.keys.lookAtStart()
                 await parts.gossip.start()
                 group.addTask {
                     await parts.keys.run(under: parts.monitor)

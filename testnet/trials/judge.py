@@ -75,7 +75,8 @@ class Judge:
         """Adds what is needed more rarely: a takeover, restarts, a catch-up, and the loops of optional features."""
         tenant, cluster = self.tenant, self.cluster
         done = f"touch {self.folder}/$ROTA_JOB"
-        repeated = f"if test $ROTA_ATTEMPT -gt 1; then {done}; else {done}.began; sleep 900; fi"
+        until_repeated = f"for _ in $(seq 900); do test -e {self.folder}/repeated || sleep 1; done"
+        repeated = f"if test $ROTA_ATTEMPT -gt 1; then {done}; else {done}.began; {until_repeated}; fi"
         tenant.add(repeated={"shell": repeated, "node_loss": "retry(3)"})
         tenant.add(caught_up={"shell": done, "schedule": f"@at {in_seconds(8)}"})
         tenant.rota("window", "add", "caught_up", "--for", "10s", "--catch-up")
@@ -88,6 +89,8 @@ class Judge:
         # The second node's runner lives on, so that it resumes its session.
         subprocess.run(["pkill", "-KILL", "--full", "--", f"{cluster.folder}/n1"], check=True)
         (cluster.folder / "n1/session").unlink()
+        # With its journal, the first node could report the run as lost before anybody takes it over.
+        (cluster.folder / "n1/runs.journal").unlink()
         for node in "n1", "n2":
             cluster.testnet("kill", node, may_fail=True)
             # Under the fault, it may not get ready.

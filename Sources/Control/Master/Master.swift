@@ -124,7 +124,7 @@ package struct Master: Sendable {
 
     /// Serves until `stopping` yields, or this master was removed from the cluster.
     package func run(until stopping: AsyncStream<Void>) async {
-        await parts.keys.look()
+        await parts.keys.lookAtStart()
         await parts.gossip.start()
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await work() }

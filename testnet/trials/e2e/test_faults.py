@@ -15,8 +15,10 @@ from troubles import ANY_EXIT, PATIENCE_SECONDS, first_tenant
 from watched import Document
 
 CLAIM = "claim(_:id:items:)"
+# A member makes this call as it starts.
+SNAPSHOT = "snapshot(after:limit:)"
 # The others run only with --full, which also leaves the product's timings as they are, except for the hang of a slow activity.
-USUAL = {(CLAIM, "hang"), ("ledger(keys:)", "fail"), ("runs(_:)", "fail")}
+USUAL = {(CLAIM, "hang"), (SNAPSHOT, "hang"), ("ledger(keys:)", "fail"), ("runs(_:)", "fail")}
 # No action brings these about sooner than their own intervals do.
 PERIODIC = {"identify()", "prune(_:)", "certificates"}
 # A slow activity may take 60 times this long. All others may take twice this long, which must cover their waits for work.
@@ -76,7 +78,7 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path, monke
         elif activity in ACTIONS:
             ACTIONS[activity](judge)
             judge.await_verdict(f"{activity} {fault}, with its action,", ordered)
-        elif unreached.exists() and activity not in PERIODIC:
+        elif activity == SNAPSHOT or unreached.exists() and activity not in PERIODIC:
             judge.order_recovery()
             judge.await_verdict(f"{activity} {fault}, in a recovery,", ordered)
         eventually(lambda: not unreached.exists(), what=f"{activity} meets its fault")

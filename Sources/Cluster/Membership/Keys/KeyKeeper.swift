@@ -86,6 +86,18 @@ package final class KeyKeeper: Sendable {
         }
     }
 
+    /// Does the first ``look()``, but waits for it no longer than ``retryPeriod``.
+    ///
+    /// A member that has not begun its work could not report a call to the store that hangs.
+    package func lookAtStart() async {
+        let timeout = Task { await Task.pause(for: Self.retryPeriod) }
+        Task {
+            await look()
+            timeout.cancel()
+        }
+        if await timeout.value { await findOthersInList() }
+    }
+
     /// Looks whenever the list says that there is something new, until cancelled or removed.
     package func run(under monitor: ActivityMonitor) async {
         let kinds: Set<ObjectKind> = isMaster ? [.keyring, .member] : [.keyring]
