@@ -250,7 +250,7 @@ let package = Package(
 
         // Floor 10: how people sign in, how a host is set up, and other schedulers' protocols.
         module(
-            "Courier",
+            "Notifier",
             in: .features,
             on: [
                 "CronEval", "Documents", "Gossip", "JobList", "LockLease", "Manifests",
@@ -292,7 +292,7 @@ let package = Package(
         module(
             "PeerNode",
             on: [
-                "API", "CommandTable", "Compat", "Courier", "CronEval", "Documents", "Fields",
+                "API", "CommandTable", "Compat", "Notifier", "CronEval", "Documents", "Fields",
                 "Gossip", "HTTPClient", "HTTPService", "HostSetup", "JobList", "LockLease",
                 "LogSink", "Manifests", "MemberAPI", "Membership", "Messages", "Operations",
                 "Platform", "Runner", "Scheduler", "Sealing", "StoreOpening", "Vocabulary",
@@ -304,7 +304,7 @@ let package = Package(
             in: .control,
             on: [
                 "API", "CConsole", "Certificates", "ClusterAccess", "CommandTable", "Compat",
-                "Courier", "CronEval", "Crontab", "Documents", "Fields", "Gossip", "HTTPClient",
+                "Notifier", "CronEval", "Crontab", "Documents", "Fields", "Gossip", "HTTPClient",
                 "HTTPService", "HostSetup", "JobIndex", "JobList", "LockLease", "LogSink",
                 "Manifests", "MemberAPI", "Membership", "Messages", "Operations", "Platform",
                 "Runner", "Sealing", "SignIn", "StoreOpening", "Verdicts", "Vocabulary",
@@ -411,7 +411,7 @@ let package = Package(
             "ClusterSimulator",
             in: .tests,
             on: [
-                "API", "Courier", "CronEval", "Documents", "Gossip", "GossipSimulator", "JobList",
+                "API", "Notifier", "CronEval", "Documents", "Gossip", "GossipSimulator", "JobList",
                 "LockLease", "Manifests", "Membership", "Messages", "Operations", "PeerNode",
                 "Platform", "Runner", "Scheduler", "Verdicts", "Vocabulary",
             ]
@@ -542,7 +542,7 @@ let package = Package(
         tests(
             of: "PeerNode",
             on: [
-                "API", "Courier", "CronEval", "Documents", "Gossip", "HTTPService", "HostSetup",
+                "API", "Notifier", "CronEval", "Documents", "Gossip", "HTTPService", "HostSetup",
                 "JobList", "LockLease", "LogSink", "Manifests", "MemberAPI", "Membership",
                 "Messages", "Operations", "Platform", "Runner", "RunnerFixtures", "Scheduler",
                 "StoreOpening", "Vocabulary",

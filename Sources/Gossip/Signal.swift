@@ -29,7 +29,7 @@ package enum Signal: Equatable, Sendable {
     case ran([LastNode])
     /// There are new triggers in the store: best effort, once to everybody.
     case triggers
-    /// The store has a failure or a message for the courier: best effort, once to everybody.
+    /// The store has a failure or a message for the notifier: best effort, once to everybody.
     case post
     /// Timers of a job will be due soon: best effort, once to everybody.
     case timers(TimerHint)

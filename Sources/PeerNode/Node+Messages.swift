@@ -1,6 +1,6 @@
-// This node as the courier's host, and the messages of its runs.
+// This node as the notifier's host, and the messages of its runs.
 
-internal import Courier
+internal import Notifier
 internal import Gossip
 internal import LockLease
 internal import MemberAPI
@@ -11,7 +11,7 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-extension NodeParts: CourierHost {
+extension NodeParts: NotifierHost {
     var name: NodeName { settings.member.name }
     var timings: Timings { settings.member.timings }
     var vault: Vault { keys.keys.ring.vault }
@@ -30,8 +30,8 @@ extension NodeParts: CourierHost {
         return await runner.deliver(delivery)
     }
 
-    func wakeCourier() async {
-        courierBell.ring()
+    func wakeNotifier() async {
+        notifierWakeUp.ring()
         await gossip.send(.post, to: nil)
     }
 

@@ -1,6 +1,6 @@
 // What a node finishes before it leaves.
 
-internal import Courier
+internal import Notifier
 internal import MemberAPI
 internal import Membership
 internal import Platform
@@ -22,7 +22,7 @@ extension NodeParts {
         await wait(atMost: rest) { await !dispatcher.isClaiming }
         await runner.stop(grace: rest)
         await wait(atMost: Self.stepLimit) { await dispatcher.status.openRuns == 0 }
-        courierBell.stop()
+        notifierWakeUp.stop()
         async let copying: Void? = copier?.finish(within: Self.stepLimit)
         await wait(atMost: rest) { await !dispatcher.hasDoubts }
         await wait(atMost: Self.stepLimit) { await !hasWorkForStore }
@@ -41,7 +41,7 @@ extension NodeParts {
     private var unmailedRuns: Int { mailings.outputs.load(ordering: .relaxed) }
 
     private var hasWorkForStore: Bool {
-        get async { await completions.count > 0 || unmailedRuns > 0 || !courierBell.hasStopped }
+        get async { await completions.count > 0 || unmailedRuns > 0 || !notifierWakeUp.hasStopped }
     }
 
     private func wait(atMost limit: Duration, until isDone: () async -> Bool) async {

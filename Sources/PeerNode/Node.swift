@@ -1,7 +1,7 @@
 // A running node: starts its parts, carries news between them, and ends them in good order.
 
 internal import Compat
-internal import Courier
+internal import Notifier
 internal import Gossip
 internal import JobList
 internal import LockLease
@@ -103,7 +103,7 @@ package struct Node: Sendable {
             { await parts.pruneStore() },
             { await parts.copier?.run(under: parts.monitor) },
             { await parts.examineStore() },
-            { await Courier(parts).run(listeningTo: parts.courierBell) },
+            { await Notifier(parts).run(listeningTo: parts.notifierWakeUp) },
             { await parts.compat.watchPings(under: parts.monitor) },
             { await parts.catchUpWindows() },
             { await parts.spans?.run(under: parts.monitor) },
@@ -167,7 +167,7 @@ extension NodeParts {
         case .apps:
             await tellTags()
             await enter(gossip.members)
-        case .post: await wakeCourier()
+        case .post: await wakeNotifier()
         case .timersEnded(let job, let hint):
             await dispatcher.timers(.recorded(job))
             if let hint { await gossip.send(.timers(hint), to: nil) }
@@ -228,7 +228,7 @@ extension NodeParts {
             )
         case .signal(.ran(let lastNodes), from: _): await dispatcher.ran(lastNodes)
         case .signal(.triggers, from: _): triggerWatch.refresh()
-        case .signal(.post, from: _): courierBell.ring()
+        case .signal(.post, from: _): notifierWakeUp.ring()
         case .signal(.timers(let hint), from: _): await dispatcher.timers(.hint(hint))
         }
     }

@@ -1,7 +1,7 @@
 // The parts of a running node, and how they hear of one another.
 
 internal import Compat
-internal import Courier
+internal import Notifier
 internal import CronEval
 internal import Gossip
 internal import JobList
@@ -45,7 +45,7 @@ struct NodeParts: Sendable {
     let health = NodeHealth()
     let storeProbe = StoreProbe<StorePulse>()
     let mailings = Mailings()
-    let courierBell = CourierBell()
+    let notifierWakeUp = NotifierWakeUp()
     let noted = SavedSession()
     let triggerWatch = TriggerWatch()
     let noteErrand = Errand<SessionID>()
@@ -121,7 +121,7 @@ enum NodeNews: Sendable {
     case dispatcher(Dispatcher.News)
     /// Other apps have workers here now.
     case apps
-    /// The store has failures for the courier.
+    /// The store has failures for the notifier.
     case post
     /// The store has ends of a job's timers, of which some may wait for another attempt.
     case timersEnded(UID, TimerHint?)

@@ -1,6 +1,6 @@
 // What has been listed and told, beside what has happened.
 
-import Courier
+import Notifier
 internal import LockLease
 internal import Messages
 internal import Vocabulary
@@ -142,7 +142,7 @@ struct AlertChecker {
     /// Whether the end of an incident is being told at this moment.
     private func isClosing(_ topic: Incident.Topic) -> Bool {
         world.storedIncidents.contains { $0.topic == topic }
-            || world.estate.messages.contains {
+            || world.recoveredState.messages.contains {
                 $0.alert?.subject == topic.subject
                     && world.time(of: $0.created) > world.now - .seconds(30)
             }
@@ -207,7 +207,7 @@ struct AlertChecker {
         checkFloods()
     }
 
-    /// A new courier does not know who has flapped, and may tell of one flip more.
+    /// A new notifier does not know who has flapped, and may tell of one flip more.
     private func checkFloods() {
         var seen: Set<String> = []
         let firsts = hook.filter { $0.alert.kind == .failed && seen.insert($0.message.id).inserted }

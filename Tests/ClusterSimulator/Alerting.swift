@@ -1,11 +1,11 @@
 // The channels of a simulated cluster, and all that has reached them.
 
-internal import Courier
+internal import Notifier
 internal import LockLease
 internal import Messages
 internal import Vocabulary
 
-/// The world outside the couriers: policies, providers with their weather, and the events.
+/// The world outside the notifiers: policies, providers with their weather, and the events.
 final class Alerting {
     /// How a provider treats requests.
     enum Weather: CaseIterable {
@@ -33,7 +33,7 @@ final class Alerting {
     private(set) var events: [RunEventBatch] = []
     /// When the hook last took no requests, or a node could not reach it.
     private(set) var badUntil: Int64 = 0
-    /// When couriers have begun.
+    /// When notifiers have begun.
     var shifts: [Int64] = []
     var comparisons = 0
     private var weather: [String: Weather] = [:]

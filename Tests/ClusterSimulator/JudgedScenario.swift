@@ -4,9 +4,9 @@ internal import LockLease
 internal import Messages
 internal import Operations
 internal import Vocabulary
-import Courier
+import Notifier
 
-/// A cluster with couriers under a ``Judge``, who compares the list of problems with the facts.
+/// A cluster with notifiers under a ``Judge``, who compares the list of problems with the facts.
 package struct JudgedScenario {
     package struct Outcome {
         package var violations: [Violation] = []
@@ -78,17 +78,17 @@ package struct JudgedScenario {
 
     /// What `rota status` would list.
     private var problems: [String] {
-        let courier = CourierRecord(world.store.model.ledger[MessageKeys.courier])
+        let notifier = NotifierRecord(world.store.model.ledger[MessageKeys.notifier])
         return world.storedIncidents.filter {
             $0.isListed && ($0.wellSince == nil || $0.isUnstable)
         }
         .map { "\($0.topic.kind) \($0.topic.subject)" }
-            + courier.troubles(since: world.epoch, at: world.storeClock).map(\.what.text)
+            + notifier.troubles(since: world.epoch, at: world.storeClock).map(\.what.text)
     }
 
     /// The alerts that have arrived or are on their way, and whose end has not been sent.
     private var alerts: [String] {
-        let messages = (world.alerting?.arrivals.map(\.message) ?? []) + world.estate.messages
+        let messages = (world.alerting?.arrivals.map(\.message) ?? []) + world.recoveredState.messages
         let all = messages.filter { $0.address.channel == Alerting.hook }.compactMap(\.alert)
         let over = Set(all.filter(\.isRecovery).map(\.incident))
         return all.filter { !over.contains($0.incident) }.map { "\($0.kind) \($0.subject)" }

@@ -66,12 +66,12 @@ package enum Mutant: String, CaseIterable, Sendable {
     case partForWhole = "part-for-whole"
     /// An alert that was refused once is given up.
     case refusalIsFinal = "refusal-is-final"
-    /// A new courier does not see that its predecessor was sending.
+    /// A new notifier does not see that its predecessor was sending.
     case sendingForgotten = "sending-forgotten"
     /// A runner sends whatever it is handed, however late.
     case deadlineIgnored = "deadline-ignored"
-    /// A courier's commit counts although another has taken over.
-    case courierUnfenced = "courier-unfenced"
+    /// A notifier's commit counts although another has taken over.
+    case notifierUnfenced = "courier-unfenced"
     /// A retry by hand is a start like any other.
     case retryIsNewInstant = "retry-is-new-instant"
     /// A follower that has run for an instant does not run for it again.

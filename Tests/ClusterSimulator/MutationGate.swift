@@ -45,7 +45,7 @@ package enum MutationGate {
         case .partForWhole: [.alerts, .flows]
         case .refusalIsFinal: [.alerts]
         case .sendingForgotten: [.alerts, .crash, .points]
-        case .deadlineIgnored, .courierUnfenced: [.alerts, .pause, .points]
+        case .deadlineIgnored, .notifierUnfenced: [.alerts, .pause, .points]
         case .retryIsNewInstant, .againLeavesFollowers, .backfillSideBySide: [.repairs]
         case .outageEndsAll: [.storeAway]
         case .outageEndsNone: [.cutStore, .settings]

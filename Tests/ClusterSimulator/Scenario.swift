@@ -85,7 +85,7 @@ package struct Scenario: Sendable {
         self.hours = hours
     }
 
-    /// The scenario of `seed` with couriers, and those of its troubles that their checks know.
+    /// The scenario of `seed` with notifiers, and those of its troubles that their checks know.
     package static func withAlerts(seed: UInt64, mutant: Mutant? = nil, hours: Int64? = nil) -> Self
     {
         let troubles = Self(seed: seed).troubles.filter { !Trouble.beyondAlerts.contains($0) }

@@ -1,6 +1,6 @@
 // One node: the real cores, and a shell that does in virtual time what the product's shells do.
 
-internal import Courier
+internal import Notifier
 internal import CronEval
 internal import JobList
 internal import LockLease
@@ -90,8 +90,8 @@ final class SimulatedNode {
     /// What the checks make of its clock.
     var clockVerdict = ClockVerdict()
 
-    var courier: CourierMachine?
-    var courierWake: MonotonicInstant?
+    var notifier: NotifierMachine?
+    var notifierWake: MonotonicInstant?
     var activities = ActivityHealth(patience: .zero)
     /// How many in a row have failed.
     var failedSelfChecks = 0
@@ -212,7 +212,7 @@ final class SimulatedNode {
         world.announceMembers()
         look()
         watchClock()
-        if world.alerting != nil { beginCourier() }
+        if world.alerting != nil { beginNotifier() }
     }
 
     /// Gossip measures all the time; here what changes by itself is looked at now and then.

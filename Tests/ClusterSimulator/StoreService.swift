@@ -27,7 +27,7 @@ enum StoreRequest {
     case lastRun(UID)
     case prune(StoreRetention)
     case accept
-    /// A call of a courier or a person, which does its work on the model itself.
+    /// A call of a notifier or a person, which does its work on the model itself.
     case work(isWriting: Bool, () throws(StoreError) -> Void)
 
     /// Whether a refused store must not answer it.

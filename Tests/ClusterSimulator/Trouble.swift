@@ -64,7 +64,7 @@ package enum Trouble: String, CaseIterable, Sendable {
     case flows
     /// Next attempts are due within milliseconds, while nodes are still asking for them.
     case quickRetries = "quick-retries"
-    /// Nodes are couriers, whose channels refuse, hang and recover; no seed draws it by itself.
+    /// Nodes are notifiers, whose channels refuse, hang and recover; no seed draws it by itself.
     case alerts
     /// Somebody retries, marks, backfills and edits a further chain; no seed draws it by itself.
     case repairs

@@ -1,6 +1,6 @@
-// What `PatrolRound` and `ObligationFinder` read, from the model of the store.
+// What `ScanReader` and `ObligationFinder` read, from the model of the store.
 
-internal import Courier
+internal import Notifier
 internal import CronEval
 internal import Gossip
 internal import LockLease

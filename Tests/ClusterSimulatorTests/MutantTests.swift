@@ -29,7 +29,7 @@ import Testing
         (.partForWhole, "A", 1),
         (.sendingForgotten, "A", 1),
         (.deadlineIgnored, "A", 4),
-        (.courierUnfenced, "A", 1),
+        (.notifierUnfenced, "A", 1),
         (.retryIsNewInstant, "R", 1),
         (.againLeavesFollowers, "R", 1),
         (.backfillSideBySide, "R", 1),

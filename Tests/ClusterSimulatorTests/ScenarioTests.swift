@@ -49,7 +49,7 @@ import Testing
 }
 
 /// A sample of what `make sim-alerts` runs for a thousand hours.
-@Suite struct `Couriers in whole clusters` {
+@Suite struct `Notifiers in whole clusters` {
     @Test(.tags(.randomized))
     func `list exactly what is wrong, tell it once, and say truly when it is over`() {
         var arrived = 0

@@ -14,7 +14,7 @@ import Testing
     }
 
     /// Until its term is over nobody relieves it, and by then the other node knows of no channel.
-    private func crashCourier(of cluster: TestCluster) async throws {
+    private func crashNotifier(of cluster: TestCluster) async throws {
         var found: String?
         try await requireEventually {
             found = cluster.nodes.first { cluster.read("\($0).log").contains("courier.began") }
@@ -36,7 +36,7 @@ import Testing
         #expect(result.code == 6 && result.err.contains("its start was cancelled"), "\(result.err)")
     }
 
-    @Test func `for a run's message that no courier saw before the last channel went`() async throws
+    @Test func `for a run's message that no notifier saw before the last channel went`() async throws
     {
         let cluster = try await TestCluster(nodes: 2, term: "10s")
         try await addChannel(to: cluster)
@@ -44,7 +44,7 @@ import Testing
             of: "apply --yes -f -",
             input: "{name: greet, spec: {message: {channel: ops, template: {title: hello}}}}"
         )
-        try await crashCourier(of: cluster)
+        try await crashNotifier(of: cluster)
         try await cluster.output(of: "job run greet")
         try await requireEventually { try await cluster.items(of: "message list").count == 1 }
         try await cluster.output(
@@ -59,7 +59,7 @@ import Testing
         #expect(reason?.contains("there is no channel ops") == true, "\(reason ?? "")")
     }
 
-    @Test func `for a message that a courier left behind before the last channel went`()
+    @Test func `for a message that a notifier left behind before the last channel went`()
         async throws
     {
         let cluster = try await TestCluster(nodes: 2, term: "10s")
@@ -68,7 +68,7 @@ import Testing
         try await requireEventually {
             try await cluster.items(of: "message list").first?["tries"] as? Int ?? 0 > 0
         }
-        try await crashCourier(of: cluster)
+        try await crashNotifier(of: cluster)
         try await cluster.output(of: "channel rm ops --yes")
         try await eventually("it is refused") {
             try await cluster.items(of: "message list --state refused").count == 1
@@ -84,7 +84,7 @@ import Testing
             DELETE FROM ledger WHERE key = 'local/courier'
             """
         )
-        // Without its record the courier begins anew, as a successor does.
+        // Without its record the notifier begins anew, as a successor does.
         try await eventually("it is forgotten") {
             try store.query("SELECT key FROM ledger WHERE key LIKE 'local/outbox/%'") { $0.text(0) }
                 .isEmpty

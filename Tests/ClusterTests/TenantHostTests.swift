@@ -133,7 +133,7 @@ import Testing
         try await cluster.output(of: "job run files --wait --tenant shop")
     }
 
-    @Test func `send from a node that serves them, whichever is the courier`() async throws {
+    @Test func `send from a node that serves them, whichever is the notifier`() async throws {
         let cluster = try await cluster(rules: [
             "serve shop\ntenant shop secrets ~/shop", "serve bank\ntenant bank secrets ~/bank",
         ])

@@ -21,7 +21,7 @@ import Vocabulary
     }
 
     @Test(arguments: [true, false])
-    func `are not compacted on etcd, also after a quiet time`(isCourier: Bool) async throws {
+    func `are not compacted on etcd, also after a quiet time`(isNotifier: Bool) async throws {
         let server = try await EtcdServer(flags: [])
         defer { withExtendedLifetime(server) {} }
         let bench = try Bench { clock in
@@ -32,7 +32,7 @@ import Vocabulary
             return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))
         }
         func readAll() async throws {
-            guard isCourier else { return try await bench.store.addUpRuns() }
+            guard isNotifier else { return try await bench.store.addUpRuns() }
             let head = try await bench.store.eventHead()
             let record = #"{"commit":\#(head.commit),"epoch":\#(head.epoch),"paces":{"a":[0.5]}}"#
             try await bench.store.post([.put("local/courier", Array(record.utf8))])

@@ -32,7 +32,7 @@ extension Desk {
         }
     }
 
-    /// Has `a` fail, and stores what a courier would after so many `minutes`.
+    /// Has `a` fail, and stores what a notifier would after so many `minutes`.
     fileprivate func alerts(
         minutes: [Int] = [0],
         change: (inout Message) -> Void = { $0.state = .sent }

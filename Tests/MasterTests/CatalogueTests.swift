@@ -29,7 +29,7 @@ import Workers
         Refusals.requests, Refusals.restores, Refusals.routes, Refusals.search, Refusals.signIn,
         Refusals.starts, Refusals.tenants, Refusals.timers, Refusals.windows, Refusals.workers,
         Refusals.renames,
-        Reasons.checks, Reasons.courier, Reasons.due,
+        Reasons.checks, Reasons.notifier, Reasons.due,
         Reasons.endings, Reasons.faults, Reasons.fields, Reasons.general, Reasons.incidents,
         Reasons.overdue,
         Reasons.jobs, Reasons.store,

@@ -39,7 +39,7 @@ extension Desk {
         return grants.map(\.run.text)
     }
 
-    /// Opens an incident as the courier does, of which channel `ops` has been told.
+    /// Opens an incident as the notifier does, of which channel `ops` has been told.
     @discardableResult
     func incident(_ kind: Incident.Kind, of job: String, since: Instant) async throws -> String {
         let incident = Incident(.init(kind, job, in: "default"), since: since, reason: "exit 9")

@@ -1,5 +1,5 @@
 import API
-import Courier
+import Notifier
 import LockLease
 import MemberAPI
 import Messages

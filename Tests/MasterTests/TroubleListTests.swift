@@ -26,7 +26,7 @@ import Vocabulary
             .map { $0.text("kind") + " " + $0.text("subject") }.sorted()
     }
 
-    @Test func `has a failure without any policy or courier, and says who has it`() async throws {
+    @Test func `has a failure without any policy or notifier, and says who has it`() async throws {
         try await Desk.with { desk in
             try await desk.yard.make("etl")
             try await desk.runs(1, of: "etl", ending: .failed)
@@ -62,7 +62,7 @@ import Vocabulary
         }
     }
 
-    @Test func `is ahead of a courier that has not heard of a success or a deletion`() async throws
+    @Test func `is ahead of a notifier that has not heard of a success or a deletion`() async throws
     {
         try await Desk.with { desk in
             for name in ["mended", "deleted", "still"] {
@@ -183,7 +183,7 @@ import Vocabulary
         }
     }
 
-    @Test func `has that no runner answers, which no courier could tell`() async throws {
+    @Test func `has that no runner answers, which no notifier could tell`() async throws {
         try await Desk.with { desk in
             let node = try await desk.yard.open("n1")
             await node.gossip.start()

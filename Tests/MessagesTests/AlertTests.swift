@@ -105,7 +105,7 @@ extension AlertMachine {
         #expect(alerts.heard(6, after: run(.failed, 6)) == [])
     }
 
-    @Test func `stay as they are when a new courier reads their events again`() {
+    @Test func `stay as they are when a new notifier reads their events again`() {
         var alerts = AlertMachine(policy: [:])
         let runs = [run(.failed, 1), run(.succeeded, 2), run(.failed, 3)]
         for each in runs { alerts.ended(each, of: plainJob) }
@@ -281,7 +281,7 @@ extension AlertMachine {
         }
     }
 
-    @Test func `keep to the rate from one courier to the next`() {
+    @Test func `keep to the rate from one notifier to the next`() {
         var queue = ChannelQueue()
         let sent = [0, 1, 2, 59, 62].map { second in
             queue = ChannelQueue(pace: queue.pace)

@@ -28,7 +28,7 @@ private func rules(_ policy: [String: Value], in tenant: String = "acme") -> Mes
     return rules
 }
 
-/// The courier's machine, with a failure of `job` at noon.
+/// The notifier's machine, with a failure of `job` at noon.
 private func machine(_ policy: [String: Value], owner: String = "ada@x.example") -> AlertMachine {
     var incident = Incident(.init(.failed, of: job), since: noon, reason: "exit 1")
     incident[.owner] = owner
@@ -53,7 +53,7 @@ extension AlertMachine {
             (["when": "late"], false),
         ] as [([String: Value], Bool)]
     )
-    func `is whom the courier tells`(policy: [String: Value], isTold: Bool) {
+    func `is whom the notifier tells`(policy: [String: Value], isTold: Bool) {
         var machine = machine(policy, owner: "Ada")
         var coverage = AlertCoverage(machine.rules)
         let audience = machine.rules.audience(of: job, owner: "Ada", labels: ["Nightly"])

@@ -119,7 +119,7 @@ private func body(_ type: ChannelType, _ message: Message, after seconds: Int = 
         #expect(alerts.allSatisfy { $0["endsAt"]?.instant == start })
     }
 
-    @Test func `keeps its year and its labels while the courier is of release 0.2.0`() throws {
+    @Test func `keeps its year and its labels while the notifier is of release 0.2.0`() throws {
         let alerts = try #require(try body(.alertmanager, alert()).array)
         #expect(alerts.map { $0["labels"] } == [oldLabels])
         #expect(alerts.first?["endsAt"] == "2024-11-13T22:13:20Z")

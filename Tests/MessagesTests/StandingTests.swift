@@ -37,7 +37,7 @@ import Vocabulary
             )
         }
 
-        /// All that it makes of it is stored, so that a new courier has it too.
+        /// All that it makes of it is stored, so that a new notifier has it too.
         mutating func end(_ run: RunRecord, _ sequel: RunSequel? = nil, schedule: Int? = nil) {
             second += 100
             var run = run
@@ -152,7 +152,7 @@ import Vocabulary
             )
             story.end(run)
             #expect(story.open == (fence == 6 ? [.failed] : []))
-            // Else the courier would not be told of the run that ends the row.
+            // Else the notifier would not be told of the run that ends the row.
             #expect(story.alerts.watched == (fence == 3 ? [] : [story.name]))
         }
         #expect(story.alerts.incidents.values.map(\.reason.code) == ["always-replaced"])

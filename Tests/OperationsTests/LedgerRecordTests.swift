@@ -13,18 +13,18 @@ private func parsed(_ text: String) throws -> Value { try JSON.parse(Array(text.
 private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
 
 @Suite struct `The stored record` {
-    private func courier(_ stored: String) -> String {
-        String(decoding: CourierRecord(Array(stored.utf8)).bytes(turn: "t"), as: UTF8.self)
+    private func notifier(_ stored: String) -> String {
+        String(decoding: NotifierRecord(Array(stored.utf8)).bytes(turn: "t"), as: UTF8.self)
     }
 
-    @Test func `of the courier keeps paces and omissions as they are`() {
+    @Test func `of the notifier keeps paces and omissions as they are`() {
         let stored = #"""
             {"commit":7,"epoch":3,"node":"n1","omissions":{"shop":{"at":"1970-01-01T00:00:03Z",\#
             "more":1,"what":"w"}},"paces":{"a":null,"b":{"starts":[1]}},\#
             "read":"1970-01-01T00:00:01Z","turn":"t","worked":"1970-01-01T00:00:02Z"}
             """#
-        #expect(courier(stored) == stored)
-        let record = CourierRecord(Array(stored.utf8))
+        #expect(notifier(stored) == stored)
+        let record = NotifierRecord(Array(stored.utf8))
         #expect(record.node == "n1" && record.worked == second(2) && record.paces.count == 2)
         #expect(record.place.position == EventPosition(epoch: 3, commit: 7))
         #expect(record.place.readUntil == second(1))
@@ -32,7 +32,7 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         #expect(troubles.map(\.tenant) == ["shop"] && troubles.map(\.what.text) == ["w"])
     }
 
-    @Test func `of the courier is that of none if it is nonsense`() {
+    @Test func `of the notifier is that of none if it is nonsense`() {
         let least = #"""
             {"commit":null,"epoch":null,"node":"","omissions":{},"paces":{},\#
             "read":"1970-01-01T00:00:00Z","turn":"t","worked":null}
@@ -40,9 +40,9 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         let odd = #"""
             {"epoch":3,"commit":"7","node":1,"paces":[],"read":1,"turn":"u","more":1}
             """#
-        for stored in [least, odd, "", "[]"] { #expect(courier(stored) == least) }
+        for stored in [least, odd, "", "[]"] { #expect(notifier(stored) == least) }
         for (epoch, read) in [("null", 0), ("-1", 0), ("5000000000", UInt32.max)] {
-            let record = CourierRecord(Array(#"{"commit":7,"epoch":\#(epoch)}"#.utf8))
+            let record = NotifierRecord(Array(#"{"commit":7,"epoch":\#(epoch)}"#.utf8))
             #expect(record.place.position == EventPosition(epoch: read, commit: 7))
         }
     }

@@ -281,24 +281,24 @@ extension Workshop {
         #expect(problem?.kind == .tooLarge && problem?.detail.contains("notes") == true)
     }
 
-    @Test func `name a courier that records nothing, and to each its own omissions`() async throws {
+    @Test func `name a notifier that records nothing, and to each its own omissions`() async throws {
         func concerned(_ tenant: String?) async throws -> [String?] {
-            try await operations.courierTroubles(of: tenant).map(\.tenant)
+            try await operations.notifierTroubles(of: tenant).map(\.tenant)
         }
         #expect(try await concerned("acme") == [])
         workshop.clock.advance(by: .seconds(31))
         #expect(try await concerned("acme") == [nil])
-        var record = CourierRecord(nil)
+        var record = NotifierRecord(nil)
         record.node = "n1"
         record.worked = workshop.clock.now
         record.note(omission: .relaying("something"), in: "other", at: workshop.clock.now)
-        try await workshop.store.post([.put(MessageKeys.courier, record.bytes(turn: "1"))])
+        try await workshop.store.post([.put(MessageKeys.notifier, record.bytes(turn: "1"))])
         #expect(try await concerned("acme") == [])
         #expect(try await concerned(nil) == ["other"])
         workshop.clock.advance(by: .seconds(3_600))
         #expect(try await concerned("other") == [nil])
-        // A courier of release 0.2.0 does not say when it has worked.
-        try await workshop.store.post([.put(MessageKeys.courier, Array(#"{"node":"n1"}"#.utf8))])
+        // A notifier of release 0.2.0 does not say when it has worked.
+        try await workshop.store.post([.put(MessageKeys.notifier, Array(#"{"node":"n1"}"#.utf8))])
         #expect(try await concerned(nil) == [])
     }
 }

@@ -92,7 +92,7 @@ private struct Furnisher {
             break
         case .sizeProbe, .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit,
             .auditCounter,
-            .totalsMark, .courier, .request, .expiry, .userTurn, .acceptance, .failedChecks,
+            .totalsMark, .notifier, .request, .expiry, .userTurn, .acceptance, .failedChecks,
             .nodeProfile:
             #expect(kind.owner == .cluster)
         }
@@ -241,15 +241,15 @@ extension Workshop {
         #expect(try await operations.editor.tenant("default").quotas[.jobs] == nil)
     }
 
-    @Test func `takes what the courier has noted of it, and of no other`() async throws {
+    @Test func `takes what the notifier has noted of it, and of no other`() async throws {
         try await operations.setTenant([:], as: acme.admin)
-        var record = CourierRecord(nil)
+        var record = NotifierRecord(nil)
         for tenant in ["acme", "bank"] {
             record.note(omission: .relaying("a job"), in: tenant, at: .epoch)
         }
-        try await shop.store.post([.put(MessageKeys.courier, record.bytes(turn: "1"))])
+        try await shop.store.post([.put(MessageKeys.notifier, record.bytes(turn: "1"))])
         try await operations.removeTenant(as: acme.admin)
-        let left = CourierRecord(try await shop.store.ledger(MessageKeys.courier))
+        let left = NotifierRecord(try await shop.store.ledger(MessageKeys.notifier))
         #expect(left.troubles(since: .epoch, at: .epoch).map(\.tenant) == ["bank"])
     }
 
@@ -318,10 +318,10 @@ extension Workshop {
     }
 
     @Test(arguments: [false, true])
-    func `relieves the courier only if that knows of it`(hasIncident: Bool) async throws {
+    func `relieves the notifier only if that knows of it`(hasIncident: Bool) async throws {
         try await Ledger(shop.store).post(
             LedgerWrite.replace(
-                MessageKeys.courier,
+                MessageKeys.notifier,
                 nil,
                 by: ["commit": 7, "node": "n1", "turn": "a"]
             )
@@ -329,7 +329,7 @@ extension Workshop {
         try await acme.add(ObjectKind.channel)
         if hasIncident { try await acme.add(entry: .incident) }
         try await operations.removeTenant(as: acme.admin)
-        let present = try #require(await Ledger(shop.store).value(MessageKeys.courier))
+        let present = try #require(await Ledger(shop.store).value(MessageKeys.notifier))
         #expect((present["turn"] != "a") == hasIncident)
         #expect(present["commit"] == 7 && present["node"] == "n1")
     }

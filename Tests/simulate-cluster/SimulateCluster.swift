@@ -5,7 +5,7 @@ internal import Glibc
 
 /// `simulate-cluster [--seeds COUNT] [--from SEED] [--troubles WORD,…] [--mutant WORD] [--hours N]`
 /// runs scenarios whose troubles each seed draws; `--seed SEED …` runs one and tells its story;
-/// `--troubles drawn,alerts` adds couriers to those, `drawn,repairs` a chain that is repaired, and
+/// `--troubles drawn,alerts` adds notifiers to those, `drawn,repairs` a chain that is repaired, and
 /// `drawn,timers` timers; `drawn,settings` edits every field of schedules;
 /// `mutants [COUNT] [WORD…]` counts the seeds that each mistake takes to be found.
 @main

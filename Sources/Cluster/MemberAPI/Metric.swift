@@ -17,7 +17,7 @@ package enum Metric: String, CaseIterable, Sendable {
     case waitingCompletions = "rota_completions_waiting"
     case endsLate = "rota_ends_late"
     case sessionLost = "rota_session_lost"
-    case courierWakes = "rota_courier_wakes_total"
+    case notifierWakes = "rota_courier_wakes_total"
     case jobs = "rota_jobs"
     case due = "rota_due"
     case catchingUp = "rota_catching_up"
@@ -59,7 +59,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .endsLate: "1 while one of these has waited for ten seconds."
         case .sessionLost:
             "1 while the store does not renew its session, so that it starts nothing."
-        case .courierWakes: "How often its courier has woken by its timer."
+        case .notifierWakes: "How often its courier has woken by its timer."
         case .jobs: "Jobs in this node's list."
         case .due: "Jobs and triggers to be claimed."
         case .catchingUp: "Jobs with missed runs that wait behind on-time work."
@@ -88,7 +88,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .requests: ["code", "method"]
         case .endedRuns, .spans: ["outcome"]
         case .revision, .storeUp, .slots, .activeRuns, .waitingCompletions, .endsLate, .sessionLost,
-            .courierWakes, .jobs, .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger,
+            .notifierWakes, .jobs, .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger,
             .draining,
             .clockOff, .diskFull, .stale, .waitingSpans:
             []
@@ -100,7 +100,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .buildInfo, .revision, .members, .storeUp, .failures: .every
         case .troubles, .timers, .timerDelay, .requests: .master
         case .slots, .activeRuns, .endedRuns, .waitingCompletions, .endsLate, .sessionLost,
-            .courierWakes, .jobs,
+            .notifierWakes, .jobs,
             .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger, .draining, .clockOff,
             .diskFull, .stale, .spans, .waitingSpans:
             .node

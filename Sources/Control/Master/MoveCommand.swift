@@ -39,11 +39,11 @@ enum MoveCommand {
         ]
     )
 
-    private static let courier = LedgerFeedReader(
-        key: MessageKeys.courier,
-        position: { bytes, _ in CourierRecord(bytes).place.position },
+    private static let notifier = LedgerFeedReader(
+        key: MessageKeys.notifier,
+        position: { bytes, _ in NotifierRecord(bytes).place.position },
         moved: { bytes, position in
-            var record = CourierRecord(bytes)
+            var record = NotifierRecord(bytes)
             record.place.position = position
             return record.bytes(turn: RequestID.random.text)
         }
@@ -100,7 +100,7 @@ enum MoveCommand {
     ) async throws -> Value {
         let source = try openMoveSource(path: path)
         var shownAt = SystemClock.monotonic
-        let move = StoreMove(from: source, to: target, readers: [.totals, courier]) { progress in
+        let move = StoreMove(from: source, to: target, readers: [.totals, notifier]) { progress in
             switch progress {
             case .copied(let kind, let count, let total):
                 let now = SystemClock.monotonic

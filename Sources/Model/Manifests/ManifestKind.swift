@@ -110,7 +110,7 @@ package enum ManifestKind: String, CaseIterable, Sendable {
     package var plural: String { described.plural }
     /// The kinds that its specs may name.
     package var referents: [Self] { described.referents }
-    /// Whether couriers go by its objects.
+    /// Whether notifiers go by its objects.
     package var isMessageRule: Bool { described.isMessageRule }
     /// What its `spec` is read as.
     package var specType: any NamedSpec.Type { described.spec }

@@ -1,4 +1,4 @@
-// A tenant's messages leave from a node that serves it, whichever node is the courier.
+// A tenant's messages leave from a node that serves it, whichever node is the notifier.
 
 internal import Documents
 internal import Gossip
@@ -40,7 +40,7 @@ struct DeliveryRelay: Sendable {
 
     /// Asks the first three of `carriers` in turn, until one has tried or may have.
     ///
-    /// A carrier's own fault is none of this node's: another courier would ask the same ones.
+    /// A carrier's own fault is none of this node's: another notifier would ask the same ones.
     ///
     /// - Returns: `nil` if none of them takes deliveries, so that nothing was sent.
     static func offer(

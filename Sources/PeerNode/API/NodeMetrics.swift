@@ -1,6 +1,6 @@
 // A node in numbers, for Prometheus.
 
-internal import Courier
+internal import Notifier
 internal import JobList
 internal import LockLease
 internal import MemberAPI
@@ -24,7 +24,7 @@ enum NodeMetrics {
         page.add(.storeUp, while: isStoreUp)
         page.addFailures(of: node.monitor)
         page.add(.sessionLost, while: await !node.dispatcher.isTrusted)
-        page.add(.courierWakes, count: node.courierBell.wakes)
+        page.add(.notifierWakes, count: node.notifierWakeUp.wakes)
         await addRace(node, to: &page)
         page.add(.waitingCompletions, count: await node.completions.count)
         page.add(.endsLate, while: await node.areEndsLate)

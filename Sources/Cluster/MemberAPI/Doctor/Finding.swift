@@ -91,11 +91,11 @@ package struct Finding: Equatable, Sendable {
     }
 
     /// What holds up all messages fails, and what one tenant lacks is a warning.
-    package static func of(_ trouble: CourierTrouble) -> Self {
+    package static func of(_ trouble: NotifierTrouble) -> Self {
         guard let tenant = trouble.tenant else {
-            return .fail(.courier, trouble.what, mend: trouble.hint)
+            return .fail(.notifier, trouble.what, mend: trouble.hint)
         }
-        return .warn(.courier, Reasons.checks.ofTenant(tenant, trouble.what), mend: trouble.hint)
+        return .warn(.notifier, Reasons.checks.ofTenant(tenant, trouble.what), mend: trouble.hint)
     }
 }
 

@@ -1,7 +1,7 @@
 // What a master makes of each member: how far its list and clock are off, and what is wrong.
 
 internal import API
-internal import Courier
+internal import Notifier
 internal import Gossip
 internal import JobList
 internal import LockLease

@@ -1,7 +1,7 @@
 // What is wrong with the members and the cluster, as a master sees it at this moment.
 
 internal import API
-internal import Courier
+internal import Notifier
 internal import Gossip
 internal import MemberAPI
 internal import Messages
@@ -40,12 +40,12 @@ struct ClusterTroubles {
             let view = AttentionView(.restore, reason, hint: "rota incident ack \(subject)")
             entries.append(entry(.restore, subject, view, of: owner))
         }
-        // That there is no courier without a node goes without saying.
-        for trouble in try await master.courierTroubles(of: tenant)
+        // That there is no notifier without a node goes without saying.
+        for trouble in try await master.notifierTroubles(of: tenant)
         where trouble.tenant != nil || master.nodeWatch.trouble == nil {
             let view = AttentionView(.messages, trouble.what, hint: trouble.hint)
             entries.append(
-                entry(.courierTrouble, trouble.tenant ?? "courier", view, of: trouble.tenant)
+                entry(.notifierTrouble, trouble.tenant ?? "courier", view, of: trouble.tenant)
             )
         }
         let nodes = master.members.aliveNodes
@@ -55,7 +55,7 @@ struct ClusterTroubles {
         }
         guard !nodes.isEmpty, nodes.allSatisfy({ $0.flags[.sessionLost] }) else { return entries }
         // The store cannot keep its own trouble, and explains these.
-        let effects: [Incident.Kind] = [.sessionLost, .endsLate, .courierTrouble]
+        let effects: [Incident.Kind] = [.sessionLost, .endsLate, .notifierTrouble]
         let view = AttentionView(.store, Reasons.troubles.noSessions(), hint: "rota doctor")
         return [entry(.storeTrouble, Incident.storeSubject, view)]
             + entries.filter { !effects.contains($0.incident.topic.kind) }
@@ -91,7 +91,7 @@ extension AttentionView {
 
 extension MasterParts {
     /// What keeps alerts and messages from `tenant`, or from anybody.
-    func courierTroubles(of tenant: String?) async throws(Problem) -> [CourierTrouble] {
-        try await operations.courierTroubles(of: tenant, nodesSince: nodeWatch.aliveSince)
+    func notifierTroubles(of tenant: String?) async throws(Problem) -> [NotifierTrouble] {
+        try await operations.notifierTroubles(of: tenant, nodesSince: nodeWatch.aliveSince)
     }
 }

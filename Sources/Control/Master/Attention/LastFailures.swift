@@ -1,6 +1,6 @@
-// The jobs whose last instant has failed, without the courier.
+// The jobs whose last instant has failed, without the notifier.
 
-internal import Courier
+internal import Notifier
 internal import JobIndex
 internal import LockLease
 internal import MemberAPI

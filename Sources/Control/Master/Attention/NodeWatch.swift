@@ -1,6 +1,6 @@
-// When no node works, no courier can say so.
+// When no node works, no notifier can say so.
 
-internal import Courier
+internal import Notifier
 internal import CronEval
 internal import Gossip
 internal import JobList
@@ -56,11 +56,11 @@ final class NodeWatch: Sendable {
 
     /// Looks once in a beat, until it is cancelled.
     func run(_ master: MasterParts) async {
-        var alarm = Alarm(.nodeDown, of: Incident.nodesSubject, on: master.name)
+        var alarm = LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name)
         let watch = RuleWatch(master.replica)
         let answers = Answers()
         await withDiscardingTaskGroup { group in
-            await master.monitor.loop("node-watch", every: CourierMachine.beat, startsAtOnce: true)
+            await master.monitor.loop("node-watch", every: NotifierMachine.beat, startsAtOnce: true)
             {
                 let members = master.members
                 see(members, at: master.clock.now)

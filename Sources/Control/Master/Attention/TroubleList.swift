@@ -1,7 +1,7 @@
 // The one list of what is wrong, as a master answers it.
 
 internal import API
-internal import Courier
+internal import Notifier
 internal import JobIndex
 internal import JobList
 internal import LockLease
@@ -12,9 +12,9 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// The incidents that the courier has stored, and what this master sees at this moment.
+/// The incidents that the notifier has stored, and what this master sees at this moment.
 ///
-/// So it is right also while the courier is a moment behind, or is gone. `rota status`, the
+/// So it is right also while the notifier is a moment behind, or is gone. `rota status`, the
 /// overview, `/v1/incidents` and the metrics all read it.
 struct TroubleList {
     /// One incident, with what people are shown of it.
@@ -106,7 +106,7 @@ struct TroubleList {
         }
     }
 
-    /// What only the courier knows of members: failed checks, and deaths that gossip here has
+    /// What only the notifier knows of members: failed checks, and deaths that gossip here has
     /// forgotten.
     private static func storedMemberTroubles(
         among stored: [Incident],
@@ -143,7 +143,7 @@ struct TroubleList {
             // A list that cannot be read does not say that the job is gone.
             do {
                 alerts.saw(
-                    Sight.Subject(try await master.replica.record(key), at: now),
+                    ScanSnapshot.Subject(try await master.replica.record(key), at: now),
                     of: id,
                     at: now
                 )
@@ -155,7 +155,7 @@ struct TroubleList {
             let runs = try await facts.lastEnds(of: failing) + failures
             return (runs, try await facts.ends(runs.filter { !known.contains($0.id.text) }))
         }
-        // Only the courier, which sees every end, can count how many were replaced in a row.
+        // Only the notifier, which sees every end, can count how many were replaced in a row.
         for end in ends.filter(\.isVerdict) { alerts.ended(end) }
         var read = Dictionary(runs.map { ($0.id, $0) }) { $1 }
         // A failed part, or the run of another schedule, is not its job's newest.

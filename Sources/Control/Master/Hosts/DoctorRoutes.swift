@@ -69,7 +69,7 @@ struct DoctorRoutes: Sendable {
         var racing: [NodeName] = []
         let stored = await askingStore {
             racing = try await racingNodes()
-            return try await store() + master.courierTroubles(of: nil).map(Finding.of) + alerting()
+            return try await store() + master.notifierTroubles(of: nil).map(Finding.of) + alerting()
         }
         var items = (FleetFindings.of(members, racing: racing) + stored).views(of: "")
         items += await askingStore {
@@ -110,7 +110,7 @@ struct DoctorRoutes: Sendable {
         let incidents = try await master.operations.messages.incidents(in: nil)
         let refusing = incidents.filter { $0.isListed && $0.topic.kind == .channelTrouble }.map {
             Finding.of(
-                CourierTrouble(
+                NotifierTrouble(
                     tenant: $0.topic.tenant,
                     what: $0.reason,
                     hint: "rota channel test \($0.topic.subject) --tenant \($0.topic.tenant)"
@@ -121,7 +121,7 @@ struct DoctorRoutes: Sendable {
         return refusing
             + outdated.map {
                 .warn(
-                    .courier,
+                    .notifier,
                     Reasons.checks.policyOutdated($0),
                     mend: "rota policy list --tenant \($0)"
                 )

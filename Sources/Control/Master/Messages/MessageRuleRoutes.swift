@@ -1,7 +1,7 @@
 // Templates and policies, tried out.
 
 internal import API
-internal import Courier
+internal import Notifier
 internal import Fields
 internal import HTTPService
 internal import JobIndex

@@ -1,7 +1,7 @@
 // Why a job did, did not, or will not start.
 
 internal import API
-internal import Courier
+internal import Notifier
 internal import Verdicts
 internal import Manifests
 internal import Membership

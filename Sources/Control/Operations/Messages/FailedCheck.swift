@@ -18,9 +18,9 @@ package struct FailedCheck: Equatable, Sendable {
         self.reason = reason
     }
 
-    /// The courier on `node` cannot do its work.
-    package static func courier(on node: NodeName, _ reason: Reason) -> Self {
-        Self(of: node, check: .courier, reason: reason)
+    /// The notifier on `node` cannot do its work.
+    package static func notifier(on node: NodeName, _ reason: Reason) -> Self {
+        Self(of: node, check: .notifier, reason: reason)
     }
 
     /// Its name in `rota doctor`.
@@ -30,7 +30,7 @@ package struct FailedCheck: Equatable, Sendable {
 
     /// Whether it also fails for a problem that the member's gossip flags tell.
     package var mayBeGossiped: Bool {
-        ![.certificate, .settings, .tzdata, .ports, .courier].contains(check)
+        ![.certificate, .settings, .tzdata, .ports, .notifier].contains(check)
     }
 }
 

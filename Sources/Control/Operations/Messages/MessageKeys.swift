@@ -12,9 +12,10 @@ package import Vocabulary
 ///
 /// A space ends a tenant's name, which may have slashes in it.
 package enum MessageKeys {
-    /// Who is the courier, and how far it has read the events.
-    package static let courier = LedgerKind.courier.prefix
-    /// The ids that the courier has not seen yet, that it has to send, and that it is to take back.
+    /// Who is the notifier, and how far it has read the events.
+    package static let notifier = LedgerKind.notifier.prefix
+    /// The ids that the notifier has not seen yet, that it has to send, and that it is to take
+    /// back.
     package static let inbox = LedgerKind.inbox.prefix
     package static let outbox = LedgerKind.outbox.prefix
     package static let withdrawal = " withdrawn"
@@ -52,7 +53,7 @@ package enum MessageKeys {
         ]
     }
 
-    /// Hands a message to the courier, which shares its time by tenant and size.
+    /// Hands a message to the notifier, which shares its time by tenant and size.
     static func write(posting message: Message) -> LedgerWrite {
         .put(
             inbox + message.id,
@@ -60,14 +61,14 @@ package enum MessageKeys {
         )
     }
 
-    /// Takes a message back, within its tenant's share; a courier of 0.2.0 reads only the key.
+    /// Takes a message back, within its tenant's share; a notifier of 0.2.0 reads only the key.
     static func write(withdrawing id: String, of tenant: String) -> LedgerWrite {
         .put(inbox + id + withdrawal, JSON.bytes(["tenant": .string(tenant)]))
     }
 
-    /// Tells the courier that an alert has reached nobody.
+    /// Tells the notifier that an alert has reached nobody.
     ///
-    /// It looks like a message that the log has forgotten, which couriers of every release remove.
+    /// It looks like a message that the log has forgotten, which notifiers of every release remove.
     static func write(unanswered alert: Message) -> LedgerWrite {
         .put(inbox + alert.id + noAnswer, JSON.bytes(["tenant": .string(alert.tenant)]))
     }

@@ -1,4 +1,4 @@
-// Handing messages to the courier, and reading what has become of them.
+// Handing messages to the notifier, and reading what has become of them.
 
 package import API
 internal import Fields
@@ -11,7 +11,7 @@ package import Vocabulary
 
 /// The messages in the store.
 ///
-/// Once one is posted, only the courier changes it.
+/// Once one is posted, only the notifier changes it.
 package struct MessageLog: Sendable {
     private let store: any LeaseStore
     var ledger: Ledger { Ledger(store) }
@@ -60,7 +60,7 @@ package struct MessageLog: Sendable {
         }
     }
 
-    /// Asks the courier to drop those of `ids` that it has not begun to send.
+    /// Asks the notifier to drop those of `ids` that it has not begun to send.
     package func withdraw(_ ids: [String], of tenant: String) async throws(Problem) {
         for start in stride(from: 0, to: ids.count, by: 250) {
             try await ledger.post(

@@ -1,4 +1,4 @@
-// What the courier has left out.
+// What the notifier has left out.
 
 package import Vocabulary
 
@@ -16,7 +16,7 @@ package final class OmissionReasons: Catalogue {
         "message-refused",
         "the store refuses a message of {size}; it is sent, and its log has only a part"
     )
-    package let patrolFails = Sentence<String>(
+    package let scanFails = Sentence<String>(
         "patrol-fails",
         "the courier could not look for late starts and dead nodes: {error}"
     )

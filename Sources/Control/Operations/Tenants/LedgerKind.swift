@@ -66,7 +66,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case auditCounter = "local/audit"
     case totalsMark = "local/totals"
     case acceptance = "local/accepted"
-    case courier = "local/courier"
+    case notifier = "local/courier"
     case failedChecks = "local/failed-checks/"
     case nodeProfile = "local/node/"
     case request = "local/request/"
@@ -116,7 +116,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
             .tenant
         // A tenant that has users or tokens is not removed.
         case .user, .login, .tokenUse: .cluster
-        case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .courier,
+        case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .notifier,
             .request, .expiry, .userTurn, .sizeProbe, .acceptance, .failedChecks, .nodeProfile:
             .cluster
         }

@@ -13,8 +13,8 @@ struct TenantSweep {
     private static let pageSize = 100
     /// Thrown within the sweep, to leave it.
     private static let finishedElsewhere = Refusals.tenants.finishedElsewhere()
-    /// The courier has these in memory too, and would write them again.
-    private static let couriersKinds: Set<LedgerKind> = [.incident, .inbox, .outbox, .courier]
+    /// The notifier has these in memory too, and would write them again.
+    private static let notifiersKinds: Set<LedgerKind> = [.incident, .inbox, .outbox, .notifier]
 
     let tenancy: Tenancy
     let tenant: String
@@ -32,9 +32,9 @@ struct TenantSweep {
         }
         do throws(Problem) {
             for kind in LedgerKind.allCases { try await clear(kind, jobs: jobs) }
-            let courier = try await tenancy.ledger.value(MessageKeys.courier)
-            if let courier, CourierRecord.forgetting(tenant, in: courier) != courier {
-                try await post([], of: .courier)
+            let notifier = try await tenancy.ledger.value(MessageKeys.notifier)
+            if let notifier, NotifierRecord.forgetting(tenant, in: notifier) != notifier {
+                try await post([], of: .notifier)
             }
             let end = try await tenancy.ask { () async throws(StoreError) in
                 try await TenantRemoval(endingIn: store)
@@ -69,7 +69,7 @@ struct TenantSweep {
                 try await remove(keys, of: kind)
             }
         case .namedInValue:
-            // Until the first commit has relieved it, the courier may add more.
+            // Until the first commit has relieved it, the notifier may add more.
             while case let own = try await keysNamingTenant(of: kind), !own.isEmpty {
                 try await remove(own, of: kind)
             }
@@ -147,14 +147,14 @@ struct TenantSweep {
 
     private func post(_ writes: [LedgerWrite], of kind: LedgerKind) async throws(Problem) {
         try await Ledger.retrying { () async throws(Problem) in
-            let found = try await tenancy.ledger.values([removalKey, MessageKeys.courier])
+            let found = try await tenancy.ledger.values([removalKey, MessageKeys.notifier])
             guard found[removalKey] == begun else { throw Self.finishedElsewhere }
             var guards = [LedgerWrite.expect(removalKey, JSON.bytes(begun))]
-            // A courier whose record has changed commits nothing more, and reads the store afresh.
-            if Self.couriersKinds.contains(kind), let record = found[MessageKeys.courier] {
-                let next = CourierRecord.forgetting(tenant, in: record)
+            // A notifier whose record has changed commits nothing more, and reads the store afresh.
+            if Self.notifiersKinds.contains(kind), let record = found[MessageKeys.notifier] {
+                let next = NotifierRecord.forgetting(tenant, in: record)
                     .with(["turn": .string(RequestID.random.text)])
-                guards += LedgerWrite.replace(MessageKeys.courier, record, by: next)
+                guards += LedgerWrite.replace(MessageKeys.notifier, record, by: next)
             }
             try await tenancy.ledger.post(guards + writes)
         }

@@ -176,7 +176,7 @@ extension AlertMachine {
         let run = end.run
         notice(.succeeded, end)
         for topic in [run.topic(.failed), run.topic(.lost)] {
-            // Failures bear the store's time, as the end does, and never the courier's.
+            // Failures bear the store's time, as the end does, and never the notifier's.
             guard let incident = self[topic], incident.last <= end.time else { continue }
             // The last part of an older instant may be claimed after a part of a newer one.
             if run.cause.isPart, let failed = incident[.instant].flatMap(Instant.init(rfc3339:)),

@@ -38,7 +38,7 @@ package struct AlertMachine: Sendable {
     package internal(set) var changed: [String: String] = [:]
     /// The incidents that have only occurred again since they were stored, the longest ago first.
     private var repeated: [String] = []
-    /// The troubles that have lately recovered; a new courier starts without, and tells once more.
+    /// The troubles that have lately recovered; a new notifier starts without, and tells once more.
     private var recoveries: [Incident.Topic: (began: Instant, ended: Instant, wasUnstable: Bool)] =
         [:]
     /// How many runs of each job were replaced in a row.

@@ -65,7 +65,7 @@ package struct AlertWords {
         case .channelTrouble: say("CHANNEL TROUBLE", "渠道故障")
         case .succeeded: say("SUCCEEDED", "成功")
         case .killed: say("KILLED", "已终止")
-        case .memberTrouble, .courierTrouble, .valueMissing, .restore: say("TROUBLE", "故障")
+        case .memberTrouble, .notifierTrouble, .valueMissing, .restore: say("TROUBLE", "故障")
         }
     }
 

@@ -32,7 +32,7 @@ extension Incident {
         /// No troubles, but a policy may ask to hear of them.
         case succeeded, killed
         case memberTrouble = "member-trouble"
-        case courierTrouble = "courier-trouble"
+        case notifierTrouble = "courier-trouble"
         case valueMissing = "value-missing"
         case restore
     }
@@ -59,7 +59,7 @@ extension Incident.Kind {
         case .nodeDown, .runnerSilent, .sessionLost, .clockOff, .listDiverged, .diskFull, .endsLate,
             .checkFailed, .memberTrouble:
             .member
-        case .storeTrouble, .courierTrouble, .valueMissing, .restore: .cluster
+        case .storeTrouble, .notifierTrouble, .valueMissing, .restore: .cluster
         }
     }
 
@@ -80,7 +80,7 @@ extension Incident.Kind {
     /// Whether a policy may name it; the others are implied, or only a master sees them.
     private var isTold: Bool {
         ![
-            .overdue, .refused, .declarationRefused, .checkFailed, .memberTrouble, .courierTrouble,
+            .overdue, .refused, .declarationRefused, .checkFailed, .memberTrouble, .notifierTrouble,
             .valueMissing, .restore,
         ]
         .contains(self)

@@ -59,7 +59,7 @@ package struct Incident: Equatable, Sendable {
     package static let storeSubject = "store"
     /// The same of the incident that no node is alive.
     package static let nodesSubject = "all nodes"
-    /// The same of the incident that events were removed before the courier read them.
+    /// The same of the incident that events were removed before the notifier read them.
     package static let eventsSubject = "run events"
 
     package private(set) var id: String
@@ -175,7 +175,7 @@ extension Incident {
         case cut
         /// How the run has ended, of an incident that has ended with it.
         case end
-        /// It is there if the ``ending`` is `deleted`, for couriers of 0.2.0.
+        /// It is there if the ``ending`` is `deleted`, for notifiers of 0.2.0.
         case deleted
     }
 

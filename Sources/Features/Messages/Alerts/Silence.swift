@@ -34,7 +34,7 @@ package struct Silence: Equatable, Sendable {
         if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {
             return true
         }
-        // A master has shown it by that id before the courier stored it.
+        // A master has shown it by that id before the notifier stored it.
         return self.incident != nil && incident.since <= since ?? .epoch
             && self.incident == incident.seenID
     }

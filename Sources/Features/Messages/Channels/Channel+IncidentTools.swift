@@ -46,7 +46,7 @@ extension Channel {
     private static let alertsPath = "/api/v2/alerts"
     /// How long an alert fires unless it is sent again.
     private static let alertTerm = Duration.seconds(300)
-    /// The same for one that a courier of 0.2.0 has written, since that sends it only once.
+    /// The same for one that a notifier of 0.2.0 has written, since that sends it only once.
     private static let unrenewedAlertTerm = Duration.seconds(365 * 86_400)
 
     /// Where the same request goes as well; it is sent if any of them has taken it.

@@ -13,7 +13,7 @@ package struct Channel: Equatable, Sendable {
     package static let sealedMark = "sealed:"
     /// What is stored as sealed for a channel that came without its secrets.
     ///
-    /// No key opens it, so that couriers of every release send nothing, rather than the marks.
+    /// No key opens it, so that notifiers of every release send nothing, rather than the marks.
     package static let lostSeal = "lost"
     /// The host's own mailer, for `mailto` where a tenant has no channel for mail.
     package static let sendmail = Self(type: .sendmail, spec: ChannelSpec(type: .sendmail))

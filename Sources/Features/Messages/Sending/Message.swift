@@ -243,7 +243,7 @@ package struct Delivery: Equatable, Sendable {
     package var message: Message
     /// The values of the tenant's secrets that the channel names.
     package var secrets: OpenedSecrets
-    /// On this host's clock: later it must not leave, since another may be the courier by then.
+    /// On this host's clock: later it must not leave, since another may be the notifier by then.
     package var deadline: MonotonicInstant?
 
     package init(_ message: Message, by channel: Channel, secrets: OpenedSecrets = OpenedSecrets())

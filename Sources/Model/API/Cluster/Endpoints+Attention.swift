@@ -82,7 +82,7 @@ package struct AttentionView: Payload {
                     .memberTrouble:
                     .member
                 case .storeTrouble: .store
-                case .channelTrouble, .courierTrouble: .messages
+                case .channelTrouble, .notifierTrouble: .messages
                 case .valueMissing: .sealed
                 case .restore: .restore
                 }

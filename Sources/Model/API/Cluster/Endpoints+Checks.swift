@@ -16,7 +16,7 @@ package struct FindingView: Payload {
     /// What is checked.
     package enum Check: String, Worded {
         case settings, members, versions, ports, clock, tzdata, store, replica
-        case certificate, session, runner, cgroups, disk, courier, traces, background
+        case certificate, session, runner, cgroups, disk, notifier = "courier", traces, background
     }
 
     /// How bad it is; the worst comes last.

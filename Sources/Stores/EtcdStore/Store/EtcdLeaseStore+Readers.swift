@@ -4,8 +4,8 @@ internal import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Where the courier and the statistics keep their places; any member may compact.
-    private static let courierKey = "local/courier"
+    /// Where the notifier and the statistics keep their places; any member may compact.
+    private static let notifierKey = "local/courier"
     private static let totalsKey = "local/totals"
 
     /// `wanted`, or the revision behind which a reader has unread events, if that is earlier.
@@ -36,15 +36,15 @@ extension EtcdLeaseStore {
     }
 
     private func readers() async throws(StoreError) -> [EventPosition] {
-        let stored = try await ledger(keys: [Self.courierKey, Self.totalsKey])
+        let stored = try await ledger(keys: [Self.notifierKey, Self.totalsKey])
         var totals = CompactReader(stored[Self.totalsKey] ?? [])
-        var courier = GatewayScanner(stored[Self.courierKey] ?? [])
+        var notifier = GatewayScanner(stored[Self.notifierKey] ?? [])
         let summed = ifValid {
             try EventPosition(epoch: UInt32(clamping: totals.number()), commit: totals.number())
         }
         let told = ifValid {
             var (epoch, commit): (Int64, Int64?) = (0, nil)
-            try courier.object { scanner, name throws(GatewayFault) in
+            try notifier.object { scanner, name throws(GatewayFault) in
                 if name == "epoch" { epoch = try scanner.integer() }
                 if name == "commit" { commit = try scanner.integer() }
             }

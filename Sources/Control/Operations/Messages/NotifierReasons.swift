@@ -1,0 +1,22 @@
+// What keeps all messages from people.
+
+package import Vocabulary
+
+extension Reasons {
+    package static let notifier = NotifierReasons()
+}
+
+/// The trouble that the age of the notifier's record shows.
+package final class NotifierReasons: Catalogue {
+    package let eventsLost = Sentence<Instant>(
+        "events-lost",
+        """
+        the store removed events before the courier read them, so runs before {at} may have \
+        failed without an alert: look through them, and check the store's free space
+        """
+    )
+    package let notifierStalled = Sentence<Instant>(
+        "courier-stalled",
+        "no alert or message leaves: the courier has recorded nothing since {since}"
+    )
+}

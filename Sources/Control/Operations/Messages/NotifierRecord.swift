@@ -1,0 +1,243 @@
+// What the notifier leaves in the store: for its successor, and for whoever asks how it is.
+
+internal import Documents
+package import Fields
+internal import JobList
+package import LockLease
+package import Vocabulary
+
+/// The value under ``MessageKeys/notifier``.
+package struct NotifierRecord: Sendable {
+    /// How far the events were taken in.
+    package struct Place: Equatable, Sendable {
+        /// Behind the last event; `nil`: not known.
+        package var position: EventPosition?
+        /// Until when all events were taken in.
+        package var readUntil: Instant
+
+        package init(position: EventPosition?, readUntil: Instant) {
+            self.position = position
+            self.readUntil = readUntil
+        }
+    }
+
+    /// A working notifier writes its record every 10 s; after so long a time it is a trouble.
+    package static let patience = Duration.seconds(30)
+    /// So long a tenant is shown that something of its own was left out.
+    private static let omissionTerm = Duration.seconds(3_600)
+    private static let omissionLimit = 20
+    /// For so long a node is not handed a channel at which it has failed.
+    private static let faultTerm = Duration.seconds(6 * 3_600)
+    /// Of so many channels, and of so many of one tenant.
+    private static let faultLimit = 100
+    private static let faultShare = 10
+    private static let omitted = StoredSentences(of: Reasons.omissions)
+
+    package var node = ""
+    package var place = Place(position: nil, readUntil: .epoch)
+    /// How fast each channel was written to.
+    package var paces: [String: Value] = [:]
+    /// When it last read the store, and went on to commit; notifiers of 0.2.0 do not say.
+    package var worked: Instant?
+    /// When a notifier last found that the store had removed unread events.
+    package var lostEventsAt: Instant?
+    /// When each node has lately left the office to another.
+    package var handOvers: [String: Instant] = [:]
+    /// When each node has failed at each channel by its host's fault, by a hash of the channel.
+    private var faults: [String: [String: Instant]] = [:]
+    /// An `Omission` by tenant, kept as it was written: another release may have said more.
+    private var omissions: [String: Value] = [:]
+    private var turn = ""
+
+    private init() {}
+
+    /// `nil` or nonsense gives the record of no notifier.
+    package init(_ bytes: [UInt8]?) {
+        self.init(lenient: ifValid { try JSON.parse(bytes ?? []) } ?? .null)
+    }
+
+    /// As it is stored; `turn` tells one commit from every other.
+    package func bytes(turn: String) -> [UInt8] {
+        var record = self
+        record.turn = turn
+        return JSON.bytes(record.written)
+    }
+
+    /// Notes `what` was left out for `tenant`; the tenants that were hit longest ago make room.
+    package mutating func note(omission what: Reason, in tenant: String, at now: Instant) {
+        omissions[tenant] = Omission(what: what.text, time: now).written
+        guard omissions.count > Self.omissionLimit,
+            let oldest = omissions.mapValues(Omission.init(lenient:))
+                .min(by: { $0.value.time < $1.value.time })
+        else { return }
+        omissions[oldest.key] = nil
+    }
+
+    /// Notes that its ``node`` has failed at `channel` by its host's fault.
+    package mutating func noteFault(at channel: ObjectKey, at now: Instant) {
+        faults = faults.mapValues { $0.filter { $1.duration(to: now) < Self.faultTerm } }.filter {
+            !$1.isEmpty
+        }
+        let key = Self.key(of: channel)
+        guard faults[key] != nil || hasRoom(for: channel) else { return }
+        faults[key, default: [:]][node] = now
+    }
+
+    package mutating func forgetFaults(at channel: ObjectKey) {
+        faults[Self.key(of: channel)] = nil
+    }
+
+    /// Whether `node` is known to fail at `channel`; with no room to note that, every node is.
+    package func hasFault(_ node: NodeName, at channel: ObjectKey, at now: Instant) -> Bool {
+        guard let nodes = faults[Self.key(of: channel)] else {
+            return !hasRoom(for: channel)
+        }
+        return nodes[node.text].map { $0.duration(to: now) < Self.faultTerm } == true
+    }
+
+    /// Whether former notifiers have failed at `channel` by their hosts' faults, and this has not.
+    package func hasOnlyOthersFaults(at channel: ObjectKey, at now: Instant) -> Bool {
+        faults[Self.key(of: channel)] != nil && !hasFault(NodeName(node), at: channel, at: now)
+    }
+
+    private func hasRoom(for channel: ObjectKey) -> Bool {
+        let tenant = Self.prefix(of: channel.tenant)
+        return faults.count < Self.faultLimit
+            && faults.keys.count { $0.hasPrefix(tenant) } < Self.faultShare
+    }
+
+    private static func key(of channel: ObjectKey) -> String {
+        prefix(of: channel.tenant) + String(StableHash.of(channel.name), radix: 36)
+    }
+
+    /// It does not name the tenant, which may be removed.
+    private static func prefix(of tenant: String) -> String {
+        String(StableHash.of(tenant), radix: 36) + "."
+    }
+
+    /// A stored record without what it says of `tenant`, and otherwise as it is.
+    static func forgetting(_ tenant: String, in stored: Value) -> Value {
+        var omissions = Self(lenient: stored).omissions
+        guard omissions.removeValue(forKey: tenant) != nil else { return stored }
+        return stored.with([name(of: \.omissions): .object(omissions)])
+    }
+
+    /// That events were lost, until somebody has acknowledged it.
+    package var eventLoss: Reason? { lostEventsAt.map { Reasons.notifier.eventsLost($0) } }
+
+    /// What needs somebody, where a notifier has been needed `since` some time.
+    package func troubles(since: Instant, at now: Instant) -> [NotifierTrouble] {
+        let recent = omissions.mapValues(Omission.init(lenient:))
+            .filter { $1.time.duration(to: now) < Self.omissionTerm }
+        let ofTenants = recent.sorted { $0.key < $1.key }.map { tenant, omission in
+            NotifierTrouble(
+                tenant: tenant,
+                what: Self.omitted.reason(saying: omission.what),
+                hint: "rota message list --tenant \(tenant)"
+            )
+        }
+        guard let last = worked ?? (node.isEmpty ? since : nil),
+            max(last, since).duration(to: now) > Self.patience
+        else { return ofTenants }
+        let stall = NotifierTrouble(
+            tenant: nil,
+            what: Reasons.notifier.notifierStalled(
+                Instant(unixSeconds: max(last, since).unixSeconds)
+            ),
+            hint: "journalctl -u rota-node -g courier" + (node.isEmpty ? "" : ", on \(node)")
+        )
+        return [stall] + ofTenants
+    }
+}
+
+extension NotifierRecord: Document {
+    package static let blank = Self()
+
+    /// As the ledger keeps it; the etcd store reads `commit` and `epoch` before it compacts.
+    package static let table = FieldTable<Self>(
+        [
+            Field("node", \.node, .anyText, help: "Where the courier works."),
+            Field("turn", \.turn, .anyText, help: "What tells this commit from every other."),
+            Field("read", \.place.readUntil, .instant, help: "Until when events were taken in."),
+            Field("commit", \.commit, .anyInteger, help: "Of the last event."),
+            Field("epoch", \.epoch, .anyInteger, help: "Of that commit."),
+            Field("paces", \.paces, entries, help: "How fast each channel was written to."),
+            Field("worked", \.worked, .instant, help: "When it last read the store."),
+            Field("omissions", \.omissions, entries, help: "What was left out, by tenant."),
+        ].map(\.alwaysWritten),
+        [
+            Field("left", \.handOvers, times, help: "Who has handed over."),
+            Field("faults", \.faults, .map(of: times, count: .max), help: "Who fails where."),
+            Field("lost", \.lostEventsAt, .instant, help: "When unread events were gone."),
+        ]
+    )
+
+    private static let times = Format<[String: Instant]>.map(of: .instant, count: .max)
+    private static let entries = Format.map(of: .data, count: .max)
+
+    /// It makes the position, and so is read before ``epoch``.
+    private var commit: Int? {
+        get { place.position.map { Int($0.commit) } }
+        set { place.position = newValue.map { EventPosition(epoch: 0, commit: Int64($0)) } }
+    }
+
+    private var epoch: Int? {
+        get { place.position.map { Int($0.epoch) } }
+        set {
+            place.position = place.position.map {
+                EventPosition(epoch: UInt32(clamping: newValue ?? 0), commit: $0.commit)
+            }
+        }
+    }
+}
+
+/// What was last left out for a tenant.
+private struct Omission: Document {
+    var what = ""
+    var time = Instant.epoch
+
+    static let blank = Self()
+
+    static let table = FieldTable<Self>([
+        Field("what", \.what, .anyText, help: "A sentence that says so.").alwaysWritten,
+        Field("at", \.time, .instant, help: "When.").alwaysWritten,
+    ])
+}
+
+/// Something that keeps alerts or messages from people.
+package struct NotifierTrouble: Equatable, Sendable {
+    /// `nil`: it holds up every tenant's.
+    package let tenant: String?
+    package let what: Reason
+    /// What to type.
+    package let hint: String
+
+    package init(tenant: String?, what: Reason, hint: String) {
+        self.tenant = tenant
+        self.what = what
+        self.hint = hint
+    }
+}
+
+extension Operations {
+    /// The troubles that concern `tenant`, or anybody.
+    ///
+    /// They are read from the age of the notifier's record, since one that cannot commit cannot say
+    /// so either. `nodesSince`: Since when some node has been alive, if one is.
+    package func notifierTroubles(
+        of tenant: String?,
+        nodesSince: Instant? = nil
+    ) async throws(Problem) -> [NotifierTrouble] {
+        let channels = try await editor.replica.page(of: .channel, in: nil, after: nil, limit: 1)
+        let record = NotifierRecord(
+            try await ask { store async throws(StoreError) in
+                try await store.ledger(MessageKeys.notifier)
+            }
+        )
+        // Nodes of 0.2.0 have a notifier only where there is a channel.
+        let needed = [channels.first?.createdAt, nodesSince].compactMap(\.self).max()
+        guard let needed, channels.first != nil || record.worked != nil else { return [] }
+        return record.troubles(since: needed, at: clock.now)
+            .filter { tenant == nil || $0.tenant == nil || $0.tenant == tenant }
+    }
+}

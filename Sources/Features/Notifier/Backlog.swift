@@ -1,0 +1,43 @@
+// How much of the notifier's memory each tenant's unsent messages take.
+
+internal import Messages
+
+/// Counts alerts and other messages apart, so that a mailing leaves room for a tenant's alerts.
+package struct Backlog {
+    private struct Account: Hashable {
+        let tenant: String
+        let isAlert: Bool
+
+        init(of message: Message) {
+            tenant = message.tenant
+            isAlert = message.isOfIncident
+        }
+    }
+
+    /// Once so many bytes of a tenant's messages wait, further ones are refused; alerts alike.
+    package static let tenantBytes = 64 << 20
+
+    private let limit: Int
+    private var sizes: [String: Int] = [:]
+    private var totals: [Account: Int] = [:]
+
+    init(limit: Int = Backlog.tenantBytes) { self.limit = limit }
+
+    func contains(_ message: Message) -> Bool { sizes[message.id] != nil }
+
+    func hasRoom(for message: Message) -> Bool {
+        totals[Account(of: message), default: 0] < limit
+    }
+
+    mutating func add(_ message: Message) {
+        let size = message.size
+        let former = sizes.updateValue(size, forKey: message.id) ?? 0
+        totals[Account(of: message), default: 0] += size - former
+    }
+
+    mutating func remove(_ message: Message) {
+        let account = Account(of: message)
+        let rest = totals[account, default: 0] - (sizes.removeValue(forKey: message.id) ?? 0)
+        totals[account] = rest > 0 ? rest : nil
+    }
+}

@@ -1,0 +1,201 @@
+// Looks up what the meaning of an event depends on.
+
+internal import CronEval
+package import JobList
+package import LockLease
+internal import Manifests
+package import Messages
+package import Operations
+package import Vocabulary
+
+/// Turns events and records of runs into facts, for the notifier and for masters alike.
+package struct FactFinder: Sendable {
+    private typealias Known = [UID: (record: ObjectRecord, job: Job)?]
+
+    /// So many jobs are asked about at once.
+    private static let page = 500
+
+    private let store: any LeaseStore
+    private let replica: Replica
+    private let schedules: JobSchedules
+
+    package init(store: any LeaseStore, replica: Replica, schedules: JobSchedules) {
+        self.store = store
+        self.replica = replica
+        self.schedules = schedules
+    }
+
+    /// Only those jobs are read from the list that are in trouble, `watched`, or told of.
+    func batches(
+        of events: [RunEventBatch],
+        watching watched: Set<ObjectKey>,
+        _ rules: MessageRules
+    ) async throws(StoreError) -> [RoundInput.Batch] {
+        let all = events.flatMap(\.events)
+        let wanted = watched.union(all.filter(\.isTrouble).map(\.name))
+        let passed = all.compactMap(\.passedStep)
+        let steps = Dictionary(zip(passed, try await steps(of: passed))) { $1 }
+        var known: Known = [:]
+        var batches: [RoundInput.Batch] = []
+        for batch in events {
+            var facts: [RunFact] = []
+            for event in batch.events
+            where wanted.contains(event.name) || rules.wantsEnds(of: event.name.tenant) {
+                switch event {
+                case .claimed(let run): facts.append(.started(run))
+                case .ended(let run, let sequel):
+                    facts.append(.ended(try await end(run, sequel, &known)))
+                case .skipped(let uid, let name, let range):
+                    let skip = SkippedInstants(
+                        range,
+                        of: name,
+                        uid: uid,
+                        job: try await job(uid, &known)?.job.spec,
+                        step: event.passedStep.flatMap { steps[$0] ?? nil },
+                        at: batch.at
+                    )
+                    facts.append(.skipped(skip))
+                }
+            }
+            batches.append(RoundInput.Batch(facts, position: batch.position, at: batch.at))
+        }
+        return batches
+    }
+
+    /// The newest run that has ended of each of these jobs.
+    package func lastEnds(of jobs: Set<ObjectKey>) async throws(StoreError) -> [RunRecord] {
+        var uids: [UID] = []
+        for key in jobs.sorted() {
+            let record = try await reading { try await replica.record(key) }
+            if let record { uids.append(record.uid) }
+        }
+        return try await lastEnds(of: uids)
+    }
+
+    /// The same by their uids.
+    package func lastEnds(of uids: [UID]) async throws(StoreError) -> [RunRecord] {
+        let recent = try await recentRuns(of: uids)
+        return uids.compactMap { recent[$0]?.first { !$0.state.isOpen } }
+    }
+
+    /// What follows each of `runs`, whose events are not at hand, by what waits and runs now.
+    package func ends(_ runs: [RunRecord]) async throws(StoreError) -> [RunEnd] {
+        // In this order, or an attempt that is claimed in between would be in neither.
+        var following: [RunKey] = []
+        for tenant in Set(runs.filter { !$0.state.wentWell }.map(\.name.tenant)) {
+            following += try await store.waitingTriggers(in: tenant, limit: .max).map(\.key)
+        }
+        following += try await recentRuns(of: Array(Set(runs.map(\.key.job)))).values.joined().map(
+            \.key
+        )
+        let attempts = Dictionary(
+            following.map { ($0.firstAttempt, $0.attempt) },
+            uniquingKeysWith: max
+        )
+        let parts = runs.filter(\.cause.isPart).map(\.key)
+        let steps = Dictionary(zip(parts, try await steps(of: parts))) { $1 }
+        var known: Known = [:]
+        var ends: [RunEnd] = []
+        for run in runs {
+            let sequel: RunSequel =
+                if attempts[run.key.firstAttempt] ?? 0 > run.key.attempt {
+                    .attempt
+                } else if let step = steps[run.key] ?? nil {
+                    step.isOver ? .over(step.state) : .parts
+                } else {
+                    .over(run.state)
+                }
+            ends.append(try await end(run, sequel, &known))
+        }
+        return ends
+    }
+
+    private func end(
+        _ run: RunRecord,
+        _ sequel: RunSequel,
+        _ known: inout Known
+    ) async throws(StoreError) -> RunEnd {
+        guard let (record, job) = try await job(run.key.job, &known) else {
+            return RunEnd(run, sequel, job: nil)
+        }
+        let differ = Set(job.spec.flow.scheduleParameters).count > 1
+        let schedule = try await reading {
+            differ ? try await schedules.schedule(of: record, job) : nil
+        }
+        let number = schedule?.alternative(naming: run.key.instant)
+        var end = RunEnd(run, sequel, job: job.spec, schedule: number)
+        end.isDrained = try await reading { try await isDrained(run) }
+        return end
+    }
+
+    /// A drain kills in the name of whoever has set it.
+    private func isDrained(_ run: RunRecord) async throws -> Bool {
+        guard run.state == .killed, let kill = run.kill,
+            let drain = try await replica.record(NodeDocument.key(of: run.node)),
+            let deadline = NodeDocument.deadline(drain.body)
+        else { return false }
+        return kill.author == drain.author && deadline <= kill.requestedAt
+    }
+
+    private func job(
+        _ uid: UID,
+        _ known: inout Known
+    ) async throws(StoreError) -> (record: ObjectRecord, job: Job)? {
+        if let found = known[uid] { return found }
+        let record = try await reading { try await replica.record(uid: uid) }
+        let found = record.flatMap { record in
+            JobDocument.salvage(record.body).map { (record, $0.job) }
+        }
+        known[uid] = .some(found)
+        return found
+    }
+
+    /// A job that could not be read must not count as deleted, or its failure would raise no alert.
+    private func reading<Answer>(
+        _ read: () async throws -> Answer
+    ) async throws(StoreError) -> Answer {
+        do { return try await read() } catch {
+            throw .unavailable("this member's copy of the job list: \(error)")
+        }
+    }
+
+    private func recentRuns(of jobs: [UID]) async throws(StoreError) -> [UID: [RunRecord]] {
+        var runs: [UID: [RunRecord]] = [:]
+        for start in stride(from: 0, to: jobs.count, by: Self.page) {
+            let part = Array(jobs[start...].prefix(Self.page))
+            runs.merge(try await store.recentRuns(of: part, count: 1).runs) { $1 }
+        }
+        return runs
+    }
+
+    private func steps(of keys: [RunKey]) async throws(StoreError) -> [FlowStep?] {
+        var steps: [FlowStep?] = []
+        for start in stride(from: 0, to: keys.count, by: 100) {
+            steps += try await store.steps(of: Array(keys[start...].prefix(100)))
+        }
+        return steps
+    }
+}
+
+extension RunKey {
+    fileprivate var firstAttempt: Self { Self(job: job, instant: instant, shard: shard) }
+}
+
+extension RunEvent {
+    /// Whether it may open an incident.
+    var isTrouble: Bool {
+        switch self {
+        case .claimed: false
+        case .ended(let run, _): RunState.troubles.contains(run.state) || run.state == .killed
+        case .skipped: true
+        }
+    }
+
+    /// The instant that a chain has passed over.
+    fileprivate var passedStep: RunKey? {
+        guard case .skipped(let job, _, let range) = self, range.reason == .after else {
+            return nil
+        }
+        return RunKey(job: job, instant: range.through)
+    }
+}

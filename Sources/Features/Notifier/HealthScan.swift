@@ -1,0 +1,403 @@
+// From what a patrol has seen to incidents.
+
+package import Gossip
+package import Messages
+internal import Operations
+package import Vocabulary
+
+/// Remembers between two scans what is no trouble yet, or may be none any more; pure.
+struct HealthScan {
+    /// So many jobs, runs and incidents are looked at in one patrol.
+    static let page = 400
+
+    /// What every node says of itself while the store is away.
+    private static let wantsOfStore: MemberFlags = [.sessionLost, .endsLate, .stale]
+    /// So many scans a node has to get over that.
+    private static let reconnection = 5
+
+    private let timings: Timings
+    /// At how many scans in a row each member has said any of it.
+    private var scansCutOff: [NodeName: Int] = [:]
+    private var lastIncident = ""
+    /// Since when each app that jobs need has been without a worker.
+    private var deserted: [Incident.Topic: Instant] = [:]
+    /// Those of them that a job has needed in this round.
+    private var needed: Set<Incident.Topic> = []
+    /// Incidents for which nothing waited at the last look; an event may yet say that it started.
+    private var lapsed: Set<Incident.Topic> = []
+    /// When each job with a waiting start was last seen to have a node, if that was recently.
+    private var lastPlaced: [UID: Instant] = [:]
+
+    private var overdue: OverdueWatch
+
+    init(_ timings: Timings) {
+        self.timings = timings
+        overdue = OverdueWatch(timings)
+    }
+
+    /// The incidents whose turn it is.
+    mutating func turn(among alerts: AlertMachine) -> [Incident] {
+        let ids = alerts.open.values.filter { $0 > lastIncident }.sorted().prefix(Self.page)
+        lastIncident = ids.count == Self.page ? ids.last ?? "" : ""
+        return ids.compactMap { alerts.incidents[$0] }
+    }
+
+    /// Takes in how members stand, which is known even while the rest of a patrol fails.
+    mutating func take(
+        _ members: [Member],
+        failing checks: [FailedCheck]?,
+        into alerts: inout AlertMachine,
+        at now: Instant
+    ) {
+        // Masters show those of the first tenant to all who have none of their own.
+        let tenants = Set(alerts.rules.policies.keys).union([Tenancy.standard]).sorted()
+        alerts.saw(allowingForTheStore(members, alerts), for: tenants, at: now)
+        if let checks { alerts.saw(checks, of: members, for: tenants, at: now) }
+    }
+
+    mutating func take(
+        _ sight: ScanSnapshot,
+        _ members: [Member],
+        into alerts: inout AlertMachine,
+        at now: Instant
+    ) {
+        for failure in sight.failures { alerts.ended(failure) }
+        for (id, subject) in sight.subjects { alerts.saw(subject, of: id, at: now) }
+        alerts.saw(sight.refusals, at: now)
+        alerts.saw(dropped: sight.dropped, at: now)
+        for (run, job) in sight.runs { alerts.saw(open: run, of: job, at: now) }
+        let tags = Set(members.filter(\.isPresent).flatMap(\.tags.keys))
+        for job in sight.jobs { take(job, tags: tags, into: &alerts, at: now) }
+        overdue.take(sight.obligations, into: &alerts, at: now)
+        for topic in alerts.open.keys {
+            if topic.kind == .noWorker, tags.contains(AppName(topic.subject, in: topic.tenant).tag)
+            {
+                alerts.recover(topic, at: now)
+            } else if topic.kind == .noWorker, sight.isRoundOver, !needed.contains(topic) {
+                alerts.close(topic, as: .deleted, at: now)
+            } else if topic.kind == .channelTrouble,
+                alerts.rules.channel(topic.subject, in: topic.tenant) == nil
+            {
+                alerts.close(topic, as: .deleted, at: now)
+            }
+        }
+        lapsed = lapsed.filter { alerts.open[$0] != nil }
+        lastPlaced = lastPlaced.filter { $1.duration(to: now) < timings.missingNode }
+        guard sight.isRoundOver else { return }
+        deserted = deserted.filter { needed.contains($0.key) }
+        needed = []
+    }
+
+    /// `members` without what they still say because the store was away a moment ago.
+    private mutating func allowingForTheStore(
+        _ members: [Member],
+        _ alerts: AlertMachine
+    ) -> [Member] {
+        let cutOff = members.filter { !$0.flags.isDisjoint(with: Self.wantsOfStore) }
+        scansCutOff = Dictionary(cutOff.map { ($0.name, scansCutOff[$0.name, default: 0] + 1) })
+        { $1 }
+        return members.map { member in
+            var member = member
+            let isKnown = [Incident.Kind.sessionLost, .endsLate, .listDiverged].contains {
+                alerts.open[.init($0, member.name.text, in: Tenancy.standard)] != nil
+            }
+            if !isKnown, scansCutOff[member.name, default: 0] < Self.reconnection {
+                member.flags.subtract(Self.wantsOfStore)
+            }
+            return member
+        }
+    }
+
+    private mutating func take(
+        _ job: JobSight,
+        tags: Set<String>,
+        into alerts: inout AlertMachine,
+        at now: Instant
+    ) {
+        guard let spec = job.spec else {
+            let reason = Reasons.incidents.jobUnreadable()
+            return alerts.raise(job.incident(.unreadable, reason, since: now, at: now), at: now)
+        }
+        alerts.recover(job.topic(.unreadable), at: now)
+        if let trouble = job.timers {
+            alerts.raise(
+                job.incident(.timers, trouble.reason, since: trouble.since, at: now),
+                saying: trouble.reason,
+                causes: trouble.causes,
+                at: now
+            )
+        } else if job.isPaused {
+            // Late timers still wait; they only stop counting.
+            alerts.close(job.topic(.timers), as: .paused, at: now)
+        } else {
+            alerts.recover(job.topic(.timers), at: now)
+        }
+        var cause = job.cause
+        if let app = WorkerNeed(of: spec.task, in: job.key.tenant)?.app, !job.isPaused,
+            !tags.contains(app.tag)
+        {
+            cause = miss(app, &alerts, at: now)
+        }
+        if job.hasNode { alerts.recover(job.topic(.noNode), at: now) }
+        if job.hasNode, job.due != nil { lastPlaced[job.uid] = now }
+        for (kind, since) in [(Incident.Kind.late, job.overdue), (.noNode, job.due)] {
+            note(isWaiting: since != nil, job.topic(kind), isPaused: job.isPaused, &alerts, at: now)
+        }
+        for var incident in troubles(of: job, alerts.rules, at: now) {
+            if !job.hasNode { incident.cause = cause }
+            alerts.raise(incident, at: now)
+        }
+    }
+
+    private func troubles(of job: JobSight, _ rules: MessageRules, at now: Instant) -> [Incident] {
+        guard let due = job.due else { return [] }
+        var found: [Incident] = []
+        if let overdue = job.overdue {
+            let reason = Reasons.incidents.startOverdue(overdue, job.key.name)
+            let late = job.incident(.late, reason, since: overdue, at: now)
+            if overdue.duration(to: now) >= Incident.lateness || rules.want(late, at: now) {
+                found.append(late)
+            }
+            if job.isMissed {
+                found.append(job.incident(.notStarted, reason, since: overdue, at: now))
+            }
+        }
+        // A start that was queued before its node restarted has not lacked a node all that time.
+        let unplacedFor = max(due, lastPlaced[job.uid] ?? due).duration(to: now)
+        if !job.hasNode, !found.isEmpty || unplacedFor >= timings.missingNode {
+            let reason =
+                job.obstacles.map { Reasons.incidents.startBarred(due, $0.text) }
+                ?? Reasons.incidents.startHomeless(due)
+            found.append(job.incident(.noNode, reason, since: due, at: now))
+        }
+        return found
+    }
+
+    /// Closes the incident of a start that waits no more, and has not begun either.
+    private mutating func note(
+        isWaiting: Bool,
+        _ topic: Incident.Topic,
+        isPaused: Bool,
+        _ alerts: inout AlertMachine,
+        at now: Instant
+    ) {
+        guard !isWaiting, let incident = alerts[topic], incident.wellSince == nil else {
+            lapsed.remove(topic)
+            return
+        }
+        guard isPaused || !lapsed.insert(topic).inserted else { return }
+        alerts.close(topic, as: isPaused ? .paused : .ended, at: now)
+    }
+
+    /// Notes that a job needs `app`, which has no worker; answers the topic of that.
+    private mutating func miss(
+        _ app: AppName,
+        _ alerts: inout AlertMachine,
+        at now: Instant
+    ) -> Incident.Topic {
+        let topic = Incident.Topic(.noWorker, app.name, in: app.tenant)
+        let since = deserted[topic] ?? now
+        deserted[topic] = since
+        needed.insert(topic)
+        if since.duration(to: now) >= timings.missingWorker {
+            let reason = Reasons.incidents.appHasNoWorker(app.name)
+            alerts.raise(Incident(topic, since: since, seen: now, reason: reason.text), at: now)
+        }
+        return topic
+    }
+}
+
+extension JobSight {
+    fileprivate func topic(_ kind: Incident.Kind) -> Incident.Topic { .init(kind, of: key) }
+
+    fileprivate func incident(
+        _ kind: Incident.Kind,
+        _ reason: Reason,
+        since: Instant,
+        at now: Instant
+    ) -> Incident {
+        var incident = Incident(
+            topic(kind),
+            since: since,
+            seen: now,
+            reason: reason.text,
+            job: spec
+        )
+        incident.job = uid
+        return incident
+    }
+}
+
+extension Member {
+    /// What gossip says is wrong with it.
+    package var troubles: [(kind: Incident.Kind, reason: Reason)] {
+        guard isPresent else {
+            let words =
+                role == .master ? Reasons.incidents.masterFailed : Reasons.incidents.memberFailed
+            return state == .failed ? [(.nodeDown, words())] : []
+        }
+        var troubles: [(kind: Incident.Kind, reason: Reason)] = []
+        if flags[.runnerSilent] {
+            troubles.append((.runnerSilent, Reasons.obstacles.nodeRunnerSilent()))
+        }
+        if flags[.sessionLost] {
+            troubles.append((.sessionLost, Reasons.incidents.sessionUnrenewed()))
+        }
+        if flags[.stale] { troubles.append((.listDiverged, Reasons.obstacles.listTooOld())) }
+        if flags[.diskFull] { troubles.append((.diskFull, Reasons.incidents.diskFull())) }
+        if flags[.clockOff] { troubles.append((.clockOff, Reasons.incidents.leftTheRace())) }
+        if flags[.endsLate] { troubles.append((.endsLate, Reasons.incidents.endsLate())) }
+        return troubles
+    }
+}
+
+extension AlertMachine {
+    /// Takes in how `members` stand; each of `tenants` has incidents of its own about them.
+    fileprivate mutating func saw(_ members: [Member], for tenants: [String], at now: Instant) {
+        let known = Dictionary(members.map { ($0.name.text, $0) }) { $1 }
+        // That gossip has forgotten a member does not make it well.
+        for topic in open.keys where topic.kind.subject == .member && topic.kind != .checkFailed {
+            guard let member = known[topic.subject] else { continue }
+            if member.state == .left {
+                close(topic, as: .deleted, at: now)
+            } else if member.state == .alive,
+                !member.troubles.contains(where: { $0.kind == topic.kind })
+            {
+                recover(topic, at: now)
+            }
+        }
+        for member in members {
+            for (kind, reason) in member.troubles {
+                for tenant in tenants {
+                    let topic = Incident.Topic(kind, member.name.text, in: tenant)
+                    raise(Incident(topic, since: now, reason: reason.text), at: now)
+                }
+            }
+        }
+    }
+
+    /// Takes in all checks that fail; only the first tenant gets the details, which are the
+    /// cluster's.
+    fileprivate mutating func saw(
+        _ checks: [FailedCheck],
+        of members: [Member],
+        for tenants: [String],
+        at now: Instant
+    ) {
+        let known = Dictionary(members.map { ($0.name.text, $0) }) { $1 }
+        let failing = Dictionary(grouping: checks, by: \.member.text)
+        for topic in open.keys where topic.kind == .checkFailed && failing[topic.subject] == nil {
+            if known[topic.subject]?.isPresent == true {
+                recover(topic, at: now)
+            } else {
+                close(topic, as: .ended, at: now)
+            }
+        }
+        // Checks also fail for what gossip tells sooner, and under kinds of its own.
+        let listed = Set(
+            open.keys.filter { $0.kind.subject == .member && $0.kind != .checkFailed }.map(
+                \.subject
+            )
+        )
+        for (name, failures) in failing where known[name]?.state != .failed {
+            var seen: Set<String> = []
+            // Of a member that has stopped, it only counts that it is back and cannot be reached.
+            let current = known[name]?.state == .left ? failures.filter(\.isOfPorts) : failures
+            let reasons = current.filter {
+                !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.name).inserted
+            }.map(\.reason)
+            guard !reasons.isEmpty else { continue }
+            let details = reasons.dropFirst().reduce(reasons[0]) { $0.adding(note: $1) }
+            for tenant in tenants {
+                let isFirst = tenant == Tenancy.standard
+                raise(
+                    Incident(.init(.checkFailed, name, in: tenant), since: now, reason: ""),
+                    saying: isFirst ? details : Reasons.incidents.checkFails(),
+                    causes: isFirst ? seen.sorted() : [],
+                    at: now
+                )
+            }
+        }
+    }
+
+    /// Takes in all refusals that are listed; nothing says that what was refused has been made up
+    /// for.
+    fileprivate mutating func saw(
+        _ refusals: [(requests: RefusedRequests, job: JobSpec?)],
+        at now: Instant
+    ) {
+        var over = Set(open.keys.filter { $0.kind == .refused || $0.kind == .declarationRefused })
+        for (refused, job) in refusals {
+            let topic = Incident.Topic(
+                refused.job == nil ? .declarationRefused : .refused,
+                refused.subject,
+                in: refused.tenant
+            )
+            over.remove(topic)
+            raise(
+                Incident(topic, since: now, reason: "", job: job),
+                saying: refused.summary,
+                causes: [refused.reason.code],
+                at: now
+            )
+        }
+        for topic in over { close(topic, as: .ended, at: now) }
+    }
+
+    fileprivate mutating func saw(dropped: [String: Reason], at now: Instant) {
+        for topic in open.keys where topic.kind == .restore && dropped[topic.tenant] == nil {
+            close(topic, as: .ended, at: now)
+        }
+        for (tenant, reason) in dropped {
+            let incident = Incident(DroppedWork.topic(in: tenant), since: now, reason: "")
+            raise(incident, saying: reason, causes: [], at: now)
+        }
+    }
+
+    /// Takes in how the subject of the incident `id` stands.
+    package mutating func saw(_ subject: ScanSnapshot.Subject, of id: String, at now: Instant) {
+        guard let incident = incidents[id], incident.closed == nil else { return }
+        guard case .job(let uid, let isPaused, let ended) = subject, incident.job ?? uid == uid
+        else {
+            // A run outlasts its job.
+            if incident.topic.kind == .overdue, incident[.run] != nil { return }
+            return close(incident.topic, as: .deleted, at: now)
+        }
+        if isPaused, incident.topic.kind == .notStarted, incident[.cut] == nil {
+            return close(incident.topic, as: .paused, at: now)
+        }
+        note(isPaused: isPaused, of: incident.topic)
+        if let ended { endWait(of: ended) }
+    }
+
+    /// Takes in a run that is open; only a policy says how long is too long.
+    package mutating func saw(open run: RunRecord, of job: JobSpec?, at now: Instant) {
+        guard let job else { return }
+        func incident(_ kind: Incident.Kind, _ reason: Reason) -> Incident {
+            Incident(run.topic(kind), since: run.claimedAt, reason: reason.text, run: run, job: job)
+        }
+        // A takeover takes seconds, also at an upgrade.
+        if run.isUnwatched, (run.values.pod?.leftAt ?? now).duration(to: now) >= .seconds(60) {
+            raise(incident(.lost, Reasons.endings.podUnwatched()), at: now)
+        }
+        var length = Reasons.incidents.stillRunning(run.node)
+        if case .approval = job.task {
+            raise(incident(.approval, Reasons.incidents.approvalWanted(run.id)), at: now)
+            length = Reasons.incidents.stillWaiting(run.id)
+        }
+        guard
+            rules.policies[run.name.tenant]?.contains(where: { $0.kinds.contains(.tooLong) })
+                == true,
+            case let tooLong = incident(.tooLong, length), rules.want(tooLong, at: now)
+        else { return }
+        raise(tooLong, at: now)
+    }
+
+    package mutating func take(_ fact: RunFact) {
+        switch fact {
+        case .started(let run): started(run)
+        case .ended(let end): ended(end)
+        case .skipped(let skip): skipped(skip)
+        }
+    }
+}

@@ -1,0 +1,145 @@
+// The one node at a time that keeps the list of incidents and sends messages.
+
+internal import CronEval
+internal import LockLease
+internal import Messages
+internal import Operations
+internal import Platform
+internal import Scheduler
+internal import Synchronization
+internal import Vocabulary
+
+/// Wakes the notifier of this node, if it is one.
+package final class NotifierWakeUp: Sendable {
+    fileprivate let events: AsyncStream<NotifierMachine.Event>
+    fileprivate let queue: AsyncStream<NotifierMachine.Event>.Continuation
+    private let isRinging = Atomic(false)
+    private let count = Atomic(0)
+    fileprivate let stopped = Atomic(false)
+
+    package init() { (events, queue) = AsyncStream.makeStream() }
+
+    /// How often the notifier's timer has run out.
+    package var wakes: Int { count.load(ordering: .relaxed) }
+
+    package func ring() {
+        if !isRinging.exchange(true, ordering: .relaxed) { queue.yield(.rung) }
+    }
+
+    /// Has the notifier finish the requests under way, and begin no other.
+    package func stop() { queue.yield(.stopping) }
+
+    /// Whether ``stop()`` is carried out, so that no other node will send a message again.
+    package var hasStopped: Bool { stopped.load(ordering: .relaxed) }
+
+    fileprivate func hear(_ event: NotifierMachine.Event) {
+        if case .rung = event { isRinging.store(false, ordering: .relaxed) }
+        if case .woke = event { count.add(1, ordering: .relaxed) }
+    }
+}
+
+/// The shell around ``NotifierMachine``.
+package struct Notifier: Sendable {
+    private let host: any NotifierHost
+    private let rules: RuleWatch
+    private let reader: NotifierReader
+
+    package init(_ host: any NotifierHost) {
+        self.host = host
+        rules = RuleWatch(host.replica)
+        reader = NotifierReader(host, rules: rules)
+    }
+
+    /// Works until it is cancelled.
+    package func run(listeningTo wakeUp: NotifierWakeUp) async {
+        var machine = NotifierMachine(
+            host.name,
+            life: RequestID.random.text,
+            timings: host.timings,
+            at: SystemClock.monotonic,
+            offset: host.zones.offset
+        )
+        var timer = (due: machine.wakeAt, task: wake(at: machine.wakeAt, withRules: false, wakeUp))
+        defer { timer.task.cancel() }
+        await withDiscardingTaskGroup { group in
+            for await event in wakeUp.events {
+                wakeUp.hear(event)
+                let now = Moment(wall: SystemClock.wall, monotonic: SystemClock.monotonic)
+                for action in machine.handle(event, at: now) {
+                    group.addTask {
+                        if let answer = await perform(action) { wakeUp.queue.yield(answer) }
+                    }
+                }
+                wakeUp.stopped.store(machine.hasStopped, ordering: .relaxed)
+                let hasRunOut = if case .woke = event { true } else { false }
+                guard hasRunOut || machine.wakeAt != timer.due else { continue }
+                timer.task.cancel()
+                timer = (
+                    machine.wakeAt, wake(at: machine.wakeAt, withRules: machine.needsRules, wakeUp)
+                )
+            }
+        }
+    }
+
+    private func wake(
+        at due: MonotonicInstant,
+        withRules: Bool,
+        _ wakeUp: NotifierWakeUp
+    ) -> Task<Void, Never> {
+        Task {
+            let rest = max(.zero, SystemClock.monotonic.duration(to: due))
+            guard await Task.pause(for: rest) else { return }
+            wakeUp.queue.yield(
+                .woke(
+                    host.members,
+                    withRules ? await ifSuccessful { try await rules.current() } : nil
+                )
+            )
+        }
+    }
+
+    private func perform(_ action: NotifierMachine.Action) async -> NotifierMachine.Event? {
+        do {
+            switch action {
+            case .readLeadership: return .leadership(try await reader.leadership())
+            case .load: return .recoveredState(try await reader.recoveredState())
+            case .look(let look): return .input(try await reader.input(for: look))
+            case .commit(let writes): return .committed(await commit(writes))
+            case .send(let delivery, let rules, let sender):
+                let attempt = await host.send(delivery, rules)
+                return .answered(sender, channel: delivery.message.channelKey, attempt)
+            case .note(let note):
+                write(note)
+                return nil
+            }
+        } catch { return .unread("\(error)") }
+    }
+
+    private func commit(_ writes: [LedgerWrite]) async -> CommitResult {
+        do throws(StoreError) {
+            do throws(StoreError) { try await host.store.post(writes) } catch {
+                guard case .ledgerChanged = error else { throw error }
+                return .changed(to: try await host.store.ledger(MessageKeys.notifier))
+            }
+            return .done
+        } catch { return .failed(error) }
+    }
+
+    private func write(_ note: NotifierLogEvent) {
+        let log = host.log
+        switch note {
+        case .began: log.info("courier.began")
+        case .handsOver: log.warning("courier.hands-over")
+        case .unread(let error): log.debug("courier.blind", ["error": error])
+        case .notRecorded(let error): log.error("courier.not-recorded", ["error": "\(error)"])
+        case .setAside(let tenant, let why):
+            log.error("courier.set-aside", ["tenant": tenant, "why": why])
+        case .notSent(let message):
+            let next = "rota message show \(message.id)"
+            log.error(
+                "message.not-sent",
+                ["channel": message.channelKey.description, "next": next]
+            )
+        }
+    }
+}

@@ -1,0 +1,119 @@
+// Reads what the notifier asks about.
+
+internal import CronEval
+internal import Gossip
+internal import JobList
+internal import LockLease
+internal import Messages
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+/// Answers the questions of ``NotifierMachine`` from the store and the list, and decides nothing.
+actor NotifierReader {
+    private let host: any NotifierHost
+    private let rules: RuleWatch
+    private let facts: FactFinder
+    private var inbox = Inbox()
+    private var round: ScanReader
+
+    init(_ host: any NotifierHost, rules: RuleWatch) {
+        self.host = host
+        self.rules = rules
+        let schedules = JobSchedules(
+            calendars: CalendarCache(replica: host.replica),
+            zones: host.zones
+        )
+        facts = FactFinder(store: host.store, replica: host.replica, schedules: schedules)
+        round = ScanReader(host, schedules: schedules, facts: facts)
+    }
+
+    func leadership() async throws(StoreError) -> Leadership {
+        let record = try await host.store.ledger(MessageKeys.notifier)
+        let living = try await host.store.sessions().filter { $0.isLive && !$0.isGone }
+        return Leadership(record: record, living: Set(living.map(\.node.name.text)))
+    }
+
+    func recoveredState() async throws -> RecoveredState {
+        let log = MessageLog(host.store)
+        let ids = try await host.store.ledger(under: MessageKeys.outbox).map {
+            String($0.key.dropFirst(MessageKeys.outbox.count))
+        }
+        var recoveredState = RecoveredState()
+        recoveredState.incidents = try await log.incidents(in: nil)
+        recoveredState.messages = try await log.messages(ids, withDocuments: true)
+        recoveredState.forgotten = Set(ids).subtracting(recoveredState.messages.map(\.id)).sorted()
+        round.begin()
+        // A copy of the list that is behind may lack channels and jobs.
+        _ = await host.tailer.catchUp()
+        return recoveredState
+    }
+
+    func input(for look: RoundRequest) async throws -> RoundInput {
+        let post = try await post()
+        var events: [RunEventBatch]?
+        if let position = look.place.position {
+            events = try await host.store.events(after: position, limit: RoundInput.batchLimit)
+        }
+        // What the store has just said may go by an edit that gossip has not brought yet.
+        if !post.isEmpty
+            || events?.contains(where: { $0.events.contains(where: \.isTrouble) }) != false
+        {
+            _ = await host.tailer.catchUp()
+        }
+        var input = RoundInput(rules: try await rules.current())
+        input.post = post
+        if let events {
+            round.note(events.flatMap(\.events))
+            input.batches = try await facts.batches(of: events, watching: look.watched, input.rules)
+        } else {
+            let batch = try await bridge(look)
+            input.batches = [batch]
+            // The first notifier has no place, and a new epoch is a person's act.
+            input.hasLostEvents = look.place.position?.epoch == batch.place.position?.epoch
+        }
+        if !input.rules.policies.isEmpty || look.awaitsAcknowledgement {
+            input.silences = try await MessageLog(host.store).silences(at: SystemClock.wall)
+        }
+        if let incidents = look.scanned {
+            // What the events tell must not wait for a patrol that fails.
+            do {
+                try await InjectedFault.check("patrol")
+                let present = Set(host.members.filter(\.isPresent).map(\.name))
+                input.failedChecks = try await host.store.failedChecks(
+                    present: present,
+                    at: SystemClock.wall
+                )
+                var round = round
+                input.sight = try await round.sight(of: incidents, watching: look.watched)
+                self.round = round
+            } catch { input.scanError = "\(error)" }
+        }
+        return input
+    }
+
+    private func post() async throws -> InboxContents {
+        var inbox = inbox
+        let items = try await inbox.next(in: host.store)
+        self.inbox = inbox
+        let posted = items.filter(\.isPosted).map(\.id)
+        let log = MessageLog(host.store)
+        var post = InboxContents()
+        post.unanswered = try await log.messages(posted.compactMap(MessageKeys.unanswered(in:)))
+        post.messages = try await log.messages(posted, withDocuments: true)
+        post.withdrawn = Set(items.filter(\.isWithdrawn).map(\.id))
+        post.forgotten = Set(posted).subtracting(post.messages.map(\.id))
+        return post
+    }
+
+    /// Where events were not read in time, how each job stands now has to do.
+    ///
+    /// The patrol's next round finds the jobs that have begun to fail.
+    private func bridge(_ look: RoundRequest) async throws -> RoundInput.Batch {
+        let head = try await host.store.eventHead()
+        let now = SystemClock.wall
+        round.begin()
+        let ends = try await facts.ends(try await facts.lastEnds(of: look.watched))
+        return RoundInput.Batch(ends.filter(\.isVerdict).map(RunFact.ended), position: head, at: now)
+    }
+}

@@ -1,0 +1,227 @@
+// Reads what is past its time, and leaves out the waiting that somebody has asked for.
+
+internal import Gossip
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import Messages
+internal import Operations
+internal import Verdicts
+internal import Vocabulary
+
+/// Finds the obligations of one patrol.
+struct ObligationFinder {
+    /// So many of a tenant's obligations of one kind are followed at a time.
+    private static let tenantShare = 100
+    /// A run that was given back this often in a row counts as one start that does not begin.
+    private static let giveBackLimit = 5
+
+    private let host: any NotifierHost
+    private let members: [Member]
+    private let former: Set<Obligation.Work>
+    private let formerByJob: [UID: [Obligation]]
+    private let listed: Set<ObjectKey>
+    private let now: Instant
+    private let cutoff: Instant
+    private var hindrances: HindranceSight
+
+    /// `former`: What the last patrol has found.
+    ///
+    /// `listed`: The jobs that are listed as overdue.
+    init(
+        _ host: any NotifierHost,
+        among members: [Member],
+        following former: [Obligation],
+        listed: Set<ObjectKey>,
+        at now: Instant
+    ) {
+        self.host = host
+        self.members = members
+        self.former = Set(former.map(\.work))
+        formerByJob = Dictionary(grouping: former, by: \.uid)
+        self.listed = listed
+        self.now = now
+        cutoff = now.advanced(by: .zero - host.timings.obligationDelay)
+        hindrances = HindranceSight(
+            store: host.store,
+            replica: host.replica,
+            editor: host.operations.editor,
+            members: members
+        )
+    }
+
+    /// Those of all waiting starts and windows, and of the jobs and runs in `sight`.
+    mutating func obligations(in sight: ScanSnapshot) async throws -> [Obligation] {
+        let all =
+            try await ofStarts() + ofSchedules(sight.jobs) + ofGiveBacks(sight.jobs)
+            + ofRuns(sight.runs.map(\.run)) + ofWindows() + ofPings(sight.jobs)
+        return all.filter { !$0.isExcused || former.contains($0.work) && listed.contains($0.job) }
+    }
+
+    /// The store offers only starts whose back-off is over and for which `overlap` has room.
+    private mutating func ofStarts() async throws -> [Obligation] {
+        let due = try await host.store.dueTriggers(perJob: 1).filter { $0.notBefore <= cutoff }
+        var found: [Obligation] = []
+        for start in share(of: due, by: { ($0.name, .start($0.key)) }) {
+            guard let job = try await hindrances.job(start.name)?.job,
+                !(job.isPaused(at: now) && start.cause.waitsInPause)
+            else { continue }
+            let uid = start.key.job
+            var due = try await dueStart(start.key, start.cause, of: start.name, job.spec)
+            if !due.obligation(among: members, by: cutoff).isExcused {
+                due.isJobRunning = try await !hindrances.isIdle(uid)
+                if job.spec.flow.shards != nil {
+                    due.hasWaitingShards = try await host.store.waitingTriggers(of: uid).contains(
+                        where: \.cause.isPart
+                    )
+                }
+                if !job.spec.isFollower, !job.links.followers.isEmpty,
+                    case .chainBusy(let other)? = try await host.store.steer(
+                        .askTurn(uid),
+                        posting: []
+                    ).obstacle
+                {
+                    due.timeInChain = other
+                }
+            }
+            found.append(due.obligation(among: members, by: cutoff))
+        }
+        return found
+    }
+
+    private mutating func ofSchedules(_ jobs: [JobSight]) async throws -> [Obligation] {
+        let due = jobs.compactMap { job in
+            (stillUnclaimed(job) ?? job.unclaimed).flatMap {
+                $0 <= cutoff ? (job: job, key: RunKey(job: job.uid, instant: $0)) : nil
+            }
+        }
+        var found: [Obligation] = []
+        for (job, key) in share(of: due, by: { ($0.job.key, .scheduledTime($0.key)) }) {
+            guard let spec = job.spec else { continue }
+            let start = try await dueStart(key, nil, of: job.key, spec)
+            found.append(start.obligation(among: members, by: cutoff))
+        }
+        return found
+    }
+
+    /// The time that was found before, which an edit of the schedule does not undo.
+    private func stillUnclaimed(_ job: JobSight) -> Instant? {
+        guard !job.isPaused, let cursor = job.cursor else { return nil }
+        for case .scheduledTime(let key) in formerByJob[job.uid, default: []].map(\.work)
+        where cursor < key.instant {
+            return key.instant
+        }
+        return nil
+    }
+
+    /// Each attempt of such a run is punctual, so that no single start is ever overdue.
+    private func ofGiveBacks(_ jobs: [JobSight]) async throws -> [Obligation] {
+        let suspects = jobs.filter {
+            !$0.isPaused && ($0.waitingAttempt > Self.giveBackLimit || formerByJob[$0.uid] != nil)
+        }
+        guard !suspects.isEmpty else { return [] }
+        let recent = try await host.store.recentRuns(
+            of: suspects.map(\.uid),
+            count: Self.giveBackLimit
+        ).runs
+        return suspects.compactMap { job in
+            let ended = (recent[job.uid] ?? []).filter { !$0.state.isOpen }
+            guard let spec = job.spec, let last = ended.first,
+                last.key.attempt >= Self.giveBackLimit, last.values.pod == nil,
+                last.claimedAt.duration(to: now) < .seconds(30),
+                ended.allSatisfy({ $0.state == .returned })
+            else { return nil }
+            let key = RunKey(
+                job: job.uid,
+                instant: ended.map(\.key.instant).min() ?? last.key.instant
+            )
+            return Obligation(
+                .start(key),
+                of: job.key,
+                uid: job.uid,
+                spec,
+                cause: Reasons.overdue.givenBack(last.ending.reason)
+            )
+        }
+    }
+
+    private func ofRuns(_ open: [RunRecord]) async throws -> [Obligation] {
+        let old = open.filter { $0.claimedAt <= cutoff && !$0.isUnwatched }
+        guard !old.isEmpty else { return [] }
+        let living = Set(
+            try await host.store.sessions().filter { $0.isLive && !$0.isGone }.map(\.id)
+        )
+        let profiles = try await host.store.profiles(
+            of: Set(old.filter { $0.values.pod != nil }.map(\.session))
+        )
+        var found: [Obligation] = []
+        for (uid, runs) in Dictionary(grouping: old, by: \.key.job) {
+            let record = try await host.replica.record(uid: uid)
+            // The run of a deleted job is still owed its kill and its takeover.
+            let spec =
+                record.flatMap { JobDocument.salvage($0.body) }?.job.spec
+                ?? JobSpec(task: .shell(ShellTask(command: "")))
+            found += runs.compactMap { run in
+                let owed = Obligation(
+                    ofOpen: run,
+                    spec,
+                    editedAt: record?.updatedAt ?? .epoch,
+                    isOrphaned: !living.contains(run.session),
+                    stuckOn: profiles[run.session]?.stuckPods[run.id.text],
+                    by: cutoff
+                )
+                // A run keeps its timeout when its job is edited or deleted.
+                return owed ?? formerByJob[uid]?.first { $0.work == .timeout(run.id) }
+            }
+        }
+        return share(of: found) { ($0.job, $0.work) }
+    }
+
+    private func ofPings(_ jobs: [JobSight]) -> [Obligation] {
+        let found = jobs.filter(\.isPingMissing).compactMap { job in
+            job.spec.map { Obligation(.missingPing(job.uid), of: job.key, uid: job.uid, $0) }
+        }
+        return share(of: found) { ($0.job, $0.work) }
+    }
+
+    private mutating func ofWindows() async throws -> [Obligation] {
+        var found: [Obligation] = []
+        for (window, name, obstacle) in try await host.operations.stuckCatchUps() {
+            guard let (uid, job) = try await hindrances.job(name) else { continue }
+            // Without an obstacle, it may be waiting for the jobs before it.
+            guard obstacle != nil || job.spec.flow.after.isEmpty else { continue }
+            found.append(
+                Obligation(.catchUp(window: window), of: name, uid: uid, job.spec, cause: obstacle)
+            )
+        }
+        return found
+    }
+
+    private mutating func dueStart(
+        _ key: RunKey,
+        _ cause: Cause?,
+        of job: ObjectKey,
+        _ spec: JobSpec
+    ) async throws -> DueStart {
+        var start = DueStart(key, cause, of: job, spec)
+        start.hindrance = try await hindrances.hindrance(of: job)
+        if case .pacedPool(let name, _)? = start.hindrance {
+            let pool = ObjectKey(tenant: job.tenant, kind: .pool, name: name)
+            start.pacedUntil = try await host.store.pacedUntil(of: pool, at: now)
+        }
+        return start
+    }
+
+    /// Of each tenant, those that were found before, and others by chance so that all get their
+    /// turn.
+    private func share<Item>(
+        of items: [Item],
+        by identity: (Item) -> (job: ObjectKey, work: Obligation.Work)
+    ) -> [Item] {
+        Dictionary(grouping: items) { identity($0).job.tenant }.values.flatMap { own in
+            var own = own.shuffled()
+            _ = own.partition { !former.contains(identity($0).work) }
+            return own.prefix(Self.tenantShare)
+        }
+    }
+}

@@ -1,0 +1,148 @@
+// What the runs of this node write to people.
+
+internal import JobList
+internal import LockLease
+internal import Messages
+internal import Operations
+internal import Platform
+package import Vocabulary
+
+/// Posts the messages of runs; the notifier, wherever it is, sends them.
+package struct RunMessages: Sendable {
+    private let host: any NotifierHost
+    private var log: MessageLog { MessageLog(host.store) }
+
+    package init(_ host: any NotifierHost) { self.host = host }
+
+    /// Posts the messages of a task, waits for them, and says in words what has become of them.
+    ///
+    /// Every attempt at one instant posts the same messages, so nobody is written to twice. Once it
+    /// is cancelled, what still waits is withdrawn.
+    package func send(
+        _ task: MessageTask,
+        of job: ObjectKey,
+        _ key: RunKey,
+        values: [String: String],
+        table: [[String]]
+    ) async -> (isSent: Bool, words: String) {
+        var ids: [String] = []
+        while !Task.isCancelled {
+            do {
+                let mailing = try Mailing(
+                    task,
+                    in: job.tenant,
+                    rules: try await host.replica.messageRules(of: job.tenant)
+                )
+                let messages = try mailing.messages(
+                    from: "job/" + job.name,
+                    on: "\(key.instant) \(key.shard)",
+                    values: values,
+                    table: table,
+                    at: SystemClock.wall
+                )
+                ids = messages.map(\.id)
+                try await log.post(messages, keep: mailing.channel.keep)
+                await host.wakeNotifier()
+                try await log.wait(for: ids)
+                let ended = try await log.messages(ids)
+                // The run before may have withdrawn them only after this one found them waiting.
+                let isOver =
+                    ended.count == ids.count
+                    && !ended.contains {
+                        $0.state == .withdrawn && $0.beginsAnew(in: values["run"] ?? "")
+                    }
+                if isOver, !Task.isCancelled { return Self.summary(ended) }
+            } catch let flaw as TaskTemplate.Flaw {
+                return (false, "nothing was sent: " + flaw.detail)
+            } catch let problem as Problem where problem.kind == .quota {
+                return (false, "nothing was sent: " + problem.detail)
+            } catch { await Task.pause(for: .seconds(1)) }
+        }
+        let withdrawal = Task { [ids] in try await log.withdraw(ids, of: job.tenant) }
+        if case .failure(let error) = await withdrawal.result {
+            host.log.error("message.not-withdrawn", ["job": job.name, "error": "\(error)"])
+        }
+        await host.wakeNotifier()
+        return (false, "withdrawn")
+    }
+
+    private static func summary(_ messages: [Message]) -> (Bool, String) {
+        let unsent = messages.filter { $0.state != .sent }
+        let words = "\(messages.count - unsent.count) of \(messages.count) messages sent"
+        guard let first = unsent.first else { return (true, words) }
+        return (false, "\(words); \(first.id) is \(first.state.rawValue): \(first.answer)")
+    }
+
+    /// Mails what `id` has printed, if anything, as cron would.
+    package func mailOutput(of id: RunID, _ job: JobSpec, hasFailed: Bool) async {
+        var (output, sent): (String?, Set<String>) = (nil, [])
+        // A store that is away is waited for, for an hour.
+        for _ in 0..<720 {
+            do {
+                guard let run = try await host.store.anyRun(id) else { return }
+                if output == nil { output = await host.output(of: run, limit: 128 << 10) }
+                guard let output, !output.isEmpty else { return }
+                let shell: ShellTask? = if case .shell(let task) = job.task { task } else { nil }
+                let command = shell?.script == nil ? shell?.arguments.last : nil
+                var document = MessageDocument(
+                    title:
+                        """
+                        Cron <\(job.task.process?.user ?? "rota")@\(run.node)> \
+                        \((command ?? run.name.name).cut(to: 150))\
+                        \(hasFailed ? " (failed)" : "")
+                        """
+                )
+                document.code = output
+                for recipient in job.mailTo where !sent.contains(recipient) {
+                    try await mail(document, of: run, to: recipient)
+                    sent.insert(recipient)
+                }
+                return
+            } catch let problem as Problem where problem.kind == .quota {
+                return host.log.error("message.not-sent", ["run": id.text, "why": problem.detail])
+            } catch { await Task.pause(for: .seconds(5)) }
+        }
+    }
+
+    private func mail(
+        _ document: MessageDocument,
+        of run: RunRecord,
+        to recipient: String
+    ) async throws {
+        // A name without a domain means something on this host alone.
+        let rules = try await host.replica.messageRules(of: run.name.tenant)
+        let channel = recipient.contains("@") ? rules.mailChannel : nil
+        var message = Message(
+            key: [run.id.text],
+            tenant: run.name.tenant,
+            to: MessageAddress(channel: channel?.key.name ?? "(sendmail)", recipient: recipient),
+            document,
+            at: SystemClock.wall
+        )
+        (message.source, message.job, message.run) = (
+            "job/" + run.name.name, run.name.name, run.id.text
+        )
+        // The run's log has the text already.
+        message.isPrivate = true
+        if let channel {
+            try await log.post([message], keep: channel.value.keep)
+            return await host.wakeNotifier()
+        }
+        try await log.admit([message])
+        // The host's mailer has a queue of its own.
+        let attempt = await host.deliver(Delivery(message, by: .sendmail))
+        (message.state, message.answer, message.tries) = (
+            attempt.outcome == .sent ? .sent : .refused, attempt.answer, 1
+        )
+        message.document = MessageDocument()
+        do throws(StoreError) {
+            try await host.store.post(
+                MessageKeys.writes(adding: message, keep: .seconds(4 * 86_400)) + [
+                    MessageKeys.write(attempt, of: message, by: host.name, at: SystemClock.wall)
+                ]
+            )
+        } catch {
+            host.log.warning("message.not-recorded", ["run": run.id.text, "error": "\(error)"])
+        }
+    }
+}

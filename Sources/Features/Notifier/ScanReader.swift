@@ -1,0 +1,338 @@
+// Goes round the jobs and the open runs, a page at a time.
+
+internal import CronEval
+internal import Gossip
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import Membership
+internal import Messages
+internal import Operations
+internal import Platform
+package import Vocabulary
+
+/// Reads what a ``HealthScan`` judges.
+struct ScanReader: Sendable {
+    /// So many of the starts that have waited longest are looked at.
+    private static let startLimit = 1_000
+    /// So many times the list is asked in one patrol; it answers a megabyte at most.
+    private static let readLimit = 4
+    /// So many pages of jobs that have come due are checked in one patrol.
+    private static let cursorPages = 20
+    /// So many open runs are read in one patrol at most.
+    private static let runLimit = 5_000
+    /// An upgrade and a restore bring failures of which no event tells.
+    private static let auditPause = Duration.seconds(600)
+
+    private let host: any NotifierHost
+    private let schedules: JobSchedules
+    private let facts: FactFinder
+    private var lastJob: ObjectKey?
+    private var lastRun: RunID?
+    /// How many open runs the present round has seen.
+    private var runsInRound = 0
+    private var upcoming = UpcomingTimes()
+    /// Up to where the edits of the list have been read.
+    private var revision: Revision?
+    /// Those of the last patrol; their jobs and runs are looked at again out of turn.
+    private var obligations: [Obligation] = []
+    /// When the last round began that looked at how each job has last ended, and whether this does.
+    private var audit: (began: MonotonicInstant, goesOn: Bool)?
+
+    init(_ host: any NotifierHost, schedules: JobSchedules, facts: FactFinder) {
+        self.host = host
+        self.facts = facts
+        self.schedules = schedules
+    }
+
+    /// A new notifier knows nothing of the jobs before the last one.
+    mutating func begin() {
+        lastJob = nil
+        audit = nil
+        revision = nil
+    }
+
+    /// Has the next patrol look at the jobs whose runs were given back without having begun.
+    mutating func note(_ events: [RunEvent]) {
+        for case .ended(let run, _) in events where run.state == .returned {
+            upcoming.markOutdated([run.name])
+        }
+    }
+
+    mutating func sight(
+        of incidents: [Incident],
+        watching watched: Set<ObjectKey>
+    ) async throws -> ScanSnapshot {
+        var sight = ScanSnapshot()
+        for incident in incidents { sight.subjects[incident.id] = try await subject(of: incident) }
+        sight.refusals = try await refusals()
+        sight.dropped = try await host.operations.droppedWork()
+        let census = try await host.store.timerCensus()
+        let timers = try await TimerTrouble.all(
+            in: census,
+            on: host,
+            editor: host.operations.editor,
+            lateness: host.timings.overdueWork
+        )
+        let listed = incidents.filter { $0.topic.kind == .overdue }
+        let runs =
+            try await longRunningTimers(in: census)
+            + nextRuns(
+                with: obligations.compactMap(\.run)
+                    + listed.compactMap { $0[.run].map { RunID($0) } }
+            )
+        var specs: [UID: JobSpec] = [:]
+        for job in Set(runs.map(\.key.job)) { specs[job] = try await host.replica.jobSpec(of: job) }
+        sight.runs = runs.reversed().map { ($0, specs[$0.key.job]) }
+        let now = SystemClock.monotonic
+        if lastJob == nil {
+            let isDue = audit.map { $0.began.duration(to: now) >= Self.auditPause } ?? true
+            audit = (isDue ? now : audit?.began ?? now, isDue)
+        }
+        let urgent =
+            obligations.map(\.job) + listed.compactMap(\.topic.job)
+            + timers.keys.shuffled().prefix(HealthScan.page)
+        let page = try await nextJobs()
+        sight.isRoundOver = lastJob == nil
+        let cutoff = SystemClock.wall.advanced(by: .zero - host.timings.obligationDelay)
+        var records = page
+        try await noteEditedJobs()
+        for key in try await jobsDue(before: cutoff).union(urgent).subtracting(page.map(\.key)) {
+            if let record = try await host.replica.record(key) { records.append(record) }
+        }
+        let members = try await host.workingMembers()
+        sight.jobs = try await jobs(records, timers: timers, among: members, watching: watched)
+        for entry in sight.jobs.flatMap(\.upcomingTimes) { upcoming.add(entry, after: cutoff) }
+        var finder = ObligationFinder(
+            host,
+            among: members,
+            following: obligations,
+            listed: Set(listed.compactMap(\.topic.job)),
+            at: SystemClock.wall
+        )
+        obligations = try await finder.obligations(in: sight)
+        sight.obligations = obligations
+        if audit?.goesOn == true { sight.failures = try await lastFailures(of: page) }
+        return sight
+    }
+
+    private mutating func noteEditedJobs() async throws {
+        let head = await host.replica.position().revision
+        do {
+            let batches = try await host.replica.changes(
+                after: revision ?? head,
+                limit: HealthScan.page
+            )
+            revision = batches.last?.position.revision ?? head
+            upcoming.markOutdated(batches.flatMap(\.records).map(\.key).filter { $0.kind == .job })
+        } catch {
+            guard case .compacted = error else { throw error }
+            // The round reaches those jobs in their turn.
+            revision = head
+        }
+    }
+
+    /// Jobs whose time has come and has no verdict, and some whose next time is not known.
+    private mutating func jobsDue(before cutoff: Instant) async throws(StoreError) -> Set<ObjectKey>
+    {
+        var behind: [ObjectKey] = []
+        for _ in 0..<Self.cursorPages where behind.count < HealthScan.page {
+            let due = upcoming.take(before: cutoff, limit: HealthScan.page)
+            guard !due.isEmpty else { break }
+            let cursors = try await host.store.cursors(of: Array(Set(due.map(\.uid))))
+            for entry in due {
+                if !entry.isScheduled || cursors[entry.uid] ?? .endOfTime < entry.time {
+                    behind.append(entry.job)
+                } else {
+                    upcoming.markOutdated([entry.job])
+                }
+            }
+        }
+        return Set(behind + upcoming.takeOutdated(limit: HealthScan.page))
+    }
+
+    private func lastFailures(of page: [ObjectRecord]) async throws -> [RunEnd] {
+        var last: [RunRecord] = []
+        for run in try await facts.lastEnds(of: page.map(\.uid)) {
+            last.append(try await host.store.speaking(for: run))
+        }
+        return try await facts.ends(last.filter { RunState.troubles.contains($0.state) })
+    }
+
+    /// The next page of open runs, and those of `others` that are still open.
+    ///
+    /// Pages grow during a round, so that many open runs make it only a little longer.
+    private mutating func nextRuns(with others: [RunID]) async throws(StoreError) -> [RunRecord] {
+        var filter = RunFilter()
+        filter.states = [.open]
+        filter.before = lastRun
+        filter.limit = min(Self.runLimit, max(HealthScan.page, runsInRound))
+        var runs = try await host.store.runs(filter)
+        lastRun = runs.count == filter.limit ? runs.last?.id : nil
+        runsInRound = lastRun == nil ? 0 : runsInRound + runs.count
+        for id in Set(others).subtracting(runs.map(\.id)) {
+            if let run = try await host.store.anyRun(id), run.state.isOpen { runs.append(run) }
+        }
+        return runs
+    }
+
+    /// The oldest open runs of some jobs' timers, the newest first; short ones cost no read.
+    private func longRunningTimers(in census: TimerCensus) async throws(StoreError) -> [RunRecord] {
+        let cutoff = census.clock.advanced(by: .zero - NotifierMachine.beat)
+        var runs: [RunRecord] = []
+        let busy = census.jobs.filter { $1.oldest[.running] ?? .endOfTime <= cutoff }.keys
+        for uid in busy.shuffled().prefix(20) {
+            let timers = try await host.store.timers(.page(uid, .running, after: nil, limit: 100))
+            runs += timers.reversed().compactMap { timer in timer.run.map(timer.record) }
+        }
+        return runs
+    }
+
+    /// Without those of jobs that were deleted since.
+    private func refusals() async throws -> [(requests: RefusedRequests, job: JobSpec?)] {
+        var found: [(requests: RefusedRequests, job: JobSpec?)] = []
+        for refused in try await host.operations.listedRefusals() {
+            guard let key = refused.job else {
+                found.append((refused, nil))
+                continue
+            }
+            guard let record = try await host.replica.record(key), record.createdAt <= refused.at
+            else { continue }
+            found.append((refused, JobDocument.salvage(record.body)?.job.spec))
+        }
+        return found
+    }
+
+    /// A page that is short is not the last; only an empty one is.
+    private mutating func nextJobs() async throws -> [ObjectRecord] {
+        var page: [ObjectRecord] = []
+        for _ in 0..<Self.readLimit where page.count < HealthScan.page {
+            let more = try await host.replica.records(
+                kind: .job,
+                tenant: nil,
+                after: lastJob,
+                limit: HealthScan.page - page.count
+            )
+            lastJob = more.last?.key
+            guard !more.isEmpty else { break }
+            page += more
+        }
+        return page
+    }
+
+    /// The starts that wait for each of `jobs`; no backlog hides another tenant's, or ends an
+    /// incident.
+    private func starts(
+        of jobs: [ObjectRecord],
+        watching watched: Set<ObjectKey>
+    ) async throws(StoreError) -> [UID: [Trigger]] {
+        let store = host.store
+        let first = try await store.waitingTriggers(in: nil, limit: Self.startLimit)
+        guard first.count == Self.startLimit else {
+            return Dictionary(grouping: first, by: \.key.job)
+        }
+        var starts: [UID: [Trigger]] = [:]
+        for (tenant, jobs) in Dictionary(grouping: jobs, by: \.key.tenant) {
+            let own = try await store.waitingTriggers(in: tenant, limit: Self.startLimit)
+            starts.merge(Dictionary(grouping: own, by: \.key.job)) { $1 }
+            for job in jobs where own.count == Self.startLimit && watched.contains(job.key) {
+                starts[job.uid] = try await store.waitingTriggers(of: job.uid)
+            }
+        }
+        return starts
+    }
+
+    private func subject(of incident: Incident) async throws -> ScanSnapshot.Subject? {
+        let topic = incident.topic
+        if topic.kind.subject == .member {
+            let name = NodeName(topic.subject)
+            guard !host.members.contains(where: { $0.name == name }) else { return nil }
+            let record = try await host.replica.record(MemberDocument.key(of: name))
+            return MemberRemoval(record) == nil ? nil : .gone
+        }
+        guard let key = topic.job else { return nil }
+        let record = try await host.replica.record(key)
+        var run: RunRecord?
+        if [.tooLong, .approval].contains(topic.kind), let id = incident[.run] {
+            run = try await host.store.anyRun(RunID(id))
+            // Its record is pruned, so that it has long been over.
+            guard run != nil else { return .gone }
+        }
+        return .init(record, ended: run?.state.isOpen == false ? run : nil, at: SystemClock.wall)
+    }
+
+    private func jobs(
+        _ records: [ObjectRecord],
+        timers: [ObjectKey: TimerTrouble],
+        among members: [Member],
+        watching watched: Set<ObjectKey>
+    ) async throws -> [JobSight] {
+        guard !records.isEmpty else { return [] }
+        // What is due by a time before the reads has not been claimed in between.
+        let now = SystemClock.wall
+        let cursors = try await host.store.cursors(of: records.map(\.uid))
+        let starts = try await starts(of: records, watching: watched)
+        var sights: [JobSight] = []
+        for record in records {
+            guard let job = ifValid({ try JobDocument.decodeBody(record.body) }) else {
+                sights.append(JobSight(unreadable: record))
+                continue
+            }
+            var unclaimed: Instant?
+            if let cursor = cursors[record.uid] {
+                let start = max(cursor, record.updatedAt, job.pauseEnd(by: now) ?? cursor)
+                unclaimed = try await schedules.schedule(of: record, job)?.next(after: start)
+            }
+            let ping = try await host.store.nextPing(of: record.uid, job, zones: host.zones)
+            var cooledAt = Instant.epoch
+            if let length = job.spec.flow.cooldown,
+                starts[record.uid]?.contains(where: { $0.notBefore < now }) == true
+            {
+                cooledAt = Cooldown(try await host.store.ledger(Cooldown.key(record.uid))).end(
+                    of: length,
+                    at: now
+                )
+            }
+            var sight = JobSight(
+                record.key,
+                uid: record.uid,
+                job,
+                unclaimed: unclaimed,
+                ping: ping,
+                cooledAt: cooledAt,
+                starts: starts[record.uid] ?? [],
+                at: now
+            )
+            sight.cursor = cursors[record.uid]
+            sight.isPingMissing = try await host.store.isPingMissing(
+                of: record.uid,
+                job,
+                zones: host.zones,
+                by: now
+            )
+            sight.pingDeadline = try await host.store.pingDeadline(
+                of: record.uid,
+                job,
+                zones: host.zones,
+                at: now
+            )
+            sight.timers = timers[record.key]
+            if sight.due != nil || watched.contains(record.key) { sight.place(among: members) }
+            sights.append(sight)
+        }
+        return sights
+    }
+}
+
+extension ScanSnapshot.Subject {
+    /// How a job stands by its `record`; `ended`: the run that its incident waits for, if that is
+    /// over.
+    package init(_ record: ObjectRecord?, ended: RunRecord? = nil, at now: Instant) {
+        guard let record else {
+            self = .gone
+            return
+        }
+        let isPaused = JobDocument.salvage(record.body)?.job.isPaused(at: now) == true
+        self = .job(record.uid, isPaused: isPaused, ended: ended)
+    }
+}

@@ -1,0 +1,200 @@
+// A node's notifier: the real machine, and what `Notifier` and `NotifierReader` do around it.
+
+internal import Notifier
+internal import Documents
+internal import Gossip
+internal import LockLease
+internal import Manifests
+internal import Messages
+internal import Operations
+internal import Vocabulary
+import API
+
+extension SimulatedNode {
+    func beginNotifier() {
+        notifier = NotifierMachine(name, life: "\(name).\(life)", at: monotonic) { _, _ in 0 }
+        notifierWake = nil
+        tellNotifier(.woke(world.gossipMembers, world.alerting?.rules))
+    }
+
+    private func tellNotifier(_ event: NotifierMachine.Event) {
+        for action in notifier?.handle(event, at: moment) ?? [] { perform(action) }
+        guard let due = notifier?.wakeAt, due != notifierWake else { return }
+        notifierWake = due
+        world.after(delay(until: due), on: self, "courier") { [unowned self] in
+            guard notifierWake == due else { return }
+            notifierWake = nil
+            tellNotifier(.woke(world.gossipMembers, world.alerting?.rules))
+        }
+    }
+
+    private func perform(_ action: NotifierMachine.Action) {
+        switch action {
+        case .readLeadership: read { [world] in .leadership(world.leadership) }
+        case .load: read { [world] in .recoveredState(world.recoveredState) }
+        case .look(let look): read { [world] in .input(world.input(for: look)) }
+        case .commit(let writes): commit(writes)
+        case .send(let delivery, _, let sender): send(delivery, by: sender)
+        case .note(let note):
+            guard case .began = note else { return }
+            world.say("\(name) is the courier")
+            world.alerting?.shifts.append(world.now)
+        }
+    }
+
+    private func read(_ question: @escaping () -> NotifierMachine.Event) {
+        var answer: NotifierMachine.Event?
+        ask(.work(isWriting: false) { answer = answer ?? question() }) { [unowned self] reply in
+            guard case .done = reply, let answer else { return tellNotifier(.unread("\(reply)")) }
+            tellNotifier(answer)
+        }
+    }
+
+    private func commit(_ writes: [LedgerWrite]) {
+        var result = CommitResult.done
+        let kept =
+            world.mutant == .notifierUnfenced && writes.count > 2
+            ? Array(writes.dropFirst()) : writes
+        let request = StoreRequest.work(isWriting: true) { [world] () throws(StoreError) in
+            do throws(StoreError) { try world.store.model.post(kept, at: world.storeClock) } catch {
+                guard case .ledgerChanged = error else { throw error }
+                result = .changed(to: world.store.model.ledger[MessageKeys.notifier])
+            }
+        }
+        ask(request) { [unowned self] reply in
+            if case .failed(let error) = reply { result = .failed(error) }
+            tellNotifier(.committed(result))
+        }
+    }
+
+    private func send(_ delivery: Delivery, by sender: NotifierMachine.Sender) {
+        let message = delivery.message
+        // Before the process may die, so that this dies with it.
+        world.after(world.draw(1...20), on: self, "deliver") { [unowned self] in
+            let isLate = delivery.deadline.map { $0 < monotonic } == true
+            let (attempt, wait) =
+                if !isLate || world.mutant == .deadlineIgnored, let alerting = world.alerting {
+                    alerting.request(message, from: index)
+                } else { (Attempt(.later, "too late"), Int64(1)) }
+            world.after(wait, on: self, "tried") { [unowned self] in
+                tellNotifier(.answered(sender, channel: message.channelKey, attempt))
+            }
+            reach(.afterDelivery, oneIn: 60)
+        }
+        world.after(0, on: self, "hand") { [unowned self] in reach(.beforeDelivery, oneIn: 60) }
+    }
+}
+
+extension World {
+    var gossipMembers: [Member] {
+        nodes.map { node in
+            let state: MemberState = node.isUp && !node.isFrozen ? .alive : .failed
+            return Member(
+                name: node.name,
+                role: .node,
+                address: PeerAddress(""),
+                tags: node.tags,
+                standing: Standing(bootEpoch: 1, incarnation: 0, state: state)
+            )
+        }
+    }
+
+    fileprivate var leadership: Leadership {
+        let living = store.model.sessions.filter { $0.isLive && !$0.isGone }.map(\.node.name.text)
+        return Leadership(record: store.model.ledger[MessageKeys.notifier], living: Set(living))
+    }
+
+    var storedIncidents: [Incident] {
+        stored(under: MessageKeys.incidents).compactMap { Incident(document(at: $0)) }
+    }
+
+    private func stored(under prefix: String) -> [String] {
+        store.model.ledger.keys.filter { $0.utf8.starts(with: prefix.utf8) }.sorted()
+    }
+
+    private func document(at key: String) -> Value {
+        store.model.ledger[key].flatMap { try? JSON.parse($0) } ?? .null
+    }
+
+    var recoveredState: RecoveredState {
+        var recoveredState = RecoveredState()
+        recoveredState.incidents = storedIncidents
+        recoveredState.messages = stored(under: MessageKeys.outbox).map { key in
+            let id = String(key.dropFirst(MessageKeys.outbox.count))
+            var message = Message(
+                document(at: MessageKeys.state(id)),
+                document: document(at: MessageKeys.document(id))
+            )
+            if mutant == .sendingForgotten { message.state = .waiting }
+            return message
+        }
+        return recoveredState
+    }
+
+    fileprivate func input(for look: RoundRequest) -> RoundInput {
+        var input = RoundInput(rules: alerting?.rules ?? MessageRules())
+        let events = alerting?.events ?? []
+        let first = look.place.position.flatMap { seen in events.lastIndex { $0.position <= seen } }
+        input.batches = events[(first.map { $0 + 1 } ?? 0)...].prefix(RoundInput.batchLimit).map { batch in
+            RoundInput.Batch(
+                batch.events.map { fact($0, at: batch.at) },
+                position: batch.position,
+                at: batch.at
+            )
+        }
+        guard let incidents = look.scanned else { return input }
+        var sight = ScanSnapshot()
+        for incident in incidents {
+            guard let key = incident.topic.job else { continue }
+            sight.subjects[incident.id] =
+                job(key).map {
+                    .job($0.uid, isPaused: $0.job.isPaused(at: storeClock), ended: nil)
+                } ?? .gone
+        }
+        let starts = waitingStarts
+        if judge != nil {
+            input.failedChecks = nodes.filter { $0.isUp && $0.failedSelfChecks > 1 }.map {
+                FailedCheck(of: $0.name, check: .background, reason: .relaying("a call fails"))
+            }
+            if setup.listsOverdueWork { sight.obligations = obligations }
+            sight.jobs = timerSights
+        }
+        for key in look.watched.union(starts.keys).sorted() where job(key)?.job.spec.timers == nil {
+            guard let (uid, job) = job(key) else { continue }
+            let own = starts[key]?.filter { $0.key.job == uid } ?? []
+            var seen = JobSight(key, uid: uid, job, unclaimed: nil, starts: own, at: storeClock)
+            if seen.due != nil || incidents.contains(where: { $0.topic == .init(.noNode, of: key) })
+            {
+                seen.place(among: gossipMembers)
+            }
+            sight.jobs.append(seen)
+        }
+        input.sight = sight
+        return input
+    }
+
+    var waitingStarts: [ObjectKey: [Trigger]] {
+        Dictionary(grouping: store.model.waiting, by: \.name)
+    }
+
+    func job(_ key: ObjectKey) -> (uid: UID, job: Job)? {
+        guard let record = store.model.object(key), !record.isDeleted else { return nil }
+        if bodies[record.digest] == nil {
+            bodies[record.digest] = try? JobDocument.decodeBody(record.body)
+        }
+        return bodies[record.digest].map { (record.uid, $0) }
+    }
+
+    private func fact(_ event: RunEvent, at time: Instant) -> RunFact {
+        let spec = job(event.name).flatMap { $0.uid == event.job ? $0.job.spec : nil }
+        switch event {
+        case .claimed(let run): return .started(run)
+        case .skipped(let uid, let name, let range):
+            return .skipped(SkippedInstants(range, of: name, uid: uid, job: spec, at: time))
+        case .ended(let run, var sequel):
+            if mutant == .retryGuessed, !run.cause.isPart { sequel = .untold }
+            if mutant == .partForWhole, sequel == .parts { sequel = .over(run.state) }
+            return .ended(RunEnd(run, sequel, job: spec))
+        }
+    }
+}

@@ -1,0 +1,206 @@
+import LockLease
+import Messages
+import Platform
+import Synchronization
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Notifier
+@testable import Operations
+
+/// A store that takes only so many bytes at once, and fails as it is told to.
+private final class NarrowStore: Sendable {
+    let store = InMemoryLeaseStore { .epoch }
+    /// The keys that each commit has put, but for the record.
+    let commits = Mutex<[[String]]>([])
+    /// Thrown one after the other; an unknown outcome is that of a commit which was made.
+    let failures = Mutex<[StoreError]>([])
+    private let limit: Int
+
+    init(bytes: Int = 3 << 19) { limit = bytes }
+
+    func committer() async throws -> Committer {
+        Committer(after: try await store.ledger(MessageKeys.notifier))
+    }
+
+    /// Commits until all is stored, or another is the notifier.
+    @discardableResult
+    func commit(_ committer: inout Committer) async throws -> Committer.Progress {
+        while true {
+            var result = CommitResult.done
+            do throws(StoreError) {
+                try await post(committer.writes(turn: RequestID.random.text))
+            } catch {
+                result = .failed(error)
+                if case .ledgerChanged = error {
+                    result = .changed(to: try await store.ledger(MessageKeys.notifier))
+                }
+            }
+            let progress = committer.hear(result, at: SystemClock.wall)
+            if progress == .done || progress == .relieved { return progress }
+        }
+    }
+
+    func record() async throws -> NotifierRecord {
+        NotifierRecord(try await store.ledger(MessageKeys.notifier))
+    }
+
+    private func post(_ writes: [LedgerWrite]) async throws(StoreError) {
+        guard LedgerChange(tenant: "", writes: writes).size <= limit else {
+            throw .tooLarge("narrow")
+        }
+        let failure = failures.withLock { $0.isEmpty ? nil : $0.removeFirst() }
+        if let failure, failure != .unknown("lost") { throw failure }
+        try await store.post(writes)
+        var keys: [String] = []
+        for case .put(let key, _) in writes where key != MessageKeys.notifier { keys.append(key) }
+        commits.withLock { [keys] in $0.append(keys) }
+        if let failure { throw failure }
+    }
+}
+
+private func change(_ key: String, bytes: Int, of tenant: String = "shop") -> LedgerChange {
+    LedgerChange(tenant: tenant, writes: [.put(key, Array(repeating: 0, count: bytes))])
+}
+
+private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Message {
+    Message(
+        key: ["\(number)"],
+        tenant: tenant,
+        to: MessageAddress(channel: "ops", recipient: ""),
+        MessageDocument(text: String(repeating: "x", count: bytes)),
+        at: .epoch
+    )
+}
+
+@Suite struct `The notifier's commits` {
+    @Test func `keep within bytes and writes, and part nothing that belongs together`() async throws
+    {
+        let narrow = NarrowStore()
+        var committer = try await narrow.committer()
+        committer.pending.add(each: (0..<1_100).map { change("small\($0)", bytes: 1) })
+        for name in ["a", "b"] {
+            committer.pending.add(together: (0..<3).map { change("\(name)\($0)", bytes: 100_000) })
+        }
+        try await narrow.commit(&committer)
+        #expect(narrow.commits.withLock { $0.map(\.count) } == [1_000, 103, 3])
+    }
+
+    @Test func `shrink for a store that takes less, and lose nothing`() async throws {
+        let narrow = NarrowStore(bytes: 50_000)
+        var committer = try await narrow.committer()
+        let keys = (0..<100).map { "k\($0)" }
+        committer.pending.add(together: keys.map { change($0, bytes: 4_000) })
+        try await narrow.commit(&committer)
+        #expect(narrow.commits.withLock { Array($0.joined()) } == keys)
+    }
+
+    @Test func `set aside what is too large alone, say so, and go on`() async throws {
+        let narrow = NarrowStore()
+        var committer = try await narrow.committer()
+        var long = change("whole", bytes: 2 << 20)
+        long.substitute = [.put("abridged", [1])]
+        let incident = change("incident", bytes: 2 << 20, of: "mill")
+        committer.pending.add(each: [long, incident, change("next", bytes: 1, of: "bank")])
+        try await narrow.commit(&committer)
+        #expect(narrow.commits.withLock { Array($0.joined()) } == ["abridged", "next"])
+        let troubles = try await narrow.record().troubles(
+            since: SystemClock.wall,
+            at: SystemClock.wall
+        )
+        #expect(troubles.map(\.tenant) == ["mill", "shop"])
+    }
+
+    @Test func `move the place in the events only with the last of their changes`() async throws {
+        let narrow = NarrowStore()
+        var committer = try await narrow.committer()
+        var place = committer.record.place
+        place.position = EventPosition(epoch: 1, commit: 7)
+        committer.move(to: place, with: (0..<3).map { change("k\($0)", bytes: 200_000) })
+        let first = committer.pending.next(within: committer.limit)
+        #expect(first.map(\.place) == [nil, nil] && committer.record.place != place)
+        try await narrow.commit(&committer)
+        #expect(try await narrow.record().place == place)
+    }
+
+    @Test func `outlast a full store and a lost answer, and are made once`() async throws {
+        let narrow = NarrowStore()
+        narrow.failures.withLock { $0 = [.full("no room"), .unknown("lost")] }
+        var committer = try await narrow.committer()
+        committer.pending.add(each: [change("k", bytes: 1)])
+        try await narrow.commit(&committer)
+        #expect(narrow.commits.withLock { $0 } == [["k"]])
+    }
+
+    @Test func `end once another notifier has begun`() async throws {
+        let narrow = NarrowStore()
+        var former = try await narrow.committer()
+        var next = try await narrow.committer()
+        try await narrow.commit(&next)
+        former.pending.add(each: [change("k", bytes: 1)])
+        #expect(try await narrow.commit(&former) == .relieved)
+        #expect(try await narrow.store.ledger("k") == nil)
+    }
+
+    @Test func `carry the paces of the slow channels, however many are fast`() async throws {
+        let narrow = NarrowStore()
+        var committer = try await narrow.committer()
+        let starts = Value.array(Array(repeating: .integer(1_800_000_000_000), count: 300))
+        for number in 0..<500 { committer.record.paces["fast\(number)"] = ["starts": starts] }
+        // More than fit into what the fast ones would leave over.
+        let slow = (0..<100).map { "slow\($0)" }
+        for name in slow { committer.record.paces[name] = ["starts": [1]] }
+        let whole = committer.record.bytes(turn: "").count
+        try #require(whole > 3 << 19)
+        try await narrow.commit(&committer)
+        let paces = try await narrow.record().paces
+        #expect(slow.allSatisfy { paces[$0] == ["starts": [1]] })
+    }
+}
+
+@Suite struct `The notifier's intake` {
+    private let store = InMemoryLeaseStore { .epoch }
+
+    @Test func `gives each tenant its share of bytes`() async throws {
+        let long = (0..<8).map { message($0, of: "shop", bytes: 300_000) }
+        let short = message(0, of: "bank")
+        for messages in [long, [short]] {
+            try await MessageLog(store).post(messages, keep: .seconds(60))
+        }
+        var inbox = Inbox()
+        let ids = try await inbox.next(in: store).map(\.id)
+        #expect(ids.count == 5 && ids.contains(short.id))
+    }
+
+    @Test func `gives each tenant its share of withdrawals`() async throws {
+        try await MessageLog(store).withdraw((0..<300).map { "a\($0)" }, of: "shop")
+        try await MessageLog(store).withdraw(["b"], of: "bank")
+        var inbox = Inbox()
+        let items = try await inbox.next(in: store)
+        #expect(items.count == Inbox.messageShare + 1)
+        #expect(items.last == Inbox.Item(id: "b", isPosted: false, isWithdrawn: true))
+    }
+
+    @Test func `reaches a message behind any backlog, and its withdrawal with it`() async throws {
+        let note = Array(#"{"tenant":"shop"}"#.utf8)
+        try await store.post((0..<1_999).map { .put(Inbox.key(posting: "a\($0)"), note) })
+        // As release 0.2.0 writes them; a page ends between the two.
+        try await store.post([.put(Inbox.key(posting: "b"), [1])])
+        try await store.post([.put(Inbox.key(withdrawing: "b"), [1])])
+        var inbox = Inbox()
+        #expect(try await inbox.next(in: store).count == Inbox.messageShare)
+        let last = try await inbox.next(in: store).last
+        #expect(last == Inbox.Item(id: "b", isPosted: true, isWithdrawn: true))
+    }
+
+    @Test func `leaves room in memory for other tenants, and frees what is sent`() {
+        var backlog = Backlog(limit: 8_000)
+        let long = (0..<8).map { message($0, of: "shop", bytes: 1_000) }
+        for each in long { backlog.add(each) }
+        #expect(!backlog.hasRoom(for: message(9, of: "shop")))
+        #expect(backlog.hasRoom(for: message(9, of: "bank")))
+        for each in long.dropFirst(3) { backlog.remove(each) }
+        #expect(backlog.hasRoom(for: message(9, of: "shop")))
+    }
+}

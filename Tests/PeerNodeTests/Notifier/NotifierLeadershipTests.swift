@@ -1,0 +1,554 @@
+import Gossip
+import LockLease
+import Manifests
+import Messages
+import Testing
+import Vocabulary
+
+@testable import Notifier
+@testable import Operations
+
+/// What these are to catch: a fleet that one node can silence, and one that never rests.
+@Suite struct `The notifier's office` {
+    @Test
+    func `costs an idle cluster less than a wake a second, and all but three nodes one question`() {
+        let fixture = NotifierFixture(nodes: 6, policy: ["when": "failed"])
+        fixture.pass(seconds: 600)
+        #expect(fixture.wakes.count == 6 && fixture.wakes.values.allSatisfy { $0 < 310 })
+        #expect(fixture.questions.values.sorted().prefix(3) == [1, 1, 1])
+    }
+
+    @Test func `keeps the list without any channel or policy`() {
+        let fixture = NotifierFixture(channels: [:], policy: nil)
+        fixture.end(.failed)
+        fixture.pass(seconds: 1)
+        #expect(fixture.incidents.map(\.topic.kind) == [.failed] && fixture.requests.isEmpty)
+        fixture.end(.succeeded)
+        fixture.pass(seconds: 1)
+        #expect(fixture.ledger.count == 1)
+    }
+
+    @Test func `goes to another node if a try fails by this one's own fault`() {
+        let fixture = NotifierFixture(nodes: 3, policy: ["when": "failed"])
+        fixture.pass(seconds: 3)
+        let unable = fixture.notifier
+        fixture.answer = { _, node in
+            node == unable ? .hostFault(.later, "no route") : Attempt(.sent, "")
+        }
+        fixture.end(.failed)
+        fixture.pass(seconds: 10)
+        #expect(fixture.arrived.map { $0.node == unable } == [false] && fixture.notifier != unable)
+    }
+
+    @Test func `is handed on again at once by a node that has had to come back`() throws {
+        let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
+        fixture.pass(seconds: 3)
+        let closed = fixture.notifier
+        let other = try #require(fixture.members.firstIndex { $0.name.text != closed })
+        fixture.answer = { _, node in
+            node == closed ? .hostFault(.later, "no route") : Attempt(.sent, "")
+        }
+        fixture.end(.failed, of: "a")
+        fixture.pass(seconds: 10)
+        fixture.stalled = [fixture.notifier]
+        fixture.members[other].standing.state = .failed
+        fixture.pass(seconds: 20)
+        #expect(fixture.notifier == closed)
+        fixture.end(.failed, of: "b")
+        fixture.pass(seconds: 10)
+        fixture.stalled = []
+        fixture.members[other].standing.state = .alive
+        fixture.pass(seconds: 8)
+        #expect(fixture.arrived.map(\.message.alert?.subject) == ["a", "b"])
+    }
+
+    @Test func `goes back and forth between two nodes that each reach one channel`() {
+        let channels = ["hook": "webhook", "other": "webhook"]
+        let fixture = NotifierFixture(nodes: 2, channels: channels, policy: ["when": "failed"])
+        fixture.add(.policy, "second", ["when": "failed", "channel": "other"])
+        fixture.answer = { message, node in
+            (node == "n1") == (message.address.channel == "hook")
+                ? Attempt(.sent, "") : .hostFault(.later, "no route")
+        }
+        for (number, job) in ["a", "b", "c"].enumerated() {
+            fixture.end(.failed, of: job)
+            fixture.pass(seconds: 30)
+            #expect(fixture.arrived.count == 2 * (number + 1))
+        }
+        let tries = fixture.requests.count
+        fixture.pass(seconds: 600)
+        #expect(fixture.requests.count == tries)
+    }
+
+    @Test func `is not offered over and over to a node that does not take it`() throws {
+        let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
+        fixture.stalled = ["n2"]
+        fixture.members[0].tags = ["courier": "no"]
+        fixture.pass(seconds: 30)
+        for _ in 0..<200 {
+            fixture.pass(seconds: 1)
+            try #require(fixture.notifier == "n1")
+        }
+    }
+
+    @Test
+    func `still moves for one tenant when another has a hundred channels that nobody reaches`() {
+        var record = NotifierRecord(nil)
+        record.node = "n1"
+        let channel = { ObjectKey(tenant: $0, kind: .channel, name: $1) }
+        for number in 0..<100 { record.noteFault(at: channel("greedy", "c\(number)"), at: .epoch) }
+        let faults = ["greedy", "shop"].map {
+            record.hasFault(NodeName("n2"), at: channel($0, "ops"), at: .epoch)
+        }
+        #expect(faults == [true, false])
+    }
+
+    @Test func `does not wait for a node without a session`() {
+        let fixture = NotifierFixture(nodes: 5, policy: ["when": "failed"])
+        fixture.pass(seconds: 20)
+        let standbys = fixture.questions.filter { $1 > 1 }.map(\.key)
+        fixture.stalled = Set(standbys)
+        for place in fixture.members.indices where standbys.contains(fixture.members[place].name.text)
+        {
+            fixture.members[place].flags = .sessionLost
+        }
+        fixture.end(.failed)
+        fixture.pass(seconds: 60)
+        #expect(standbys.count == 3 && fixture.arrived.count == 1)
+    }
+
+    @Test func `tells of the store beside a notifier of release 0.2.0`() {
+        let fixture = NotifierFixture(nodes: 2, policy: ["when": "store-trouble"])
+        var election = LeaderElection(NodeName("n1"))
+        election.rank(fixture.members)
+        let first = election.tellsOfStore(isReadable: false) ? 0 : 1
+        fixture.members[1 - first].release = "0.2.0"
+        fixture.stalled = [fixture.members[first].name.text]
+        fixture.pass(seconds: 1)
+        fixture.stalled = []
+        fixture.pass(seconds: 10)
+        fixture.isStoreAway = true
+        fixture.pass(seconds: 30)
+        #expect(fixture.arrived.map(\.node) == [fixture.members[first].name.text])
+    }
+
+    @Test(arguments: [true, false], [true, false])
+    func `has one node tell of the store while sessions lapse`(hasOld: Bool, isReadable: Bool) {
+        var members = NotifierFixture(nodes: 5, policy: ["when": "store-trouble"]).members
+        func tellers() -> [NodeName] {
+            members.filter { member in
+                var election = LeaderElection(member.name)
+                election.rank(members)
+                return member.release != "0.2.0" && election.holds && election.watches
+                    && election.tellsOfStore(isReadable: isReadable)
+            }.map(\.name)
+        }
+        let first = tellers()
+        if hasOld, let other = members.firstIndex(where: { [$0.name] != first }) {
+            members[other].release = "0.2.0"
+        }
+        let places = members.indices.sorted { one, _ in [members[one].name] == first }
+        for place in places where members[place].release != "0.2.0" {
+            members[place].flags = .sessionLost
+            #expect(tellers() == first && first.count == 1)
+        }
+    }
+
+    @Test func `leaves to a first node of release 0.2.0 only what that notices`() {
+        var members = NotifierFixture(nodes: 2, policy: ["when": "store-trouble"]).members
+        var election = LeaderElection(members[0].name)
+        election.rank(members)
+        let old = election.tellsOfStore(isReadable: false) ? 0 : 1
+        members[old].release = "0.2.0"
+        election = LeaderElection(members[1 - old].name)
+        election.rank(members)
+        #expect(
+            election.tellsOfStore(isReadable: true) && !election.tellsOfStore(isReadable: false)
+        )
+    }
+
+    @Test func `floods nobody with a store that is away every seven minutes`() {
+        let fixture = NotifierFixture(policy: ["when": "store-trouble"])
+        fixture.pass(seconds: 3)
+        for _ in 0..<8 {
+            fixture.isStoreAway = true
+            fixture.pass(seconds: 20)
+            fixture.isStoreAway = false
+            fixture.pass(seconds: 400)
+        }
+        #expect(
+            fixture.arrived.map { $0.title.prefix(4) } == ["STOR", "RECO", "UNST", "RECO", "UNST"]
+        )
+    }
+
+    @Test func `does not go round for ever where no node can send`() {
+        let fixture = NotifierFixture(nodes: 3, policy: ["when": "failed"])
+        fixture.answer = { _, _ in .hostFault(.later, "no route") }
+        fixture.end(.failed)
+        fixture.pass(seconds: 7_200)
+        let nodes = fixture.requests.map(\.node)
+        #expect(Set(nodes).count == 3 && zip(nodes, nodes.dropFirst()).count { $0 != $1 } == 2)
+        #expect(fixture.incidents.contains { $0.topic.kind == .channelTrouble })
+    }
+
+    @Test func `is taken again at once after its record was changed, and refuses nothing`() {
+        let fixture = NotifierFixture(channels: ["hook": "slack"], policy: ["when": "failed"])
+        fixture.end(.failed, of: "a")
+        fixture.pass(seconds: 1)
+        // As the removal of a tenant does.
+        fixture.ledger[MessageKeys.notifier]?.append(0x20)
+        fixture.end(.failed, of: "b")
+        fixture.pass(seconds: 30)
+        #expect(fixture.arrived.map(\.title) == ["2 FAILED"])
+    }
+
+    @Test func `is left by a node that is to be no notifier, unless it is the last`() throws {
+        let fixture = NotifierFixture(nodes: 2, policy: nil)
+        fixture.pass(seconds: 3)
+        let first = fixture.notifier
+        let place = try #require(fixture.members.firstIndex { $0.name.text == first })
+        fixture.members[place].tags = ["courier": "no"]
+        fixture.pass(seconds: 10)
+        #expect(![first, ""].contains(fixture.notifier))
+        fixture.stalled = [fixture.notifier]
+        fixture.members[1 - place].standing.state = .failed
+        fixture.pass(seconds: 20)
+        #expect(fixture.notifier == first)
+    }
+
+    @Test
+    func `is taken from a node that has a session and does nothing, which then sends nothing`() {
+        let fixture = NotifierFixture(nodes: 2, policy: ["when": "failed"])
+        fixture.pass(seconds: 3)
+        let former = fixture.notifier
+        fixture.stalled = [former]
+        fixture.end(.failed)
+        fixture.pass(seconds: 25)
+        #expect(fixture.requests.isEmpty)
+        fixture.pass(seconds: 10)
+        fixture.stalled = []
+        fixture.pass(seconds: 60)
+        #expect(fixture.requests.map { $0.node == former } == [false])
+        let request = fixture.requests[0]
+        #expect(request.deadline?.sinceBoot == .seconds(request.second + 10))
+    }
+
+    @Test func `calls a store that was away twice well after five minutes`() {
+        let fixture = NotifierFixture(policy: ["when": "store-trouble"])
+        for calm in [1_200, 310] {
+            fixture.pass(seconds: 3)
+            fixture.isStoreAway = true
+            fixture.pass(seconds: 30)
+            fixture.isStoreAway = false
+            fixture.pass(seconds: calm)
+        }
+        #expect(fixture.arrived.map { $0.title.prefix(4) } == ["STOR", "RECO", "UNST", "RECO"])
+    }
+
+    @Test func `tells of the store from the node that reaches the channel`() {
+        let fixture = NotifierFixture(nodes: 3, policy: ["when": ["failed", "store-trouble"]])
+        fixture.pass(seconds: 3)
+        for unable in ["n1", "n2", "n3"] {
+            fixture.answer = { _, node in
+                node == unable ? .hostFault(.later, "no route") : Attempt(.sent, "")
+            }
+            fixture.end(.failed, of: unable)
+            fixture.pass(seconds: 30)
+            let former = fixture.arrived.count
+            fixture.isStoreAway = true
+            fixture.pass(seconds: 30)
+            #expect(fixture.arrived.dropFirst(former).map(\.message.alert?.kind) == [.storeTrouble])
+            fixture.isStoreAway = false
+            fixture.pass(seconds: 3_700)
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func `keeps alerts firing without the store, unless another may have taken over`(isAlone: Bool)
+    {
+        let channels = ["hook": "alertmanager"]
+        let fixture = NotifierFixture(nodes: 2, channels: channels, policy: ["when": "failed"])
+        fixture.end(.failed)
+        fixture.pass(seconds: 3)
+        fixture.isStoreAway = true
+        for place in fixture.members.indices { fixture.members[place].flags[.sessionLost] = isAlone }
+        fixture.pass(seconds: 600)
+        #expect(fixture.arrived.count == (isAlone ? 11 : 1))
+    }
+
+    @Test func `tells of a node without a session once, and not when the store has just come back`()
+    {
+        let kinds: Value = ["session-lost", "ends-late", "list-diverged"]
+        let fixture = NotifierFixture(nodes: 2, policy: ["when": kinds])
+        for seconds in [6, 60] {
+            fixture.members[1].flags = [.sessionLost, .endsLate, .stale]
+            fixture.pass(seconds: seconds)
+            fixture.members[1].flags = []
+            fixture.pass(seconds: 200)
+        }
+        #expect(fixture.arrived.map(\.message.alert?.kind) == [.sessionLost, .sessionLost])
+    }
+
+    @Test(arguments: [true, false])
+    func `tells of a store that is away or full, once, whoever is the notifier`(isFull: Bool) {
+        for notifier in ["n1", "n2", "n3"] {
+            let fixture = NotifierFixture(nodes: 3, policy: ["when": "store-trouble"])
+            fixture.stalled = Set(["n1", "n2", "n3"]).subtracting([notifier])
+            fixture.pass(seconds: 1)
+            fixture.stalled = []
+            fixture.pass(seconds: 20)
+            fixture.isStoreAway = !isFull
+            fixture.isStoreFull = isFull
+            fixture.pass(seconds: 90)
+            #expect(
+                fixture.arrived.map { $0.title.contains("cannot write") } == [isFull],
+                "\(notifier)"
+            )
+            fixture.isStoreAway = false
+            fixture.isStoreFull = false
+            fixture.pass(seconds: 70)
+            #expect(fixture.arrived.dropFirst().map(\.title) == ["RECOVERED store"], "\(notifier)")
+        }
+    }
+}
+
+/// What these are to catch: work that is not done while nothing happens.
+@Suite struct `A patrol` {
+    private func fixture(
+        _ policy: Value?,
+        job spec: JobSpec = NotifierFixture.job,
+        nodes: Int = 1,
+        starts causes: @escaping () -> [Cause]
+    ) -> NotifierFixture {
+        let fixture = NotifierFixture(nodes: nodes, policy: policy)
+        fixture.sight = { [unowned fixture] now in
+            let run = fixture.run(.open)
+            var job = Job(spec: spec)
+            if fixture.paused.contains("etl") {
+                job = job.paused(reason: "", until: nil, at: .epoch)
+            }
+            let starts = causes().map { cause in
+                Trigger(
+                    id: TriggerID(1),
+                    key: run.key,
+                    name: run.name,
+                    cause: cause,
+                    notBefore: NotifierFixture.beginning
+                )
+            }
+            var seen = JobSight(
+                run.name,
+                uid: run.key.job,
+                job,
+                unclaimed: nil,
+                starts: starts,
+                at: now
+            )
+            seen.place(among: fixture.members)
+            var sight = ScanSnapshot()
+            sight.jobs = [seen]
+            return sight
+        }
+        return fixture
+    }
+
+    @Test(arguments: [Cause.schedule, .manual(by: "ada"), .retry(of: RunID("R")), .after, .queued])
+    func `finds a start late, whatever it waits for`(cause: Cause) {
+        let fixture = fixture(["when": "late", "late_by": "5s"]) { [cause] }
+        fixture.pass(seconds: 10)
+        #expect(fixture.arrived.map(\.message.alert?.kind) == [.late])
+    }
+
+    @Test func `finds one late after a quarter of an hour without a policy, and no backfill`() {
+        var causes = [Cause.backfill(by: "ada"), .part(on: nil)]
+        let fixture = fixture(nil) { causes }
+        fixture.pass(seconds: 1_000)
+        #expect(fixture.incidents.isEmpty)
+        causes.append(.schedule)
+        fixture.pass(seconds: 2)
+        #expect(fixture.incidents.map(\.topic.kind) == [.late])
+    }
+
+    @Test(arguments: [Incident.Ending.ended, .paused, .recovered])
+    func `tells of a job without a node once, and calls the end what it is`(ending: Incident.Ending)
+    {
+        var spec = NotifierFixture.job
+        spec.selector.tags = ["room": "cellar"]
+        var causes = [Cause.after]
+        let fixture = fixture(["when": ["late", "no-node"], "late_by": "5s"], job: spec) { causes }
+        fixture.pass(seconds: 60)
+        #expect(fixture.incidents.count == 2)
+        #expect(
+            fixture.arrived.first?.title.hasSuffix("n1 does not match where: room=cellar") == true
+        )
+        switch ending {
+        case .ended, .deleted: causes = []
+        case .paused: fixture.paused = ["etl"]
+        case .recovered:
+            fixture.members[0].tags = spec.selector.tags
+            causes = []
+            fixture.tell(.started(fixture.run(.open)))
+        }
+        fixture.pass(seconds: 6)
+        #expect(fixture.arrived.map(\.message.alert?.kind) == [.noNode, .noNode])
+        #expect(fixture.arrived.last?.message.alert?.ending == ending && fixture.incidents.isEmpty)
+    }
+
+    @Test(arguments: [4, 20])
+    func `counts the lack of a node from when the node went`(secondsAway: Int) {
+        var spec = NotifierFixture.job
+        spec.selector.tags = ["room": "cellar"]
+        let fixture = fixture(["when": "no-node"], job: spec) { [.queued] }
+        for (tags, seconds) in [(spec.selector.tags, 60), ([:], secondsAway)] {
+            fixture.members[0].tags = tags
+            fixture.pass(seconds: seconds)
+        }
+        #expect(fixture.incidents.map(\.topic.kind) == (secondsAway > 10 ? [.noNode] : []))
+    }
+
+    @Test func `tells of an app without workers after a minute, and not of each of its jobs`() {
+        let spec = JobSpec(task: .worker(WorkerTask(app: "billing", handler: "pay")))
+        var causes = [Cause.schedule]
+        let fixture = fixture(["when": ["no-worker", "no-node"]], job: spec) { causes }
+        // Its start has waited for a while when the node gives the worker up.
+        fixture.members[0].tags = [AppName("billing", in: "default").tag: "9"]
+        fixture.pass(seconds: 30)
+        fixture.members[0].tags = [:]
+        fixture.pass(seconds: 55)
+        #expect(fixture.arrived.isEmpty)
+        fixture.pass(seconds: 60)
+        fixture.members[0].tags = [AppName("billing", in: "default").tag: "9"]
+        causes = []
+        fixture.pass(seconds: 6)
+        let titles = [
+            "NO WORKER billing: the app billing has jobs, and no worker", "RECOVERED billing",
+        ]
+        #expect(fixture.arrived.map(\.title) == titles)
+    }
+
+    @Test func `tells of a silent runner by another node, and not of the jobs that it stops`() {
+        var spec = NotifierFixture.job
+        spec.selector.nodes = [NodeName("n1")]
+        let fixture = fixture(["when": ["runner-silent", "no-node"]], job: spec, nodes: 2) {
+            [.schedule]
+        }
+        fixture.stalled = ["n2"]
+        fixture.pass(seconds: 1)
+        fixture.stalled = []
+        fixture.members[0].flags = .runnerSilent
+        fixture.pass(seconds: 120)
+        #expect(Set(fixture.incidents.map(\.topic.kind)) == [.runnerSilent, .noNode])
+        #expect(fixture.requests.map(\.title) == ["RUNNER SILENT n1: its runner does not answer"])
+        #expect(fixture.requests.map(\.node) == ["n2"])
+        #expect(fixture.requests.first?.message.document.text.contains("rota status") == true)
+    }
+
+    @Test func `lists an approval that waits, and a long run only by a policy's measure`() {
+        for policy in [nil, ["when": "too-long", "longer_than": "5s"]] as [Value?] {
+            let fixture = NotifierFixture(policy: policy)
+            var run = fixture.run(.open)
+            fixture.sight = { _ in
+                var sight = ScanSnapshot()
+                if run.state.isOpen {
+                    sight.runs = [(run, JobSpec(task: .approval(ApprovalTask())))]
+                }
+                return sight
+            }
+            fixture.pass(seconds: 7_200)
+            #expect(
+                Set(fixture.incidents.map(\.topic.kind))
+                    == (policy == nil ? [.approval] : [.approval, .tooLong])
+            )
+            run.state = .succeeded
+            fixture.tell(.ended(RunEnd(run, .over(.succeeded), job: NotifierFixture.job)))
+            fixture.pass(seconds: 2)
+            #expect(fixture.incidents.isEmpty)
+        }
+    }
+
+    @Test func `that fails holds up no failure, and is in the list once that has lasted`() {
+        let fixture = NotifierFixture(policy: ["when": "failed"])
+        fixture.scanError = "no such table"
+        fixture.end(.failed)
+        let codes = [20, 25].map { seconds in
+            fixture.pass(seconds: seconds)
+            return fixture.incidents.filter { $0.topic.kind == .checkFailed }.map(\.reason.code)
+        }
+        #expect(fixture.arrived.count == 1 && codes == [[], ["patrol-fails"]])
+    }
+
+    @Test(arguments: ["a hand-over", "failing patrols"])
+    func `keeps one incident for lost events, until it is acknowledged, despite`(
+        what: String
+    ) throws {
+        let fixture = NotifierFixture(nodes: 2, policy: ["when": "node-down"])
+        fixture.hasLostEvents = true
+        fixture.pass(seconds: 45)
+        if what == "a hand-over" {
+            fixture.stalled = [fixture.notifier]
+        } else {
+            fixture.scanError = "no such table"
+        }
+        fixture.pass(seconds: 3_700)
+        let loss = try #require(fixture.incidents.first { $0.reason.code == "events-lost" })
+        #expect(loss.closed == nil)
+        var acknowledgement = Silence(incident: loss.id)
+        acknowledgement.tenant = loss.topic.tenant
+        acknowledgement.since = fixture.now
+        acknowledgement.until = .endOfTime
+        fixture.silences = [acknowledgement]
+        fixture.pass(seconds: 70)
+        #expect(NotifierRecord(fixture.ledger[MessageKeys.notifier]).eventLoss == nil)
+        let told = fixture.arrived.map(\.message).filter {
+            $0.alert?.subject == Incident.eventsSubject
+        }
+        #expect(told.count == 2)
+        #expect(told.last?.document.text.contains("Missed alerts are not sent") == true)
+    }
+
+    @Test func `says nothing of the run of a deleted job`() {
+        let fixture = NotifierFixture(policy: ["when": "too-long", "longer_than": "1s"])
+        var sight = ScanSnapshot()
+        sight.runs = [(fixture.run(.open), nil)]
+        fixture.sight = { _ in sight }
+        fixture.pass(seconds: 20)
+        #expect(fixture.requests.isEmpty)
+    }
+
+    @Test func `follows the run that is too long now, in a job that keeps being so`() {
+        let fixture = NotifierFixture(policy: ["when": "too-long", "longer_than": "1s"])
+        for state in [RunState.succeeded, .succeeded, .timedOut] {
+            var sight = ScanSnapshot()
+            var run = fixture.run(.open)
+            sight.runs = [(run, NotifierFixture.job)]
+            fixture.sight = { _ in sight }
+            fixture.pass(seconds: 10)
+            sight.runs = []
+            run.state = state
+            run.finishedAt = fixture.now
+            fixture.tell(.ended(RunEnd(run, .over(state), job: NotifierFixture.job)))
+            fixture.pass(seconds: 10)
+        }
+        #expect(fixture.arrived.map { $0.title.prefix(4) } == ["TOO ", "RECO", "UNST", "CLOS"])
+    }
+
+    @Test func `finds a failure of which no event has told, and tells it once`() {
+        let fixture = NotifierFixture(policy: ["when": "failed"])
+        var sight = ScanSnapshot()
+        sight.failures = [RunEnd(fixture.run(.failed), .over(.failed), job: NotifierFixture.job)]
+        fixture.sight = { _ in sight }
+        fixture.pass(seconds: 20)
+        #expect(fixture.arrived.count == 1 && fixture.incidents.map(\.count) == [1])
+    }
+
+    @Test func `keeps a dead node in the list without a policy, also once gossip has forgotten it`()
+    {
+        let fixture = NotifierFixture(nodes: 2, policy: nil)
+        fixture.stalled = ["n2"]
+        fixture.members[1].standing.state = .failed
+        fixture.pass(seconds: 5)
+        fixture.members.removeLast()
+        fixture.pass(seconds: 300)
+        #expect(fixture.incidents.map(\.topic) == [.init(.nodeDown, "n2", in: "default")])
+    }
+}

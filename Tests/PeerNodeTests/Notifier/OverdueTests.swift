@@ -1,0 +1,172 @@
+// Work that is past its time, and checks that keep failing.
+
+import API
+import Gossip
+import Messages
+import Operations
+import Testing
+import Vocabulary
+
+@testable import Notifier
+
+@Suite struct `Overdue work` {
+    private let fixture = NotifierFixture(nodes: 2, policy: ["when": ["not-started", "node-down"]])
+
+    /// The kind of each alert, and `nil` for the end of one.
+    private var told: [Incident.Kind?] {
+        fixture.arrived.compactMap(\.message.alert).map { $0.isRecovery ? nil : $0.kind }
+    }
+
+    private func owe(_ work: @escaping (Instant) -> Obligation.Work?) {
+        let run = fixture.run(.open)
+        fixture.sight = { now in
+            var sight = ScanSnapshot()
+            if let work = work(now) {
+                sight.obligations = [
+                    Obligation(work, of: run.name, uid: run.key.job, NotifierFixture.job)
+                ]
+            }
+            return sight
+        }
+    }
+
+    @Test func `is sent once, outlasts its notifier, and recovers when it is done`() {
+        owe { _ in .kill(RunID("R")) }
+        fixture.pass(seconds: 40)
+        #expect(told == [])
+        fixture.pass(seconds: 15)
+        #expect(told == [.overdue] && fixture.incidents.map(\.reason.code) == ["overdue-kill"])
+        fixture.stalled = [fixture.notifier]
+        fixture.pass(seconds: 300)
+        #expect(told == [.overdue] && !fixture.stalled.contains(fixture.notifier))
+        fixture.sight = { [former = fixture.sight] now in
+            var sight = former(now)
+            sight.obligations[0].isExcused = true
+            return sight
+        }
+        fixture.pass(seconds: 30)
+        #expect(told == [.overdue])
+        owe { _ in nil }
+        fixture.pass(seconds: 5)
+        #expect(told == [.overdue, nil])
+    }
+
+    @Test func `does not recover by a rename`() {
+        var watch = OverdueWatch(Timings())
+        var alerts = AlertMachine()
+        for (step, name) in (Array(repeating: "a", count: 20) + ["b"]).enumerated() {
+            let key = fixture.run(.open, of: name).name
+            let kill = Obligation(.kill(RunID("R")), of: key, uid: UID("a"), NotifierFixture.job)
+            watch.take([kill], into: &alerts, at: fixture.now.advanced(by: .seconds(10 * step)))
+        }
+        #expect(alerts.open.keys.map(\.subject) == ["b"])
+        #expect(alerts.incidents.values.filter { $0.closed != nil }.map(\.ending) == [.deleted])
+    }
+
+    @Test func `is neither a queue that moves, nor what an outage has held up`() {
+        owe { .start(RunKey(job: UID("etl"), instant: Instant(unixSeconds: $0.unixSeconds / 30))) }
+        fixture.pass(seconds: 300)
+        owe { _ in .kill(RunID("R")) }
+        for (isAway, seconds) in [(false, 10), (true, 300), (false, 10)] {
+            fixture.isStoreAway = isAway
+            fixture.pass(seconds: seconds)
+        }
+        #expect(told == [])
+    }
+
+    @Test func `of an open run is its takeover, its kill or its timeout`() {
+        let id = fixture.run(.open).id
+        let table:
+            [(
+                timeout: Int?, killGrace: Int?, editedAt: Int, isOrphaned: Bool,
+                owes: Obligation.Work?
+            )] = [
+                (nil, nil, 0, false, nil), (nil, nil, 0, true, .takeover(id)),
+                (60, nil, 0, false, .timeout(id)), (600, nil, 0, false, nil),
+                (60, nil, 590, false, nil),
+                (nil, 10, 0, false, .kill(id)), (nil, 900, 0, false, nil),
+            ]
+        for row in table {
+            var (run, spec) = (fixture.run(.open), NotifierFixture.job)
+            spec.timeout = row.timeout.map { .seconds($0) }
+            run.kill = row.killGrace.map {
+                KillOrder(run: id, author: "ann", grace: .seconds($0), requestedAt: fixture.now)
+            }
+            let found = Obligation(
+                ofOpen: run,
+                spec,
+                editedAt: fixture.now.advanced(by: .seconds(row.editedAt)),
+                isOrphaned: row.isOrphaned,
+                by: fixture.now.advanced(by: .seconds(600))
+            )
+            #expect(found?.work == row.owes, "\(row)")
+        }
+    }
+
+    @Test func `each further check that fails is a new alert, also after an acknowledgement`() {
+        let rounds: [[FindingView.Check]] = [
+            [.ports], [.ports, .certificate], [.certificate], [.ports], [],
+        ]
+        for checks in rounds {
+            fixture.failedChecks = checks.map {
+                FailedCheck(of: NodeName("n2"), check: $0, reason: .relaying($0.rawValue))
+            }
+            fixture.pass(seconds: 70)
+            guard fixture.silences.isEmpty, let incident = fixture.incidents.first else { continue }
+            var acknowledgement = Silence(incident: incident.id)
+            acknowledgement.tenant = incident.topic.tenant
+            acknowledgement.since = fixture.now.advanced(by: .seconds(-1))
+            acknowledgement.until = .endOfTime
+            fixture.silences = [acknowledgement]
+        }
+        #expect(told == [.checkFailed, .checkFailed, nil])
+    }
+
+    @Test func `is looked for once at each scheduled time, the oldest first`() {
+        func time(_ seconds: Int) -> Instant { fixture.now.advanced(by: .seconds(seconds)) }
+        let run = fixture.run(.open)
+        var upcoming = UpcomingTimes()
+        for seconds in [-1, 30, 10, 10, 20, 90, 4_000] {
+            upcoming.add(
+                .init(job: run.name, uid: run.key.job, time: time(seconds)),
+                after: fixture.now
+            )
+        }
+        let taken = [5, 60, 60, 9_000].map { upcoming.take(before: time($0), limit: 2).map(\.time) }
+        #expect(taken == [[], [10, 20], [30], [90]].map { $0.map(time) })
+        let edited = ["a", "b", "c", "a"].map { ObjectKey(tenant: "t", kind: .job, name: $0) }
+        upcoming.markOutdated(edited)
+        #expect((1...3).map { _ in upcoming.takeOutdated(limit: 2).count } == [2, 1, 0])
+    }
+
+    @Test func `is every wait but those that were asked for`() {
+        let run = fixture.run(.open)
+        let table: [(cause: Cause, isRunning: Bool, hasFreeSlot: Bool, isExcused: Bool)] = [
+            (.after, false, true, false), (.after, false, false, false),
+            (.catchUp, true, true, true), (.catchUp, false, true, false),
+            (.part(on: nil), true, false, true), (.part(on: nil), true, true, false),
+            (.part(on: NodeName("n1")), true, true, true), (.part(on: nil), false, false, false),
+        ]
+        for row in table {
+            var start = DueStart(run.key, row.cause, of: run.name, NotifierFixture.job)
+            start.isJobRunning = row.isRunning
+            var node = fixture.members[0]
+            node.load = MemberLoad(running: 1, slots: row.hasFreeSlot ? 2 : 1)
+            #expect(
+                start.obligation(among: [node], by: fixture.now).isExcused == row.isExcused,
+                "\(row)"
+            )
+        }
+    }
+
+    @Test func `is put down to the store once no node has had a session for a while`() {
+        var health = StoreHealth()
+        let rounds: [Set<String>] = [[], ["n2"], [], [], ["n2"]]
+        let isTroubled = rounds.map { living in
+            health.saw(Leadership(record: nil, living: living))
+            for _ in 1...8 { health.beat() }
+            return health.trouble(of: NodeName("n1")) != nil
+        }
+        #expect(isTroubled == [false, false, false, true, false])
+    }
+}

@@ -1,0 +1,80 @@
+// When the timers of a job need somebody.
+
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@testable import Notifier
+@testable import PeerNode
+
+@Suite struct `The trouble of timers` {
+    private static let now = Instant(unixSeconds: 1_800_000_000)
+    private var job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
+
+    init() { job.spec.timers = TimerSpec() }
+
+    private func ago(_ seconds: Int) -> Instant { Self.now.advanced(by: .seconds(-seconds)) }
+
+    /// `ages`: For how many seconds the oldest in each state has been in it.
+    private func code(_ ages: [TimerState: Int], of job: Job) -> String? {
+        var timers = TimerCensus.Job()
+        timers.counts = ages.mapValues { _ in 2 }
+        timers.oldest = ages.mapValues(ago)
+        return TimerTrouble(timers, of: job, full: nil, at: Self.now)?.reason.code
+    }
+
+    @Test(arguments: [
+        ([TimerState.waiting: 59, .running: 900, .cancelled: 900], nil),
+        ([.expired: 1], "timers-expired"),
+        ([.waiting: 60], "timers-late"), ([.failed: 1, .done: 0], "timers-failed"),
+        ([.failed: 1, .waiting: 60], "with-note"),
+    ])
+    func `is a failure, an expiry or a minute's wait`(ages: [TimerState: Int], expected: String?) {
+        #expect(code(ages, of: job) == expected)
+    }
+
+    @Test func `counts the wait from the end of a pause`() {
+        let paused = job.paused(reason: "stocktaking", at: ago(900))
+        #expect(code([.waiting: 600], of: paused) == nil)
+        #expect(code([.waiting: 600], of: paused.resumed(at: ago(59))) == nil)
+        #expect(code([.waiting: 600], of: paused.resumed(at: ago(60))) == "timers-late")
+    }
+
+    @Test func `is no wait for a rate, until the rate would allow a start`() {
+        var timers = TimerCensus.Job()
+        timers.oldest = [.waiting: ago(600)]
+        let found = [-5, 59, 60].map {
+            TimerTrouble(timers, of: job, pacedUntil: ago($0), at: Self.now)?.since
+        }
+        #expect(found == [nil, nil, ago(600)])
+    }
+
+    @Test func `includes timers of a job that its app has dropped`() {
+        let part = Pause.Part.undeclared(by: "shop")
+        #expect(code([.waiting: 60], of: job.paused(by: [.ofApp("shop")], at: ago(900))) == nil)
+        #expect(code([.waiting: 60], of: job.paused(by: [part], at: ago(900))) == "timers-stranded")
+    }
+
+    @Test func `does not end by pruning`() {
+        #expect(job.spec.retention(ofTimersIn: .expired) == nil)
+        #expect(job.spec.retention(ofTimersIn: .done) == TimerSpec().keep)
+    }
+
+    @Test func `has a new cause when timers fail in a new way`() {
+        var timers = TimerCensus.Job()
+        timers.counts = [.failed: 3]
+        let failures = [ExitStatus.code(1), .code(1), .code(2)].map { status in
+            var attempt = TimerAttempt(
+                run: RunID("R"),
+                of: ObjectKey(tenant: "t", kind: .job, name: "a")
+            )
+            attempt.exit = status
+            attempt.ending = RunEnding(Reason.relaying("refused"))
+            return attempt
+        }
+        let found = failures.compactMap { TimerTrouble(timers, of: job, failure: $0, at: Self.now) }
+        #expect(Set(found.map(\.causes)).count == 2)
+        #expect(found.last?.reason.text == "timers that have failed: 3 (for example: refused)")
+    }
+}
