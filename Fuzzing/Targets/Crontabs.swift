@@ -14,9 +14,9 @@ func fuzzCrontabs(_ bytes: [UInt8]) {
         check(numbers.last ?? 0 <= bytes.count, "a line beyond the end")
         file.lines.forEach(checkLine)
 
-        var wishes = CrontabWishes()
-        wishes.prefix = layout == .user ? "" : "web-"
-        let plan = CrontabPlan(file, wishes, zones: SystemZones.catalog)
+        var options = CrontabOptions()
+        options.prefix = layout == .user ? "" : "web-"
+        let plan = CrontabPlan(file, options, zones: SystemZones.catalog)
         check(plan.lines.map(\.number) == numbers, "a line has no outcome")
         checkJobs(of: plan)
     }
@@ -51,6 +51,6 @@ private func checkJobs(of plan: CrontabPlan) {
     }
     check(told == names, "the lines tell of other jobs: \(told)")
     // The same crontab again changes nothing.
-    let fit = EarlierImport(plan.manifests, plan.wishes).fit(plan.jobs)
+    let fit = EarlierImport(plan.manifests, plan.options).fit(plan.jobs)
     check(fit.gone.isEmpty && fit.names.sorted() == names.sorted(), "\(names) became \(fit)")
 }

@@ -10,14 +10,14 @@ func fuzzImports(_ bytes: [UInt8]) {
     guard let kind = ImportKind(rawValue: String(decoding: head, as: UTF8.self)) else { return }
     let text = String(decoding: bytes.dropFirst(head.count + 1), as: UTF8.self)
     checkEscapes(text)
-    var wishes = ImportKind.Wishes()
+    var options = ImportKind.Options()
     if bytes.count.isMultiple(of: 2) {
-        wishes.prefix = "old/"
-        wishes.zone = "Asia/Tokyo"
-        wishes.apps = ["*": "shop"]
+        options.prefix = "old/"
+        options.zone = "Asia/Tokyo"
+        options.apps = ["*": "shop"]
     }
     func read() throws(Problem) -> [ImportedJob] {
-        try kind.plan(of: text, at: "a.timer", wishes, zones: SystemZones.catalog).jobs
+        try kind.plan(of: text, at: "a.timer", options, zones: SystemZones.catalog).jobs
     }
     let jobs: [ImportedJob]
     do throws(Problem) {

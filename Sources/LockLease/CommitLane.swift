@@ -19,5 +19,5 @@ package enum CommitLane: Hashable, Sendable {
 }
 
 extension ClaimItem {
-    package var lane: CommitLane { sight.map { .flows(tenant: $0.tenant) } ?? .plain }
+    package var lane: CommitLane { snapshot.map { .flows(tenant: $0.tenant) } ?? .plain }
 }

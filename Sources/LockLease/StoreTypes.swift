@@ -203,7 +203,7 @@ package struct ClaimItem: Equatable, Sendable {
     package let subject: Subject
     /// The calendars that its instants were worked out by; nothing for a trigger.
     package let calendars: [CalendarMark]
-    package var sight: ClaimSight?
+    package var snapshot: ClaimContext?
     /// The claimant's clock, where it has skipped instants by it.
     ///
     /// To a clock that is ahead, an instant that has only just become due looks long missed.

@@ -4,16 +4,16 @@
 ///
 /// So a slow store holds up nothing else, is asked no oftener than it answers, and no answer
 /// overtakes a later one.
-struct Errand<Wish: Sendable>: Sendable {
-    private let wishes: AsyncStream<Wish>
-    private let queue: AsyncStream<Wish>.Continuation
+struct Errand<Request: Sendable>: Sendable {
+    private let options: AsyncStream<Request>
+    private let queue: AsyncStream<Request>.Continuation
 
     init() {
-        (wishes, queue) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (options, queue) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
-    func wish(_ wish: Wish) {
-        queue.yield(wish)
+    func request(_ request: Request) {
+        queue.yield(request)
     }
 
     /// Lets ``run(_:)`` return once what was wished for is done.
@@ -22,7 +22,7 @@ struct Errand<Wish: Sendable>: Sendable {
     }
 
     /// Does what is wished for until ``end()``, or until the surrounding task is cancelled.
-    func run(_ work: (Wish) async -> Void) async {
-        for await wish in wishes { await work(wish) }
+    func run(_ work: (Request) async -> Void) async {
+        for await request in options { await work(request) }
     }
 }

@@ -204,7 +204,7 @@ extension NodeParts {
         case .triggered:
             triggerWatch.refresh()
             await gossip.send(.triggers, to: nil)
-        case .refresh: listErrand.wish(())
+        case .refresh: listErrand.options(())
         case .kill(let order): await runner.kill(order)
         case .successor(let run, let time): await runner.expectSuccessor(of: run, at: time)
         // It does not wait its turn among the news.
@@ -244,7 +244,7 @@ extension NodeParts {
         case .trusted(let session, let until):
             await runner.rely(on: trust(in: session, until: until))
             await dispatcher.trusted(session, until: until)
-            if let session { noteErrand.wish(session) }
+            if let session { noteErrand.options(session) }
         case .renewal(let renewal):
             for order in renewal.kills { await runner.kill(order) }
         case .tookOver(let lost):

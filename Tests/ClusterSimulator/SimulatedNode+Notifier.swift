@@ -143,10 +143,10 @@ extension World {
             )
         }
         guard let incidents = look.scanned else { return input }
-        var sight = ScanSnapshot()
+        var snapshot = ScanSnapshot()
         for incident in incidents {
             guard let key = incident.topic.job else { continue }
-            sight.subjects[incident.id] =
+            snapshot.subjects[incident.id] =
                 job(key).map {
                     .job($0.uid, isPaused: $0.job.isPaused(at: storeClock), ended: nil)
                 } ?? .gone
@@ -156,20 +156,20 @@ extension World {
             input.failedChecks = nodes.filter { $0.isUp && $0.failedSelfChecks > 1 }.map {
                 FailedCheck(of: $0.name, check: .background, reason: .relaying("a call fails"))
             }
-            if setup.listsOverdueWork { sight.obligations = obligations }
-            sight.jobs = timerSights
+            if setup.listsOverdueWork { snapshot.obligations = obligations }
+            snapshot.jobs = timerSnapshots
         }
         for key in look.watched.union(starts.keys).sorted() where job(key)?.job.spec.timers == nil {
             guard let (uid, job) = job(key) else { continue }
             let own = starts[key]?.filter { $0.key.job == uid } ?? []
-            var seen = JobSight(key, uid: uid, job, unclaimed: nil, starts: own, at: storeClock)
+            var seen = JobSnapshot(key, uid: uid, job, unclaimed: nil, starts: own, at: storeClock)
             if seen.due != nil || incidents.contains(where: { $0.topic == .init(.noNode, of: key) })
             {
                 seen.place(among: gossipMembers)
             }
-            sight.jobs.append(seen)
+            snapshot.jobs.append(seen)
         }
-        input.sight = sight
+        input.snapshot = snapshot
         return input
     }
 

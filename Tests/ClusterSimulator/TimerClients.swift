@@ -64,23 +64,23 @@ final class TimerClients {
         )
         replacement.replaces = true
         guard
-            let wish = world.pick(
-                [nil, .cancel, .cancel, .set(replacement)] as [TimerChange.Wish?]
+            let options = world.pick(
+                [nil, .cancel, .cancel, .set(replacement)] as [TimerChange.Request?]
             )
         else { return }
         world.after(max(0, delay + world.draw(-20...20)), "timers") { [unowned self] in
-            send(wish, key)
+            send(options, key)
         }
     }
 
     /// Sends a change until it is answered, three times at most.
-    private func send(_ wish: TimerChange.Wish, _ key: TimerKey, tries: Int = 3) {
+    private func send(_ options: TimerChange.Request, _ key: TimerKey, tries: Int = 3) {
         let wasWaiting = timer(key)?.state == .waiting
         var outcome: TimerOutcome?
         let work = { [unowned self] () throws(StoreError) in
             let job = world.store.model.object(ObjectKey(tenant: "t", kind: .job, name: Self.name))
             let change = TimerOrder.Action.change(
-                [TimerChange(wish, key)],
+                [TimerChange(options, key)],
                 revision: job?.revision ?? .zero,
                 room: .max
             )
@@ -91,11 +91,11 @@ final class TimerClients {
         }
         world.send(.work(isWriting: true, work), from: -1) { [unowned self] reply in
             guard case .done = reply, let outcome, let answer = outcome.answers.first else {
-                if tries > 1 { send(wish, key, tries: tries - 1) }
+                if tries > 1 { send(options, key, tries: tries - 1) }
                 return
             }
             world.say("\(key): \(answer.result)")
-            let isMistaken = world.mutant == .cancelByEarlierLook && wish == .cancel && wasWaiting
+            let isMistaken = world.mutant == .cancelByEarlierLook && options == .cancel && wasWaiting
             if answer.result == .cancelled || isMistaken { cancelled.insert(key) }
             acknowledged.insert(key)
             world.tell(outcome, of: uid, from: nil)

@@ -33,14 +33,14 @@ extension World {
     }
 
     /// The jobs that have timers, each with its trouble.
-    var timerSights: [JobSight] {
+    var timerSnapshots: [JobSnapshot] {
         store.model.timerCensus(at: storeClock).jobs.sorted { $0.key < $1.key }.compactMap {
             uid,
             timers in
             guard let key = timers.name, let job = job(key)?.job else { return nil }
-            var sight = JobSight(key, uid: uid, job, unclaimed: nil, starts: [], at: storeClock)
-            sight.timers = TimerTrouble(timers, of: job, at: storeClock)
-            return sight
+            var snapshot = JobSnapshot(key, uid: uid, job, unclaimed: nil, starts: [], at: storeClock)
+            snapshot.timers = TimerTrouble(timers, of: job, at: storeClock)
+            return snapshot
         }
     }
 
@@ -48,7 +48,7 @@ extension World {
         guard let (uid, job) = job(trigger.name) else { return nil }
         var start = DueStart(trigger.key, trigger.cause, of: trigger.name, job.spec)
         if let pool = job.spec.flow.pool, poolUse >= Self.poolLimit {
-            start.hindrance = .fullPool(pool, limit: Self.poolLimit)
+            start.blocker = .fullPool(pool, limit: Self.poolLimit)
         }
         start.isJobRunning = open.contains { $0.key.job == uid }
         start.hasWaitingShards = store.model.waiting.contains {

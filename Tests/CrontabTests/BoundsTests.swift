@@ -13,13 +13,13 @@ import Vocabulary
 
     /// How many jobs it comes to within 100 lines and 64 KiB, or why none.
     private func outcome(_ text: String, prefix: String = "", memberBytes: Int = 0) -> String {
-        var wishes = CrontabWishes()
-        wishes.prefix = prefix
+        var options = CrontabOptions()
+        options.prefix = prefix
         do throws(Problem) {
             let plan = try CrontabPlan(
                 reading: text,
                 layout: .user,
-                wishes,
+                options,
                 zones: ZoneCatalog { ZoneInfoFiles.bytes(named: $0) },
                 within: CrontabPlan.Bounds(lines: 100, bytes: 64 << 10, memberBytes: memberBytes)
             )
@@ -47,6 +47,6 @@ import Vocabulary
         let text = "@daily " + String(repeating: "env ", count: 5_000) + "/opt/report"
         let file = try CrontabFile(reading: Array(text.utf8), layout: .user)
         let zones = ZoneCatalog { ZoneInfoFiles.bytes(named: $0) }
-        #expect(CrontabPlan(file, CrontabWishes(), zones: zones).jobs.map(\.name) == ["env"])
+        #expect(CrontabPlan(file, CrontabOptions(), zones: zones).jobs.map(\.name) == ["env"])
     }
 }

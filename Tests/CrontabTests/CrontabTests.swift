@@ -48,16 +48,16 @@ import Vocabulary
         zone: String? = nil,
         prefix: String = ""
     ) throws -> CrontabPlan {
-        var wishes = CrontabWishes()
-        wishes.zone = zone
-        wishes.prefix = prefix
+        var options = CrontabOptions()
+        options.zone = zone
+        options.prefix = prefix
         let host = CrontabHost(
             isUser: { ["mail", "backup", "games"].contains($0) },
             isFile: { $0 == "/usr/bin/mail" }
         )
         return CrontabPlan(
             try CrontabFile(reading: Array(text.utf8), layout: layout, on: host),
-            wishes,
+            options,
             zones: ZoneCatalog { ZoneInfoFiles.bytes(named: $0) }
         )
     }
@@ -213,7 +213,7 @@ import Vocabulary
             Array("\u{FEFF}MAILTO=ops\r\n0 1 * * * /opt/M".utf8) + [0xFC] + Array("ller\r\n".utf8)
         let more = Array("0 2 * * * /opt/a\r\n\u{FEFF}0 3 * * * /opt/b\r\n".utf8)
         let file = try CrontabFile(reading: bytes + more, layout: .user)
-        let plan = CrontabPlan(file, CrontabWishes(), zones: ZoneCatalog { _ in nil })
+        let plan = CrontabPlan(file, CrontabOptions(), zones: ZoneCatalog { _ in nil })
         #expect(plan.manifests.map { $0["spec"]?["owner"] } == ["ops", "ops"])
         guard case .refused(let reason) = plan.lines[1].outcome else {
             Issue.record("\(plan.lines[1])")

@@ -67,8 +67,8 @@ import Vocabulary
     }
 
     @Test func `prefixes parents too, and refuses the children of what it refuses`() throws {
-        var wishes = ImportKind.Wishes()
-        (wishes.prefix, wishes.zone) = ("old/", "Asia/Shanghai")
+        var options = ImportKind.Options()
+        (options.prefix, options.zone) = ("old/", "Asia/Shanghai")
         let task = "executor: shell, executor_config: {command: x}"
         let found = try ImportKind.dkron.jobs(
             in: """
@@ -78,7 +78,7 @@ import Vocabulary
                 - {name: d, parent_job: c, \(task)}
                 - {name: a, \(task)}
                 """,
-            wishes
+            options
         )
         #expect(found.map { $0.refusal == nil } == [true, true, false, false, false])
         #expect(found[0].spec["time_zone"] == "Asia/Shanghai")

@@ -15,7 +15,7 @@ extension ImportKind {
     func plan(
         at path: String,
         _ files: [String: String?],
-        _ wishes: Wishes = Wishes()
+        _ options: Options = Options()
     ) throws -> Plan {
         var disk = UnitFiles()
         disk.text = { files[$0] ?? nil }
@@ -23,15 +23,15 @@ extension ImportKind {
             files.keys.filter { $0.hasPrefix(folder + "/") }
                 .map { String($0.dropFirst(folder.count + 1).prefix { $0 != "/" }) }
         }
-        return try plan(of: disk.text(path), at: path, among: disk, wishes, zones: Self.zones)
+        return try plan(of: disk.text(path), at: path, among: disk, options, zones: Self.zones)
     }
 
-    func jobs(in text: String, _ wishes: Wishes = Wishes()) throws -> [ImportedJob] {
-        try plan(at: "/a.timer", ["/a.timer": text], wishes).jobs
+    func jobs(in text: String, _ options: Options = Options()) throws -> [ImportedJob] {
+        try plan(at: "/a.timer", ["/a.timer": text], options).jobs
     }
 
-    func job(in text: String, _ wishes: Wishes = Wishes()) throws -> ImportedJob {
-        try #require(jobs(in: text, wishes).first)
+    func job(in text: String, _ options: Options = Options()) throws -> ImportedJob {
+        try #require(jobs(in: text, options).first)
     }
 
     func job(of document: Value) throws -> ImportedJob {

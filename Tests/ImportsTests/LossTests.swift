@@ -9,7 +9,7 @@ import Vocabulary
     private func cronJob(
         _ container: String,
         suspend: Bool = false,
-        _ wishes: ImportKind.Wishes = .init()
+        _ options: ImportKind.Options = .init()
     ) throws -> ImportedJob {
         let text = """
             kind: CronJob
@@ -19,7 +19,7 @@ import Vocabulary
               suspend: \(suspend)
               jobTemplate: {spec: {template: {spec: {containers: [{\(container)}]}}}}
             """
-        return try ImportKind.kubernetes.job(in: text, wishes)
+        return try ImportKind.kubernetes.job(in: text, options)
     }
 
     private func timer(_ service: String) throws -> ImportedJob {
@@ -89,12 +89,12 @@ import Vocabulary
     @Test func `sets a job loose without its image if it is told to, unless it is suspended`()
         throws
     {
-        var wishes = ImportKind.Wishes()
-        wishes.accepted = [.image]
-        #expect(try cronJob("image: shop, command: [tidy]", wishes).manifest["pause"] == nil)
-        let suspended = try cronJob("image: shop, command: [tidy]", suspend: true, wishes)
+        var options = ImportKind.Options()
+        options.accepted = [.image]
+        #expect(try cronJob("image: shop, command: [tidy]", options).manifest["pause"] == nil)
+        let suspended = try cronJob("image: shop, command: [tidy]", suspend: true, options)
         #expect(suspended.manifest["pause"] == ["reason": "disabled"])
-        #expect(try cronJob("command: [rm, $(DIR)], env: [\(secret)]", wishes).refusal != nil)
+        #expect(try cronJob("command: [rm, $(DIR)], env: [\(secret)]", options).refusal != nil)
     }
 
     @Test(arguments: [

@@ -20,7 +20,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowBench(backEnd, diamond)
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take("b"), as: .failed, ["rows": "1"])
         try await flow.end(flow.take("c"))
@@ -129,7 +129,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowBench(backEnd, pay)
-        for due in [Bench.at(60), Bench.at(120)] { flow.sight.lastDue[due] = [UID("uid-a"): due] }
+        for due in [Bench.at(60), Bench.at(120)] { flow.snapshot.lastDue[due] = [UID("uid-a"): due] }
         try await flow.tick("pay")
         #expect(try await flow.due() == [])
         try await flow.end(flow.tick("a"))
@@ -145,7 +145,7 @@ import Vocabulary
         var flow = try await FlowBench(backEnd, ["a": [:], "pay": [:]])
         try await flow.end(flow.tick("a"))
         try await flow.put(pay)
-        flow.sight.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        flow.snapshot.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
         try await flow.tick("pay")
         #expect(try await flow.take().count == 1)
     }

@@ -103,7 +103,7 @@ import Vocabulary
             backEnd,
             ["a": Self.spec, "pay": ["schedule": "* * * * *", "after": "a"]]
         )
-        flow.sight.lastDue[Bench.at(120)] = [UID("uid-a"): Bench.at(120)]
+        flow.snapshot.lastDue[Bench.at(120)] = [UID("uid-a"): Bench.at(120)]
         try await flow.tick("a")
         let long = try await flow.take()
         try await flow.tick("a", minute: 2)

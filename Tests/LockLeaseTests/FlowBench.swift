@@ -9,7 +9,7 @@ struct FlowBench {
     let bench: Bench
     var session: SessionID
     private(set) var jobs: [String: ObjectRecord] = [:]
-    var sight = ClaimSight()
+    var snapshot = ClaimContext()
 
     init(_ backEnd: BackEnd, _ specs: [String: Value]) async throws {
         try await self.init(on: Bench(backEnd), specs)
@@ -48,7 +48,7 @@ struct FlowBench {
 
     func claim(_ items: [ClaimItem]) async throws -> [Grant] {
         var items = items
-        for index in items.indices { items[index].sight = sight }
+        for index in items.indices { items[index].snapshot = snapshot }
         return try await bench.store.claimWithInputs(session, id: bench.request(), items: items)
             .flatMap(\.grants)
     }

@@ -61,7 +61,7 @@ import Vocabulary
             backEnd,
             ["a": ["shards": "nodes", "retries": 1, "start_deadline": "2m"]]
         )
-        flow.sight.nodes = (1...50).map { NodeName("n\($0)") }
+        flow.snapshot.nodes = (1...50).map { NodeName("n\($0)") }
         try await flow.tick("a")
         #expect(try await flow.due().count == 50)
         try await flow.end(flow.take(), as: .failed)
@@ -123,7 +123,7 @@ import Vocabulary
         try await flow.tick("a")
         #expect(try await flow.take().isEmpty)
         #expect(try await flow.skips("a").isEmpty)
-        flow.sight.nodes = [NodeName("n1")]
+        flow.snapshot.nodes = [NodeName("n1")]
         try await flow.take()
         #expect(try await flow.take().map(\.cause) == [.part(on: NodeName("n1"))])
     }

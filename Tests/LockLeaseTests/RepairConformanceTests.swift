@@ -31,7 +31,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowBench(backEnd, line)
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.take(), ["rows": "1"])
         let last = try await flow.take()
@@ -70,7 +70,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowBench(backEnd, line)
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         try await flow.end(flow.tick("a"))
         let open = try await flow.take()
         #expect(try await flow.mark("b").obstacle == .underWay("b"))
@@ -115,7 +115,7 @@ import Vocabulary
         async throws
     {
         var flow = try await FlowBench(.sqlite, line)
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         for minute: Int64 in 1...103 {
             try await flow.end(flow.tick("a", minute: minute))
             try await flow.end(flow.take(), ["rows": "\(minute)"])

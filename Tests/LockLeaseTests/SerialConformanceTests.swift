@@ -330,7 +330,7 @@ import Vocabulary
     func `holds for each instant of a backfill`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowBench(backEnd, pay)
         let instants: [Int64] = [-180, -120, -60]
-        for due in instants.map(Bench.at) { flow.sight.lastDue[due] = [UID("uid-a"): due] }
+        for due in instants.map(Bench.at) { flow.snapshot.lastDue[due] = [UID("uid-a"): due] }
         try await flow.backfill("a", instants)
         for state in [RunState.failed, .succeeded, .failed] {
             try await flow.end(flow.take(), as: state)
@@ -351,7 +351,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowBench(backEnd, pay)
-        flow.sight.lastDue[Bench.at(-60)] = [UID("uid-a"): Bench.at(-60)]
+        flow.snapshot.lastDue[Bench.at(-60)] = [UID("uid-a"): Bench.at(-60)]
         for name in ["a", "pay"] { try await flow.backfill(name, [-60]) }
         #expect(try await flow.take("pay") == [])
         try await flow.end(flow.take("a"))
@@ -365,8 +365,8 @@ import Vocabulary
         let task: Value = ["command": "true", "environment": ["BATCH": "{{after.a.batch}}"]]
         let spec = try #require(pay["pay"]).with(["shards": 2, "shell": task])
         var flow = try await FlowBench(backEnd, ["a": [:], "pay": spec])
-        flow.sight.needsInputs = true
-        flow.sight.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        flow.snapshot.needsInputs = true
+        flow.snapshot.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
         try await flow.end(flow.tick("a"), ["batch": "old"])
         let parts = try await flow.tick("pay") + flow.take() + flow.take()
         try await flow.end(parts.prefix(1))
@@ -380,7 +380,7 @@ import Vocabulary
     @Test(arguments: BackEnd.allCases)
     func `that no longer holds refuses a retry`(_ backEnd: BackEnd) async throws {
         var flow = try await FlowBench(backEnd, pay)
-        flow.sight.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        flow.snapshot.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
         try await flow.end(flow.tick("a"))
         try await flow.end(flow.tick("pay") + flow.take(), as: .failed)
         _ = try await flow.rerun("a", .again)
@@ -395,7 +395,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowBench(backEnd, pay)
-        flow.sight.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        flow.snapshot.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
         try await flow.end(flow.tick("a"), as: .failed)
         try await flow.tick("pay")
         flow.bench.advance(to: 100)

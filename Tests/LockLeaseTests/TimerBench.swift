@@ -45,18 +45,18 @@ struct TimerBench {
 
     @discardableResult
     func change(
-        _ wish: TimerChange.Wish,
+        _ options: TimerChange.Request,
         _ keys: [String],
         room: Int = .max
     ) async throws -> [TimerAnswer.Result] {
-        let changes = keys.map { TimerChange(wish, TimerKey($0)) }
+        let changes = keys.map { TimerChange(options, TimerKey($0)) }
         return try await order(.change(changes, revision: revision, room: room), by: bench.other)
             .answers.map(\.result)
     }
 
     @discardableResult
-    func change(_ wish: TimerChange.Wish, _ key: String = "k") async throws -> TimerAnswer.Result? {
-        try await change(wish, [key]).first
+    func change(_ options: TimerChange.Request, _ key: String = "k") async throws -> TimerAnswer.Result? {
+        try await change(options, [key]).first
     }
 
     @discardableResult

@@ -6,7 +6,7 @@ import Vocabulary
 @Suite struct `The trace of a run` {
     private func chain(_ backEnd: BackEnd, _ specs: [String: Value]) async throws -> FlowBench {
         var flow = try await FlowBench(backEnd, specs)
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         return flow
     }
 
@@ -52,7 +52,7 @@ import Vocabulary
         #expect(next.map(\.trace.traceID) != [grants[0].trace.traceID])
 
         // A first job's claim reads no step.
-        flow.sight.needsInputs = false
+        flow.snapshot.needsInputs = false
         try await flow.end(grants.suffix(1))
         _ = try await flow.rerun("b", .again)
         let again = try #require(try await flow.take("b").first)

@@ -19,7 +19,7 @@ import Vocabulary
             backEnd,
             ["a": day, "b": ["after": "a"], "c": day.with(["after": "b"])]
         )
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         var parameter = JobParameter()
         parameter.standard = "all"
         let given = [InputName.parameter("day"): "monday"]
@@ -32,7 +32,7 @@ import Vocabulary
         )
         var seen: [[String: String]] = []
         for (name, state) in [("a", RunState.succeeded), ("b", .succeeded), ("c", .failed)] {
-            flow.sight.parameters = name == "b" ? [:] : ["day": parameter]
+            flow.snapshot.parameters = name == "b" ? [:] : ["day": parameter]
             let grants = try await flow.take()
             seen += grants.map(\.inputs)
             try await flow.end(grants, as: state)
@@ -50,7 +50,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowBench(backEnd, ["a": [:], "b": reading("r1", "r5")])
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         let long = String(repeating: "x", count: 900)
         let results = Dictionary(uniqueKeysWithValues: (1...4).map { ("r\($0)", long) })
         try await flow.end(flow.tick("a"), results, dropping: ["r5": .total])
@@ -68,7 +68,7 @@ import Vocabulary
             backEnd,
             ["a": ["shards": 3], "b": reading("rows", "parts.rows")]
         )
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         try await flow.tick("a")
         let parts = try await flow.take()
         for index in order { try await flow.end([parts[index]], ["rows": "\(index)\""]) }
@@ -78,7 +78,7 @@ import Vocabulary
 
     @Test func `of all parts is withheld as a whole when it is too long`() async throws {
         var flow = try await FlowBench(.sqlite, ["a": ["shards": 30], "b": reading("parts.rows")])
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         try await flow.tick("a")
         try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
         let grant = try #require(try await flow.take().first)
@@ -93,7 +93,7 @@ import Vocabulary
         var jobs: [String: Value] = ["a": ["shards": 16]]
         for number in 1...readers { jobs["b\(number)"] = reading("parts.rows") }
         var flow = try await FlowBench(backEnd, jobs)
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         try await flow.tick("a")
         try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
         let grant = try #require(try await flow.take("b1").first)
@@ -110,7 +110,7 @@ import Vocabulary
             backEnd,
             ["a": ["shards": 3], "b": reading("parts.rows", "half")]
         )
-        flow.sight.needsInputs = true
+        flow.snapshot.needsInputs = true
         try await flow.tick("a")
         let parts = try await flow.take()
         try await flow.end([parts[1]], as: .failed, ["half": "done"], dropping: ["rows": .length])

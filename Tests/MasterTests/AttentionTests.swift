@@ -83,7 +83,7 @@ struct `What a master says needs somebody` {
         let yard = try await ClusterYard()
         let node = try await yard.open("n1")
         await node.gossip.start()
-        try await requireEventually { try await yard.sight(of: "n1")?["state"] == "alive" }
+        try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "alive" }
         let runs = try await TestRuns(yard)
         let spec: Value = ["shell": "sleep 900", "schedule": "@every 100ms"]
         let hang = try await yard.make("hang", spec)

@@ -35,8 +35,8 @@ struct `Members as a master tells of them` {
             _ = try await yard.store.commit([edit], id: RequestID("\(number)"), author: "li")
         }
         try await requireEventually {
-            let troubles = try await yard.sight(of: "n2")?["troubles"]?.array ?? []
-            let current = try await yard.sight(of: "n1")?["is_current"] == true
+            let troubles = try await yard.snapshot(of: "n2")?["troubles"]?.array ?? []
+            let current = try await yard.snapshot(of: "n1")?["is_current"] == true
             return troubles.count == 3 && current
         }
         let head = try await yard.store.pulse().head.revision
@@ -56,16 +56,16 @@ struct `Members as a master tells of them` {
         #expect((items[2]["behind"]?.integer ?? 0) >= 12)
         #expect(items[2]["draining"] == true && items[1]["draining"] == false)
         #expect(items[1]["key"] == 1)
-        let sight = await MemberSight(yard.master.parts)
+        let snapshot = await MemberSnapshot(yard.master.parts)
         var unheard = try #require(yard.master.parts.gossip.members.first { $0.name.text == "n1" })
         unheard.position = .start
         unheard.isHearsay = true
-        #expect(sight.troubles(of: unheard).isEmpty)
-        let findings = FleetFindings.of(unheard, clockOffset: nil, lag: sight.lag(of: unheard))
+        #expect(snapshot.troubles(of: unheard).isEmpty)
+        let findings = FleetFindings.of(unheard, clockOffset: nil, lag: snapshot.lag(of: unheard))
         #expect(findings.contains(.ok(.replica, "it has not told of its list yet")))
         // Who said goodbye is no trouble.
         await ill.gossip.leave()
-        try await requireEventually { try await yard.sight(of: "n2")?["state"] == "left" }
+        try await requireEventually { try await yard.snapshot(of: "n2")?["state"] == "left" }
         #expect(try await yard.ask("GET", "/v1/cluster/members").document["troubles"] == 0)
         await sound.gossip.leave()
         try await yard.end()
@@ -76,7 +76,7 @@ struct `Members as a master tells of them` {
         (1_001, "out"), (-1_001, "out"),
     ])
     func `have clocks that are well, off, or out of the race`(milliseconds: Int, word: String) {
-        #expect(MemberSight.clock(.milliseconds(milliseconds)).word == word)
+        #expect(MemberSnapshot.clock(.milliseconds(milliseconds)).word == word)
     }
 
     @Test func `are forgotten by a new key only when they are gone`() async throws {
@@ -84,7 +84,7 @@ struct `Members as a master tells of them` {
         let thief = try await yard.open("n1")
         await thief.keys.look()
         await thief.gossip.start()
-        try await requireEventually { try await yard.sight(of: "n1")?["state"] == "alive" }
+        try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "alive" }
         func recipients() async throws -> [String] {
             guard let record = try await yard.store.object(SealedRing.key) else { return [] }
             return try SealedRing(body: record.body).recipients.keys.map(\.text).sorted()
@@ -105,7 +105,7 @@ struct `Members as a master tells of them` {
         #expect(try await recipients() == ["m1", "n1"])
 
         await thief.gossip.leave()
-        try await requireEventually { try await yard.sight(of: "n1")?["state"] == "left" }
+        try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "left" }
         let second = try await add(["n1", "never-heard-of"])
         // Key 2 waits and n1 was given it: it is not the one to go on with.
         #expect(second.status == 201)

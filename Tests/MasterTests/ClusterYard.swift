@@ -200,7 +200,7 @@ final class ClusterYard: Sendable {
     }
 
     /// What the master tells of the member called `name`.
-    func sight(of name: String) async throws -> Value? {
+    func snapshot(of name: String) async throws -> Value? {
         let (status, cluster) = try await ask("GET", "/v1/cluster/members")
         #expect(status == 200)
         return cluster["items"]?.array?.first { $0["name"] == .string(name) }

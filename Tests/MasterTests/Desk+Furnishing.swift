@@ -73,6 +73,6 @@ extension Desk {
         ] {
             await done(line)
         }
-        try await requireEventually { try await self.yard.sight(of: "north") != nil }
+        try await requireEventually { try await self.yard.snapshot(of: "north") != nil }
     }
 }

@@ -107,7 +107,7 @@ struct `Edits through a master` {
         let yard = try await ClusterYard()
         let node = try await yard.open("n1")
         await node.gossip.start()
-        try await requireEventually { try await yard.sight(of: "n1")?["state"] == "alive" }
+        try await requireEventually { try await yard.snapshot(of: "n1")?["state"] == "alive" }
         let acme = try await yard.token(tenant: "acme", role: .operator)
         let all = try await yard.token(tenant: "*", role: .operator)
         let path = "/v1/nodes/n1:drain"
@@ -122,7 +122,7 @@ struct `Edits through a master` {
         let yard = try await ClusterYard()
         let node = try await yard.open("n2")
         await node.gossip.start()
-        try await requireEventually { try await yard.sight(of: "n2")?["state"] == "alive" }
+        try await requireEventually { try await yard.snapshot(of: "n2")?["state"] == "alive" }
         let (path, old) = ("/v1/nodes/n2:drain", ["If-Match": "\"99\""])
         func refusal(_ headers: [String: String]) async throws -> (status: Int, hint: String?) {
             let answer = try await yard.ask("POST", path, headers: headers)

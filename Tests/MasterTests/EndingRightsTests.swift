@@ -10,10 +10,10 @@ import Vocabulary
 struct `Rights at a master` {
     private func token(
         _ yard: ClusterYard,
-        _ wish: Value,
+        _ options: Value,
         by maker: String? = nil
     ) async throws -> Value {
-        try await yard.ask("POST", "/v1/tokens", wish, token: maker).document
+        try await yard.ask("POST", "/v1/tokens", options, token: maker).document
     }
 
     @Test func `are listed and taken back within a tenant that is named`() async throws {

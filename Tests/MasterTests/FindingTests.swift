@@ -38,7 +38,7 @@ import Vocabulary
     @Test func `names an old member that has joined a list with secrets`() async throws {
         try await Desk.with { desk in
             func troubles(of member: Member) async -> [String] {
-                await MemberSight(desk.yard.master.parts).troubles(of: member).map(\.code)
+                await MemberSnapshot(desk.yard.master.parts).troubles(of: member).map(\.code)
             }
             let old = node("b", release: "0.2.0")
             #expect(await !troubles(of: old).contains("cannot-read-list"))

@@ -47,7 +47,7 @@ struct `Pages of members and starts` {
         let yard = try await ClusterYard()
         let node = try await yard.open("n1")
         await node.gossip.start()
-        try await requireEventually { try await yard.sight(of: "n1") != nil }
+        try await requireEventually { try await yard.snapshot(of: "n1") != nil }
         for path in ["/v1/nodes", "/v1/cluster/members", "/v1/cluster/views"] {
             let first = try await yard.ask("GET", path + "?limit=1").document
             #expect(first.each("name") == ["m1"] && first["next"] == "m1", "\(path)")

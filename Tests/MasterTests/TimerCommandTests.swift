@@ -160,9 +160,9 @@ import Vocabulary
                 ["worker": ["app": "shop", "handler": "c"], "timers": [:]]
             )
             try await yard.put("shop/deploy", ["shell": "true", "timers": [:]])
-            let wish: Value = ["name": "app", "role": .string(role), "app": "shop"]
+            let options: Value = ["name": "app", "role": .string(role), "app": "shop"]
             let token = try #require(
-                try await yard.ask("POST", "/v1/tokens", wish).document["token"]?.string
+                try await yard.ask("POST", "/v1/tokens", options).document["token"]?.string
             )
             var statuses: [Int] = []
             for job in ["cancel", "shop%2Fdeploy", "order", "none"] {

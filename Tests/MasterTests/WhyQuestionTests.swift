@@ -171,7 +171,7 @@ import Vocabulary
 
     private func refusal(_ document: Value) -> String? {
         do throws(Problem) {
-            try BackfillWish(BackfillRequest(checking: document)).check(at: now)
+            try BackfillOptions(BackfillRequest(checking: document)).check(at: now)
             return nil
         } catch {
             return error.detail

@@ -13,7 +13,7 @@ import Vocabulary
         _ operations: Operations,
         as caller: Caller
     ) async throws(Problem) {
-        let (wish, run) = (BackfillWish(from: .epoch, to: .epoch), RunID("R"))
+        let (options, run) = (BackfillOptions(from: .epoch, to: .epoch), RunID("R"))
         let spec: Value = ["shell": "true"]
         switch permission {
         case .sendMessage: _ = try await operations.send(MessageRequest(), key: nil, as: caller)
@@ -23,12 +23,12 @@ import Vocabulary
         case .startJob: _ = try await operations.start("a", as: caller)
         case .approveRun:
             _ = try await operations.answer(RunID("r"), approving: true, reason: "", as: caller)
-        case .backfillJob: _ = try await operations.backfill("a", wish, as: caller)
+        case .backfillJob: _ = try await operations.backfill("a", options, as: caller)
         case .cancelStarts:
             _ = try await operations.cancelStarts(of: "a", as: caller)
         case .killRun: _ = try await operations.kill(run, as: caller)
         case .retryRun: _ = try await operations.retry(run, as: caller)
-        case .markRun: _ = try await operations.mark(run, MarkWish(.succeeded), as: caller)
+        case .markRun: _ = try await operations.mark(run, MarkOptions(.succeeded), as: caller)
         case .changeTimers:
             _ = try await operations.changeTimers(of: "a", [TimerItem(.cancel, "k")], as: caller)
         case .drainNode: _ = try await operations.drain(NodeName("n1"), as: caller)

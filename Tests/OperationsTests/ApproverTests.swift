@@ -72,14 +72,14 @@ import Vocabulary
 
     @Test func `is held also if it has a schedule, and in a backfill`() async throws {
         try await shop.make("pay", ["after": "sign-off", "schedule": "@hourly", "shell": "true"])
-        let wish = BackfillWish(
+        let options = BackfillOptions(
             from: Workshop.start.advanced(by: .seconds(-7_200)),
             to: Workshop.start
         )
         #expect(await refusal { try await operations.start("pay", as: bo) } != "")
-        #expect(await refusal { try await operations.backfill("pay", wish, as: bo) } != "")
+        #expect(await refusal { try await operations.backfill("pay", options, as: bo) } != "")
         #expect(await waiting().isEmpty)
-        #expect(await refusal { try await operations.backfill("pay", wish, as: ada) } == "")
+        #expect(await refusal { try await operations.backfill("pay", options, as: ada) } == "")
     }
 
     @Test(arguments: [RunState.failed, .succeeded])

@@ -31,8 +31,8 @@ import Vocabulary
         try await shop.make("sync", ["shell": "true", "schedule": "0 6 * * *"])
         shop.clock.advance(by: Self.day)
         try await shop.skipUntilNow("sync")
-        let wish = BackfillWish(from: Workshop.start, to: shop.clock.now)
-        _ = try await shop.operations.backfill("sync", wish, as: .editor)
+        let options = BackfillOptions(from: Workshop.start, to: shop.clock.now)
+        _ = try await shop.operations.backfill("sync", options, as: .editor)
         try await shop.pass(.succeeded)
         for edit in 0...JobSpec.eraLimit + 1 {
             shop.clock.advance(by: .seconds(60))
@@ -44,7 +44,7 @@ import Vocabulary
                 as: .editor
             )
         }
-        let second = try await shop.operations.backfill("sync", wish, as: .editor)
+        let second = try await shop.operations.backfill("sync", options, as: .editor)
         #expect(second.items.map(\.verdict.isStart) == [false])
     }
 }

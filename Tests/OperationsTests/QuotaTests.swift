@@ -241,7 +241,7 @@ extension Workshop {
         let backfill = await #expect(throws: Problem.self) {
             try await operations.backfill(
                 "tick",
-                BackfillWish(from: minute(2), to: minute(1)),
+                BackfillOptions(from: minute(2), to: minute(1)),
                 as: admin
             )
         }
@@ -252,7 +252,7 @@ extension Workshop {
         // A repetition adds nothing, and other jobs have their own room.
         _ = try await operations.backfill(
             "tick",
-            BackfillWish(from: minute(3), to: minute(2)),
+            BackfillOptions(from: minute(3), to: minute(2)),
             as: admin
         )
         _ = try await operations.start("other", as: admin)
@@ -260,9 +260,9 @@ extension Workshop {
         let first = try #require(await workshop.store.waitingTriggers(of: job.uid).first)
         try await workshop.finish(workshop.claim(first), as: .succeeded)
         _ = try await operations.start("tick", as: admin)
-        let wish = BackfillWish(from: first.key.instant, to: first.key.instant)
+        let options = BackfillOptions(from: first.key.instant, to: first.key.instant)
         #expect(
-            try await operations.backfill("tick", wish, as: admin).items.map(\.verdict) == [.hasRun]
+            try await operations.backfill("tick", options, as: admin).items.map(\.verdict) == [.hasRun]
         )
     }
 

@@ -31,11 +31,11 @@ import Vocabulary
         try await shop.make("announce", ["after": "release", "shell": "true"])
         _ = try await operations.start("sign-off", as: bo)
         let refused = try await shop.pass(.failed)
-        var wish = MarkWish(.succeeded)
-        wish.job = "release"
-        #expect(await refusal { try await operations.mark(refused, wish, as: bo) }.contains("ada"))
+        var options = MarkOptions(.succeeded)
+        options.job = "release"
+        #expect(await refusal { try await operations.mark(refused, options, as: bo) }.contains("ada"))
         #expect(await shop.waiting().isEmpty)
-        _ = try await operations.mark(refused, wish, as: ada)
+        _ = try await operations.mark(refused, options, as: ada)
         #expect(await shop.waiting().map(\.name.name) == ["announce"])
     }
 

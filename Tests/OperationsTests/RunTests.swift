@@ -91,19 +91,19 @@ import Vocabulary
         let operations = workshop.operations
         try await workshop.make("a")
         let hours = Duration.seconds(4 * 3_600)
-        let wish = BackfillWish(
+        let options = BackfillOptions(
             from: Workshop.start.advanced(by: .zero - hours),
             to: Workshop.start
         )
-        let tried = try await operations.backfill("a", wish, as: .editor, .trial)
+        let tried = try await operations.backfill("a", options, as: .editor, .trial)
         #expect(tried.items.map(\.verdict) == Array(repeating: .starts, count: 5))
         #expect(await workshop.store.waitingTriggers(in: "acme", limit: 10).isEmpty)
         let once = Intent.change(RequestID("r1"))
-        let done = try await operations.backfill("a", wish, as: .editor, once)
+        let done = try await operations.backfill("a", options, as: .editor, once)
         #expect(done.items == tried.items && done.id != nil && tried.id == nil)
-        #expect(try await operations.backfill("a", wish, as: .editor, once) == done)
+        #expect(try await operations.backfill("a", options, as: .editor, once) == done)
         #expect(await workshop.store.waitingTriggers(in: "acme", limit: 10).count == 5)
-        let again = try await operations.backfill("a", wish, as: .editor)
+        let again = try await operations.backfill("a", options, as: .editor)
         #expect(again.items.map(\.verdict) == Array(repeating: .isUnderWay, count: 5))
     }
 
@@ -121,13 +121,13 @@ import Vocabulary
     ) async throws {
         let workshop = try Workshop()
         try await workshop.make("a")
-        let wish = BackfillWish(
+        let options = BackfillOptions(
             from: Workshop.start.advanced(by: .seconds(from)),
             to: Workshop.start.advanced(by: .seconds(to)),
             limit: limit
         )
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.backfill("a", wish, as: .editor)
+            try await workshop.operations.backfill("a", options, as: .editor)
         }
         #expect(problem?.faults.first?.pointer == pointer)
     }

@@ -72,8 +72,8 @@ private struct Furnisher {
         case .backfilled: break
         case .backfill:
             try await apply(.job, "daily", ["shell": "true", "schedule": "@daily"])
-            let wish = BackfillWish(from: .epoch, to: .epoch, isAgain: true)
-            _ = try await operations.backfill("daily", wish, as: admin)
+            let options = BackfillOptions(from: .epoch, to: .epoch, isAgain: true)
+            _ = try await operations.backfill("daily", options, as: admin)
         case .poolTimers, .poolEdit: try await post(kind.key("\(tenant):db"), "1")
         case .runningTimers: try await post(kind.key(tenant), "1")
         case .workerDrain: try await operations.setDrained(true, host: "web1", as: admin)

@@ -218,8 +218,8 @@ extension Workshop {
         try await shop.store.post(versions.map { .remove($0.key) })
         #expect(try await shop.catchUp() == ["sync 2"])
         #expect(try await shop.windows().map(\.obstacle?.code) == ["window-skips-unexplained"])
-        let wish = BackfillWish(from: Workshop.hour(1), to: Workshop.hour(2))
-        _ = try await shop.operations.backfill("sync", wish, as: .editor)
+        let options = BackfillOptions(from: Workshop.hour(1), to: Workshop.hour(2))
+        _ = try await shop.operations.backfill("sync", options, as: .editor)
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
         #expect(try await shop.windows() == [])
     }
@@ -356,8 +356,8 @@ extension Workshop {
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == [])
         #expect(try await shop.windows().map(\.obstacle?.code) == ["window-in-doubt"])
-        let wish = BackfillWish(from: Workshop.hour(1), to: Workshop.hour(2), isAgain: true)
-        _ = try await shop.operations.backfill("sync", wish, as: .editor)
+        let options = BackfillOptions(from: Workshop.hour(1), to: Workshop.hour(2), isAgain: true)
+        _ = try await shop.operations.backfill("sync", options, as: .editor)
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
         #expect(try await shop.windows() == [])
     }

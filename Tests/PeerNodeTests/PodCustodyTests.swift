@@ -37,10 +37,10 @@ import Vocabulary
     }
 
     @Test mutating func `hands Pods on after three silent probes in a row`() {
-        let wishes = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
+        let options = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
             custody.probed(silent: [cluster])
             return custody.wantsRelief(of: run, in: "prod")
         }
-        #expect(wishes == [false, false, false, false, false, true, false])
+        #expect(options == [false, false, false, false, false, true, false])
     }
 }

@@ -63,7 +63,7 @@ struct CommandLineReader {
         if let found = table.command(at: next) {
             command = found
         } else if !table.isGroup(next) {
-            try stopIfWish(word)
+            try stopIfRequested(word)
             let known = table.words(after: path).map(\.word)
             throw .usage(
                 fault(
@@ -83,7 +83,7 @@ struct CommandLineReader {
         let name = String(parts[0])
         guard let option = known.first(where: { $0.name == name }) else {
             try stopIfBuiltIn("--\(name)")
-            try stopIfWish("--\(name)")
+            try stopIfRequested("--\(name)")
             let nearest =
                 table.meaning(of: name, among: known.map(\.name))
                 ?? name.nearest(among: known.map(\.name) + ["help", "version"])
@@ -123,8 +123,8 @@ struct CommandLineReader {
         }
     }
 
-    private func stopIfWish(_ word: String) throws(Stop) {
-        guard let line = table.wishes[(path + [word]).joined(separator: " ")] else { return }
+    private func stopIfRequested(_ word: String) throws(Stop) {
+        guard let line = table.options[(path + [word]).joined(separator: " ")] else { return }
         let missing = command == nil ? "command \(word.quoted)" : "option \(word)"
         let problem = UsageError.Problem.other("there is no \(missing). Use: \(line)")
         throw .usage(UsageError(command: table.name(of: path), problem: problem))
@@ -175,7 +175,7 @@ struct CommandLineReader {
             left = left.dropFirst(taken.count)
         }
         guard let extra = left.first else { return found }
-        guard let line = table.wishes[path.joined(separator: " ")] else {
+        guard let line = table.options[path.joined(separator: " ")] else {
             throw fault(.argumentUnexpected(extra))
         }
         throw fault(.other("\(extra.quoted) is one word too many. Use: \(line)"))

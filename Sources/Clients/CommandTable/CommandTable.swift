@@ -18,7 +18,7 @@ package struct CommandTable: Equatable, Sendable {
     /// The line to type for a command or option that does not exist, such as `job add --notify`.
     ///
     /// Under the words of a command that exists, it is the line for an argument too many.
-    let wishes: [String: String]
+    let options: [String: String]
 
     /// - Precondition: No two commands share a path, and no words are the beginning of others.
     package init(
@@ -29,7 +29,7 @@ package struct CommandTable: Equatable, Sendable {
         commands: [Command],
         globalOptions: [Option] = [],
         synonyms: [String: [String]] = [:],
-        wishes: [String: String] = [:]
+        options: [String: String] = [:]
     ) {
         self.program = program
         self.version = version
@@ -38,7 +38,7 @@ package struct CommandTable: Equatable, Sendable {
         self.commands = commands
         self.globalOptions = globalOptions
         self.synonyms = synonyms
-        self.wishes = wishes
+        self.options = options
         let paths = Set(commands.map(\.path))
         precondition(paths.count == commands.count, "two commands have the same path")
         for path in paths {

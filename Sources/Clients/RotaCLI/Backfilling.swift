@@ -20,18 +20,18 @@ enum Backfilling {
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let name = given.argument("JOB") ?? ""
-        var wish = BackfillRequest()
-        wish.from = try session.time(start)
-        guard wish.from != nil else {
+        var options = BackfillRequest()
+        options.from = try session.time(start)
+        guard options.from != nil else {
             throw .usage("Say from when: --from 2026-11-20, or --from 2026-11-20T03:00:00+08:00")
         }
-        wish.to =
-            try session.time(end, from: wish.from) ?? session.world.clock.now
-        wish.limit = given.number("limit")
-        wish.isAgain = given.flag("again")
-        wish.isParallel = given.has(parallel)
-        wish.isPlan = true
-        let plan = try await send(wish, for: name, session)
+        options.to =
+            try session.time(end, from: options.from) ?? session.world.clock.now
+        options.limit = given.number("limit")
+        options.isAgain = given.flag("again")
+        options.isParallel = given.has(parallel)
+        options.isPlan = true
+        let plan = try await send(options, for: name, session)
         session.noteWarnings(plan.warnings.map(\.text), about: "job/\(name)")
         // Even where nothing is due, these options are in their place and get no note.
         if !given.flag("plan"), given.has(Backfills.wait) { _ = given.has(Running.timeout) }
@@ -42,26 +42,26 @@ enum Backfilling {
         }
         if !given.has(RotaTable.confirmed) { session.note(table(plan.content, session).trimmed) }
         try session.confirm("Run job/\(name) for \(plan.starts.counted("instant")) of the past")
-        wish.isPlan = false
-        return try await write(wish, instants: plan.items.count, for: name, session)
+        options.isPlan = false
+        return try await write(options, instants: plan.items.count, for: name, session)
     }
 
     /// Sends `all` instants part by part; what was sent stays if a later part fails, and the same
     /// command again goes on from there.
     private static func write(
-        _ wish: BackfillRequest,
+        _ options: BackfillRequest,
         instants all: Int,
         for name: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        var wish = wish
+        var options = options
         var sum: Written<BackfillView>?
         while true {
             let done = sum?.items.count ?? 0
-            wish.limit = min(part, all - done)
+            options.limit = min(part, all - done)
             var total: Written<BackfillView>
             do throws(Failure) {
-                total = try await send(wish, for: name, session)
+                total = try await send(options, for: name, session)
             } catch {
                 if let sum {
                     session.note("\(sum.starts.counted("run")) had been asked for")
@@ -72,14 +72,14 @@ enum Backfilling {
                 throw error
             }
             if let sum { total = total.changed { $0.include(earlier: sum.content) } }
-            wish.continued = wish.continued ?? total.id
-            total = total.changed { $0.id = wish.continued }
+            options.continued = options.continued ?? total.id
+            total = total.changed { $0.id = options.continued }
             sum = total
             let count = total.items.count
             if all > part { session.note("\(count) of \(all) instants") }
             // An answer without an instant would be asked for over and over.
             if let next = total.next, count < all, count > done {
-                wish.from = next
+                options.from = next
                 continue
             }
             let paused = total.pause == nil ? "" : " once it is resumed"
@@ -97,12 +97,12 @@ enum Backfilling {
     }
 
     private static func send(
-        _ wish: BackfillRequest,
+        _ options: BackfillRequest,
         for name: String,
         _ session: Session
     ) async throws(Failure) -> Written<BackfillView> {
         try await session.api.change(
-            Endpoints.backfillJob(name, body: wish),
+            Endpoints.backfillJob(name, body: options),
             key: session.world.clock.uniqueKey()
         ).answer
     }

@@ -14,8 +14,8 @@ enum CrontabImport {
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let file = try read(session)
-        let wishes = try wishes(for: file, session)
-        var plan = CrontabPlan(file, wishes, zones: session.zones)
+        let options = try options(for: file, session)
+        var plan = CrontabPlan(file, options, zones: session.zones)
         if given.flag("plan") {
             show(plan, session)
             return plan.refusedCount > 0 ? .failed : .done
@@ -23,9 +23,9 @@ enum CrontabImport {
         var gone: [EarlierImport.Job] = []
         var overwritten: [String] = []
         if !plan.jobs.isEmpty {
-            let query = JobsQuery(containing: wishes.prefix)
+            let query = JobsQuery(containing: options.prefix)
             let present = try await session.api.list(Endpoints.jobs(query: query))
-            let fit = EarlierImport(present.map(\.value), wishes).fit(plan.jobs)
+            let fit = EarlierImport(present.map(\.value), options).fit(plan.jobs)
             plan.rename(fit.names)
             gone = fit.gone
             overwritten = try await CrontabSending.tryOut(&plan, session)
@@ -44,7 +44,7 @@ enum CrontabImport {
                 "New jobs get the tenant's defaults for \(defaults.sorted().listed(atMost: 12))."
             )
         }
-        await NodeNotice.tell(wishes.members["where"], session)
+        await NodeNotice.tell(options.members["where"], session)
         if !given.flag("prune"), !gone.isEmpty {
             let names = ObjectNoun(.job).titles(gone.map(\.name))
             session.note("No longer in the crontab: \(names). --prune deletes them.")
@@ -78,21 +78,21 @@ enum CrontabImport {
         }
     }
 
-    private static func wishes(
+    private static func options(
         for file: CrontabFile,
         _ session: Session
-    ) throws(Failure) -> CrontabWishes {
+    ) throws(Failure) -> CrontabOptions {
         let given = session.invocation
-        var wishes = CrontabWishes()
-        wishes.prefix = given.text("prefix") ?? ""
-        guard wishes.label.utf8.count <= JobSpec.Limits.labelBytes else {
-            throw .usage("--prefix is \(wishes.prefix.quoted). Write a shorter one, as in web1/")
+        var options = CrontabOptions()
+        options.prefix = given.text("prefix") ?? ""
+        guard options.label.utf8.count <= JobSpec.Limits.labelBytes else {
+            throw .usage("--prefix is \(options.prefix.quoted). Write a shorter one, as in web1/")
         }
-        wishes.user = try user(session)
-        wishes.zone = try zone(for: file, session)
-        wishes.members = try SpecDocument.policies(given)
-        wishes.members["where"] = try SpecDocument.selector(given)
-        return wishes
+        options.user = try user(session)
+        options.zone = try zone(for: file, session)
+        options.members = try SpecDocument.policies(given)
+        options.members["where"] = try SpecDocument.selector(given)
+        return options
     }
 
     /// crontab(5): commands are executed as the user who owns the crontab.

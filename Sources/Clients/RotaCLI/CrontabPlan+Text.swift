@@ -49,10 +49,10 @@ extension CrontabPlan {
         if users.isEmpty {
             text += "  They run as each node's task-user, who may not be root (--user root).\n"
         }
-        if wishes.members["overlap"] == nil {
+        if options.members["overlap"] == nil {
             text += "  While the last run goes on, none is started (cron's way: --overlap allow).\n"
         }
-        if wishes.members["misfire"] == nil {
+        if options.members["misfire"] == nil {
             text += "  The latest missed start is made up for (cron's way: --misfire skip).\n"
         }
         if jobs.contains(where: { $0.spec[JobSpec.name(of: \.mailTo)] != nil }) {
@@ -62,7 +62,7 @@ extension CrontabPlan {
     }
 
     /// How to take the import back.
-    var undoing: String { "rota job rm --label \(wishes.label.shellQuoted)" }
+    var undoing: String { "rota job rm --label \(options.label.shellQuoted)" }
 
     var refusedInWords: String { "\(refusedCount.counted("line")) not imported" }
 }

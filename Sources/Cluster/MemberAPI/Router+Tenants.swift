@@ -58,11 +58,11 @@ extension Router {
             }
             return try await route.answer(call)
         }
-        let wish = call.request.header(Self.newTenantHeader)
-        guard wish == nil || wish == "refuse" else {
+        let options = call.request.header(Self.newTenantHeader)
+        guard options == nil || options == "refuse" else {
             throw Refusals.requests.newTenantHeaderInvalid(Self.newTenantHeader)
         }
-        let tenants = NewTenants(wish == nil || call.isTrial ? .allowed : .refused)
+        let tenants = NewTenants(options == nil || call.isTrial ? .allowed : .refused)
         var response = try await tenants.observe { () async throws(Problem) in
             try await route.answer(call)
         }

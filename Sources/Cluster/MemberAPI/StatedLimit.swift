@@ -115,7 +115,7 @@ package struct StatedLimit: Equatable, Sendable {
         Self("results", ProgressLine.resultLimit),
         Self("result_bytes", ProgressLine.textLimit),
         Self("passed_results_bytes", InputName.travellingBytes),
-        Self("backfill_instants", BackfillWish.most),
+        Self("backfill_instants", BackfillOptions.most),
         Self("waiting_starts", WaitingStarts.limit),
     ]
 

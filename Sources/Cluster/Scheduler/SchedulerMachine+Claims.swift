@@ -243,7 +243,7 @@ extension SchedulerMachine {
     mutating func feedWorkers(at now: Moment) {
         guard !workerWaits.isEmpty, ready.isEmpty else { return }
         // What waits may have been edited or taken meanwhile, and then leaves its slot to the next.
-        while ready.isEmpty, readWishes.isEmpty,
+        while ready.isEmpty, pendingReads.isEmpty,
             case let items = workerWaits.release(besides: pendingClaims.workers), !items.isEmpty
         {
             for item in items { retry(item, at: now) }

@@ -158,7 +158,7 @@ extension SchedulerMachine {
         guard left == 0 else {
             if settled >= due { return pass(slot, through: settled, at: now) }
             enter(slot, .turn)
-            turns.append(ReadWish(slot: slot, key: jobs[record: slot].key))
+            turns.append(PendingRead(slot: slot, key: jobs[record: slot].key))
             let isPatient = isOwedAll(slot, due: due, at: now)
             fires.alarm(
                 slot,
@@ -173,7 +173,7 @@ extension SchedulerMachine {
         let job = jobs[slot]
         // Somebody else may have decided it: look before claiming.
         if job.isAhead || !job.knowsCursor || settled >= due {
-            wishToRead(slot)
+            requestRead(slot)
         } else {
             makeReady(slot, due: due, at: now)
         }
@@ -189,7 +189,7 @@ extension SchedulerMachine {
         let settled = settledThrough(slot)
         if settled >= due { return pass(slot, through: settled, at: now) }
         jobs[record: slot].hasTurn = true
-        wishToRead(slot)
+        requestRead(slot)
     }
 
     /// Whether the job is owed more than one run: then only one node should count them.
@@ -215,10 +215,10 @@ extension SchedulerMachine {
 
     /// After a change of members, lets those be looked at anew that would wait patiently.
     mutating func recallPatient(at now: Moment) {
-        for wish in turns where jobs.holds(wish.slot, wish.key, in: .turn) {
+        for options in turns where jobs.holds(options.slot, options.key, in: .turn) {
             let soon = now.wall.advanced(by: stagger * 5)
-            guard let time = fires.alarm(of: wish.slot, jobs), soon < time else { continue }
-            rest(wish.slot, at: now)
+            guard let time = fires.alarm(of: options.slot, jobs), soon < time else { continue }
+            rest(options.slot, at: now)
         }
     }
 
@@ -242,8 +242,8 @@ extension SchedulerMachine {
         passedShards.hear(notes, by: node, upTo: now.wall.advanced(by: settings.noteLead))
         let shards = Set(notes.map(\.shard))
         turns.removeAll { !jobs.holds($0.slot, $0.key, in: .turn) }
-        for wish in turns where shards.contains(jobs[record: wish.slot].shard) {
-            let slot = wish.slot
+        for options in turns where shards.contains(jobs[record: options.slot].shard) {
+            let slot = options.slot
             guard let due = attention(slot, after: jobs[slot].position), due <= now.wall,
                 let rank = rank(slot, due: due)
             else { continue }
@@ -369,7 +369,7 @@ extension SchedulerMachine {
         if let retry = quotaWaits.nextRetry { add(retry) }
         if !paced.isEmpty, ready.isEmpty, let next = budget.nextHandful { add(next) }
         if !ready.isEmpty || !starved.isEmpty || !pendingClaims.requests.isEmpty || readingCount > 0
-            || !readWishes.isEmpty || unreadSlot != nil || !lanes.waiting.isEmpty
+            || !pendingReads.isEmpty || unreadSlot != nil || !lanes.waiting.isEmpty
         {
             wakes.append(now.wall.advanced(by: .seconds(1)))
         }
@@ -383,9 +383,9 @@ extension SchedulerMachine {
                 wakes.append(now.wall)
             }
         }
-        if !readWishes.isEmpty, let until = readBackoff.until, until > now.monotonic { add(until) }
+        if !pendingReads.isEmpty, let until = readBackoff.until, until > now.monotonic { add(until) }
         // While reads are held up, so is the audit.
-        if readWishes.isEmpty, unreadSlot == nil, auditSlot != nil, let auditAt { add(auditAt) }
+        if pendingReads.isEmpty, unreadSlot == nil, auditSlot != nil, let auditAt { add(auditAt) }
         return wakes.min().map { max($0, now.wall.advanced(by: .milliseconds(1))) }
     }
 }

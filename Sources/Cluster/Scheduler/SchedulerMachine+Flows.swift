@@ -8,20 +8,20 @@ extension SchedulerMachine {
     /// What to tell the store with the claim of `item`.
     ///
     /// `births`: When the first jobs in `links` were made.
-    package mutating func sight(
+    package mutating func snapshot(
         for item: ClaimItem,
         _ spec: JobSpec,
         _ links: JobLinks,
         births: [UID: Instant] = [:]
-    ) -> ClaimSight {
-        var sight = ClaimSight()
-        sight.needsInputs =
+    ) -> ClaimContext {
+        var snapshot = ClaimContext()
+        snapshot.needsInputs =
             !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty || spec.task.hasOwnInputs
             || spec.isFollower
         if spec.flow.shards == .nodes, let slot = jobs.slot(of: item.job),
             let plan = jobs.plan(of: slot)
         {
-            sight.nodes = ranking.selected(for: plans.audience(of: plan))
+            snapshot.nodes = ranking.selected(for: plans.audience(of: plan))
         }
         let instants =
             switch item.subject {
@@ -30,26 +30,26 @@ extension SchedulerMachine {
             }
         let own =
             spec.flow.parameters.isEmpty && links.firsts.isEmpty ? [] : stretches(of: item.job)
-        sight.parameters = spec.flow.parameters
+        snapshot.parameters = spec.flow.parameters
         for instant in instants where !own.isEmpty {
             let delay = own.first { instant <= $0.through }?.schedule?.delay(at: instant) ?? .zero
             let number = own.last?.schedule?.alternative(naming: instant)
-            sight.scheduled[instant] = number.flatMap {
+            snapshot.scheduled[instant] = number.flatMap {
                 spec.flow.scheduleParameters.dropFirst($0).first
             }
-            if delay > .zero { sight.jitter[instant] = delay }
+            if delay > .zero { snapshot.jitter[instant] = delay }
         }
         for first in Set(links.firsts.values) {
             let timeline = Timeline(stretches: stretches(of: first), lastEraEnd: nil)
             for instant in instants {
-                let due = instant.advanced(by: .zero - (sight.jitter[instant] ?? .zero))
-                sight.lastDue[instant, default: [:]][first] = timeline.newest(
+                let due = instant.advanced(by: .zero - (snapshot.jitter[instant] ?? .zero))
+                snapshot.lastDue[instant, default: [:]][first] = timeline.newest(
                     dueBeforeJitterBy: due,
                     bornAt: births[first]
                 )
             }
         }
-        return sight
+        return snapshot
     }
 
     /// The time that `grant` was scheduled for, without jitter; `nil` if the host lacks the zone.

@@ -171,7 +171,7 @@ extension SchedulerMachine {
     /// Lets a job wait for what comes next after its position, be it past or future.
     mutating func rest(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
-        guard jobs[slot].knowsCursor, !isBeyond(slot, at: now) else { return wishToRead(slot) }
+        guard jobs[slot].knowsCursor, !isBeyond(slot, at: now) else { return requestRead(slot) }
         enter(slot, .resting)
         fileNext(slot)
     }

@@ -84,9 +84,9 @@ extension SchedulerMachine {
             var room = laneRoom(of: tenant, free: pendingClaims.available)
             while room > 0, let item = lanes.waiting[tenant]?.popFirst() {
                 // What others have taken meanwhile leaves its place to the next.
-                let before = ready.count + readWishes.count
+                let before = ready.count + pendingReads.count
                 retry(item, at: now)
-                room -= ready.count + readWishes.count - before
+                room -= ready.count + pendingReads.count - before
             }
             if lanes.waiting[tenant]?.isEmpty == true { lanes.waiting[tenant] = nil }
         }

@@ -3,30 +3,30 @@
 internal import Vocabulary
 
 extension SchedulerMachine {
-    mutating func wishToRead(_ slot: JobSlot) {
+    mutating func requestRead(_ slot: JobSlot) {
         enter(slot, .wantsRead)
-        readWishes.append(ReadWish(slot: slot, key: jobs[record: slot].key))
+        pendingReads.append(PendingRead(slot: slot, key: jobs[record: slot].key))
     }
 
     /// This node's turn has come, but somebody else may have been there: looks before it claims.
     mutating func doubt(_ slot: JobSlot) {
         jobs[record: slot].hasTurn = true
-        wishToRead(slot)
+        requestRead(slot)
     }
 
     /// Asks for what is wished for, in batches, as far as the limits go; then for unread jobs.
     mutating func nextReads(at now: Moment) -> [SchedulerAction] {
-        guard !readWishes.isEmpty || unreadSlot != nil, readBackoff.isOver(at: now.monotonic)
+        guard !pendingReads.isEmpty || unreadSlot != nil, readBackoff.isOver(at: now.monotonic)
         else { return [] }
         var batches: [[UID]] = []
         var taken = 0
-        for wish in readWishes {
+        for options in pendingReads {
             guard readingCount < settings.readLimit else { break }
             taken += 1
-            guard jobs.holds(wish.slot, wish.key, in: .wantsRead) else { continue }
-            read(wish.slot, in: &batches, at: now)
+            guard jobs.holds(options.slot, options.key, in: .wantsRead) else { continue }
+            read(options.slot, in: &batches, at: now)
         }
-        readWishes.removeFirst(taken)
+        pendingReads.removeFirst(taken)
         readUnread(in: &batches, at: now)
         return batches.map { .readCursors($0) }
     }
@@ -96,14 +96,14 @@ extension SchedulerMachine {
                 continue
             }
             fires.remove(slot, &jobs)
-            wishToRead(slot)
+            requestRead(slot)
         }
     }
 
     /// No answer named this job: it was lost, or the store does not have the job.
     mutating func readTimedOut(_ slot: JobSlot) {
         refreshing.append(jobs.uid(of: slot))
-        wishToRead(slot)
+        requestRead(slot)
     }
 
     /// After a change of members, reads the cursors of jobs that this node is now the first for and
@@ -112,7 +112,7 @@ extension SchedulerMachine {
     /// After the clock was set back, those of all jobs that were left to others for times to come.
     /// It goes through the table in steps, so that it never holds up what is due.
     mutating func audit(at now: Moment) {
-        guard let start = auditSlot, let auditAt, auditAt <= now.monotonic, readWishes.isEmpty,
+        guard let start = auditSlot, let auditAt, auditAt <= now.monotonic, pendingReads.isEmpty,
             unreadSlot == nil
         else { return }
         let end = min(jobs.end, start + settings.jobsPerCall)

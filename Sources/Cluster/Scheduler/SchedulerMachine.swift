@@ -27,7 +27,7 @@ package import Vocabulary
 ///
 /// The same events under the same seed give the same actions.
 package struct SchedulerMachine: Sendable {
-    struct ReadWish: Sendable {
+    struct PendingRead: Sendable {
         let slot: JobSlot
         let key: JobKey
     }
@@ -50,7 +50,7 @@ package struct SchedulerMachine: Sendable {
     var settledShards = SettledShards()
     var passedShards = PassedShards()
     /// Jobs that wait for others to go first, and some that did.
-    var turns: [ReadWish] = []
+    var turns: [PendingRead] = []
     var turnCount = 0
     /// Where jobs last ran whose route asks for that.
     var lastNodes: [JobSlot: LastNode] = [:]
@@ -77,7 +77,7 @@ package struct SchedulerMachine: Sendable {
     /// The store enforces the limit. This count only spares claims that it would turn into skips.
     var catchUps: [JobSlot: (cursor: Instant, runs: Int)] = [:]
 
-    var readWishes: [ReadWish] = []
+    var pendingReads: [PendingRead] = []
     var readingCount = 0
     /// Where unread jobs are looked for next; `nil`: there are none.
     var unreadSlot: JobSlot?

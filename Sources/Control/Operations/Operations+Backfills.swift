@@ -56,32 +56,32 @@ extension Operations {
     /// - Complexity: Four reads of the store, and one write for each 500 instants.
     package func backfill(
         _ name: String,
-        _ wish: BackfillWish,
+        _ options: BackfillOptions,
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> Backfill {
         try caller.demand(.backfillJob)
-        try wish.check(at: clock.now)
+        try options.check(at: clock.now)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
         try await demandApprover(before: [record], caller)
-        guard !wish.isParallel || !job.spec.flow.isSerial else {
+        guard !options.isParallel || !job.spec.flow.isSerial else {
             throw .field("parallel", Refusals.starts.parallelOfSerial(name))
         }
         let timeline = try await timeline(of: record, job)
-        let (instants, next) = try instants(of: record, timeline, wish)
+        let (instants, next) = try instants(of: record, timeline, options)
         let subject = Subject(record: record, keep: job.spec.keep, timeline: timeline)
-        var wish = wish
+        var options = options
         // A node of an earlier release would start the next instant all the same.
-        wish.isParallel = wish.isParallel || !fleet.lacking(.serialChains).isEmpty
-        let id = try await id(of: wish, record, intent)
+        options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
+        let id = try await id(of: options, record, intent)
         try await demandRoomToWait(of: record, for: instants.count) { () throws(Problem) in
-            try await write(instants, of: subject, wish, nil, caller, .trial).count(
+            try await write(instants, of: subject, options, nil, caller, .trial).count(
                 where: \.isStart
             )
         }
-        let verdicts = try await write(instants, of: subject, wish, id, caller, intent)
+        let verdicts = try await write(instants, of: subject, options, id, caller, intent)
         let hasStarts = intent != .trial && verdicts.contains(where: \.isStart)
         if hasStarts { await fleet.tellOfStarts() }
         let followers = try await chain(of: record).dropFirst()
@@ -90,8 +90,8 @@ extension Operations {
             items: zip(instants, verdicts).map { .init(instant: $0, verdict: $1) },
             next: next,
             pause: job.pause(at: clock.now),
-            id: hasStarts ? id : wish.continued,
-            isSerial: followers.isEmpty ? nil : !wish.isParallel,
+            id: hasStarts ? id : options.continued,
+            isSerial: followers.isEmpty ? nil : !options.isParallel,
             pausedFollowers: followers.filter { $0.job?.isPaused(at: clock.now) == true }.map(
                 \.name
             ),
@@ -154,11 +154,11 @@ extension Operations {
 
     /// The same for a repetition of the request.
     private func id(
-        of wish: BackfillWish,
+        of options: BackfillOptions,
         _ job: ObjectRecord,
         _ intent: Intent
     ) async throws(Problem) -> String? {
-        if let id = wish.continued {
+        if let id = options.continued {
             let record = try await backfillRecord(id, in: job.key.tenant)
             guard record?.job == job.uid, record?.cancelledBy == nil else {
                 throw .field(
@@ -176,29 +176,29 @@ extension Operations {
     private func instants(
         of record: ObjectRecord,
         _ timeline: JobTimeline,
-        _ wish: BackfillWish
+        _ options: BackfillOptions
     ) throws(Problem) -> (wanted: [Instant], next: Instant?) {
         guard timeline.spans.contains(where: { $0.stretch.schedule != nil }) else {
             throw Refusals.starts.noScheduleToBackfill(record.key.name)
         }
-        let limit = wish.limit ?? BackfillWish.unasked
-        var found = timeline.instants(from: wish.from, through: wish.to, limit: limit + 1)
+        let limit = options.limit ?? BackfillOptions.unasked
+        var found = timeline.instants(from: options.from, through: options.to, limit: limit + 1)
         guard found.count > limit, let next = found.popLast() else { return (found, nil) }
-        guard wish.limit == nil else { return (found, next) }
-        throw Refusals.starts.backfillTooLong(limit, limit + 1, next, BackfillWish.most)
+        guard options.limit == nil else { return (found, next) }
+        throw Refusals.starts.backfillTooLong(limit, limit + 1, next, BackfillOptions.most)
     }
 
     private func write(
         _ instants: [Instant],
         of job: Subject,
-        _ wish: BackfillWish,
+        _ options: BackfillOptions,
         _ backfill: String?,
         _ caller: Caller,
         _ intent: Intent
     ) async throws(Problem) -> [BackfillVerdict] {
         let doubted = try await forgottenBackfills(
             of: job.record,
-            in: wish.from...wish.to,
+            in: options.from...options.to,
             keeping: job.keep,
             along: job.timeline
         )
@@ -207,10 +207,10 @@ extension Operations {
             var order = BackfillOrder(
                 job: job.record.key,
                 instants: Array(instants[start..<min(start + BackfillOrder.limit, instants.count)]),
-                isAgain: wish.isAgain,
+                isAgain: options.isAgain,
                 isPlan: intent == .trial
             )
-            order.isParallel = wish.isParallel
+            order.isParallel = options.isParallel
             order.id = backfill
             order.doubted = doubted
             let stretch = BackfilledStretch(

@@ -92,14 +92,14 @@ extension Operations {
     ///   after an approval that is others'.
     package func mark(
         _ id: RunID,
-        _ wish: MarkWish,
+        _ options: MarkOptions,
         as caller: Caller
     ) async throws(Problem) -> RunRecord {
         try caller.demand(.markRun)
-        try wish.check()
+        try options.check()
         let run = try await run(id, of: caller)
         try Self.refuse(ofTimer: run)
-        let name = wish.job ?? run.name.name
+        let name = options.job ?? run.name.name
         _ = try await job(of: run)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         let graph = try await graph(around: run.name.name, as: caller)
@@ -111,22 +111,22 @@ extension Operations {
         let instant = run.key.instant
         try await demandApprover(before: [record], caller)
         try await demandApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
-        if !wish.isForced, !job.links.followers.isEmpty,
+        if !options.isForced, !job.links.followers.isEmpty,
             let later = try await restoredOvertaker(of: name, at: instant, caller)
         {
             throw Refusals.starts.instantOvertaken(later, name)
         }
         var chance = SystemRandomNumberGenerator()
         let made = RunID.make(at: clock.now, using: &chance)
-        var mark = FlowOrder.Mark(record.uid, instant, as: wish.state, made, by: caller.name)
-        mark.reason = wish.reason(by: caller.name)
-        mark.results = wish.results
-        mark.isForced = wish.isForced
+        var mark = FlowOrder.Mark(record.uid, instant, as: options.state, made, by: caller.name)
+        mark.reason = options.reason(by: caller.name)
+        mark.results = options.results
+        mark.isForced = options.isForced
         let diff: [String] =
-            ["run: \(id)", "instant: \(instant)", "state: \(wish.state.rawValue)"]
-            + (wish.why.isEmpty ? [] : ["reason: \(wish.why)"])
-            + (wish.isForced ? ["force: true"] : [])
-            + wish.results.map { "result.\($0): \($1)" }.sorted()
+            ["run: \(id)", "instant: \(instant)", "state: \(options.state.rawValue)"]
+            + (options.why.isEmpty ? [] : ["reason: \(options.why)"])
+            + (options.isForced ? ["force: true"] : [])
+            + options.results.map { "result.\($0): \($1)" }.sorted()
         _ = try await steer(
             .mark(mark),
             of: name,

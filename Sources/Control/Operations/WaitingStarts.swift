@@ -6,7 +6,7 @@ internal import Vocabulary
 /// The limit of the starts that wait for one job.
 package enum WaitingStarts {
     /// The largest backfill fits.
-    package static let limit = BackfillWish.most
+    package static let limit = BackfillOptions.most
     /// For how long one batch of them is taken back; far less than a client waits for an answer.
     package static let cancellingTime = Duration.seconds(2)
 }

@@ -52,16 +52,16 @@ extension RunRecord {
 }
 
 extension Trigger {
-    /// What it waits for; `isDue`: whether it is its turn, so that only a `hindrance` can hold it.
+    /// What it waits for; `isDue`: whether it is its turn, so that only a `blocker` can hold it.
     package func wait(
         at now: Instant,
         isDue: Bool = true,
         isPaused: Bool = false,
-        hindrance: Hindrance? = nil
+        blocker: Blocker? = nil
     ) -> Reason {
         if isPaused, cause.waitsInPause { return Reasons.waits.awaitsResume() }
         if cause.isOfSchedule, notBefore > now { return Reasons.waits.awaitsCooldown(notBefore) }
-        if isDue, let hindrance, hindrance != .busyChain(key.instant) { return hindrance.wait }
+        if isDue, let blocker, blocker != .busyChain(key.instant) { return blocker.wait }
         return switch cause {
         case .after where notBefore > now: Reasons.waits.awaitsPrecondition(notBefore)
         case .manual where !isDue, .after where !isDue: Reasons.waits.awaitsRun(nil)

@@ -94,7 +94,7 @@ package struct WhyFacts: Sendable {
     /// How full its pool is.
     package var pool: Reason?
     /// What keeps all nodes from a start of it that is due.
-    package var hindrance: Hindrance?
+    package var blocker: Blocker?
     /// Its timers, if it takes any and the question names no time.
     package var timers: TimerCensus.Job?
     /// What those of them wait for that are due.

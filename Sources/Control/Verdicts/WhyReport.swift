@@ -42,7 +42,7 @@ package struct WhyReport: Equatable, Sendable {
         for quota in facts.quotas where verdict != .ran { say(.quota, quota) }
         let others = facts.waiting.count { $0.key.instant != facts.at }
         if others > 0 { say(.waiting, Reasons.why.moreStarts(others)) }
-        if case .cooldown(let end)? = facts.hindrance, verdict != .waiting {
+        if case .cooldown(let end)? = facts.blocker, verdict != .waiting {
             say(.waiting, Reasons.waits.awaitsCooldown(end))
         }
         // An instant that is still to be claimed has said so already.
@@ -135,7 +135,7 @@ package struct WhyReport: Equatable, Sendable {
                 : trigger.wait(
                     at: facts.now,
                     isPaused: facts.job.isPaused(at: facts.now),
-                    hindrance: isDue ? facts.hindrance : nil
+                    blocker: isDue ? facts.blocker : nil
                 )
             say(.waiting, reason)
             if facts.runs.isEmpty { verdict = .waiting }

@@ -10,7 +10,7 @@ extension CrontabPlan {
         let bytes: Int
         let memberBytes: Int
 
-        /// `memberBytes`: The size of ``CrontabWishes/members``, which every job gets.
+        /// `memberBytes`: The size of ``CrontabOptions/members``, which every job gets.
         package init(lines: Int, bytes: Int, memberBytes: Int) {
             self.lines = lines
             self.bytes = bytes
@@ -28,7 +28,7 @@ extension CrontabPlan {
     package init(
         reading text: String,
         layout: CrontabFile.Layout,
-        _ wishes: CrontabWishes,
+        _ options: CrontabOptions,
         zones: ZoneCatalog,
         within bounds: Bounds
     ) throws(Problem) {
@@ -36,15 +36,15 @@ extension CrontabPlan {
         guard text.utf8.dropLast().count(where: { $0 == 0x0A }) < bounds.lines else {
             throw Refusals.crontabs.crontabTooLong(bounds.lines).at("#/text")
         }
-        let wishedTexts: [String?] = [wishes.prefix, wishes.zone, wishes.user]
-        let wished = wishedTexts.bytes + bounds.memberBytes
+        let requestedTexts: [String?] = [options.prefix, options.zone, options.user]
+        let requested = requestedTexts.bytes + bounds.memberBytes
         var budget = ByteBudget(bounds.bytes)
         var excess: Int?
         let file: CrontabFile
         do throws(SavedTextError) {
             file = try CrontabFile(reading: text.utf8, layout: layout) { line in
                 var bytes = Self.bytesOfLine + line.text.utf8.count
-                if case .entry(let entry) = line.content { bytes += entry.inheritedBytes + wished }
+                if case .entry(let entry) = line.content { bytes += entry.inheritedBytes + requested }
                 if !budget.spend(bytes) { excess = line.number }
                 return excess == nil
             }
@@ -56,7 +56,7 @@ extension CrontabPlan {
                 "#/text"
             )
         }
-        self.init(file, wishes, zones: zones)
+        self.init(file, options, zones: zones)
     }
 }
 

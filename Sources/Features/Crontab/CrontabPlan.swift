@@ -6,7 +6,7 @@ internal import Manifests
 package import Vocabulary
 
 /// What is asked of an import besides the crontab itself.
-package struct CrontabWishes: Equatable, Sendable {
+package struct CrontabOptions: Equatable, Sendable {
     /// Of lines that no `CRON_TZ` precedes; `nil`: UTC.
     package var zone: String?
     package var prefix = ""
@@ -50,7 +50,7 @@ package struct CrontabPlan: Sendable {
         }
     }
 
-    package let wishes: CrontabWishes
+    package let options: CrontabOptions
     package private(set) var lines: [Line] = []
     package private(set) var jobs: [Job] = []
 
@@ -66,9 +66,9 @@ package struct CrontabPlan: Sendable {
     /// Plans the import of `file`.
     ///
     /// - Complexity: O(bytes of the file and of the jobs).
-    package init(_ file: CrontabFile, _ wishes: CrontabWishes, zones: ZoneCatalog) {
-        self.wishes = wishes
-        var writer = CrontabSpecWriter(wishes)
+    package init(_ file: CrontabFile, _ options: CrontabOptions, zones: ZoneCatalog) {
+        self.options = options
+        var writer = CrontabSpecWriter(options)
         /// Where `CRON_TZ` names no zone, and what it names.
         var unknown: (number: Int, zone: String)?
         for line in file.lines {
@@ -91,7 +91,7 @@ package struct CrontabPlan: Sendable {
             }
             lines.append(Line(number: line.number, text: line.text, outcome: outcome))
         }
-        rename(CommandNaming.names(for: jobs.map(\.naming), prefix: wishes.prefix))
+        rename(CommandNaming.names(for: jobs.map(\.naming), prefix: options.prefix))
     }
 
     private mutating func plan(
@@ -103,7 +103,7 @@ package struct CrontabPlan: Sendable {
         do throws(ScheduleError) {
             schedule = try Schedule(
                 parsing: entry.schedule,
-                zone: entry.settings.zone ?? wishes.zone ?? "UTC",
+                zone: entry.settings.zone ?? options.zone ?? "UTC",
                 in: zones,
                 seed: entry.command
             )
@@ -154,13 +154,13 @@ package struct CrontabPlan: Sendable {
 private struct CrontabSpecWriter {
     private static let path = "/usr/bin:/bin"
 
-    private let wishes: CrontabWishes
+    private let options: CrontabOptions
     /// The environment of the last job: crontabs have many lines under the same variables, and a
     /// copy for each would cost lines times variables.
     private var last: (source: [String: String], user: String, value: Value)?
 
-    init(_ wishes: CrontabWishes) {
-        self.wishes = wishes
+    init(_ options: CrontabOptions) {
+        self.options = options
     }
 
     mutating func spec(of entry: CrontabEntry) throws(CrontabRefusal) -> Value {
@@ -173,7 +173,7 @@ private struct CrontabSpecWriter {
             throw CrontabRefusal("its input has more than \(most) bytes; put it into a file")
         }
         let settings = entry.settings
-        let user = entry.user ?? wishes.user
+        let user = entry.user ?? options.user
         var task: [String: Value] = [
             "command": .string(entry.command),
             "directory": .string(settings.directory ?? ShellTask.home),
@@ -183,12 +183,12 @@ private struct CrontabSpecWriter {
         task["shell"] = settings.shell.map { .string($0) }
         task["input"] = entry.input.map { .string($0) }
         task["user"] = user.map { .string($0) }
-        var spec = wishes.members
+        var spec = options.members
         spec["schedule"] = .string(entry.schedule)
         spec["shell"] = .object(task)
-        spec["labels"] = [.string(wishes.label)]
+        spec["labels"] = [.string(options.label)]
         // Even UTC is written out, or the tenant's zone would take its place.
-        spec[JobSpec.name(of: \.timeZone)] = .string(settings.zone ?? wishes.zone ?? "UTC")
+        spec[JobSpec.name(of: \.timeZone)] = .string(settings.zone ?? options.zone ?? "UTC")
         spec["owner"] = settings.mailTo.map { .string($0) }
         if !settings.mailboxes.isEmpty { spec["mailto"] = .of(settings.mailboxes) }
         spec["jitter"] = settings.jitter.map { .string(DurationText.format($0)) }

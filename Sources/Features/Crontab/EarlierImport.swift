@@ -34,12 +34,12 @@ package struct EarlierImport {
     /// - Parameters:
     ///   - answers: Jobs as the API lists them, of the import or not.
     ///   - wishes: Those of the import now.
-    package init(_ answers: [Value], _ wishes: CrontabWishes) {
-        prefix = wishes.prefix
+    package init(_ answers: [Value], _ options: CrontabOptions) {
+        prefix = options.prefix
         jobs = answers.compactMap { answer in
             guard let command = Self.identity(of: answer) else { return nil }
             let labels = (answer[.spec]?[Self.labelsField]?.array ?? []).compactMap(\.string)
-            let isLabelled = labels.contains(wishes.label)
+            let isLabelled = labels.contains(options.label)
             // What another crontab brought is that one's own.
             let isOther = labels.contains { $0.hasPrefix("crontab") }
             guard isLabelled || !isOther else { return nil }

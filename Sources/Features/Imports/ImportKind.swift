@@ -16,7 +16,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
     }
 
     /// What the person who imports has said.
-    package struct Wishes: Sendable {
+    package struct Options: Sendable {
         /// Stands before every name.
         package var prefix = ""
         /// Of schedules that name none.
@@ -57,15 +57,15 @@ package enum ImportKind: String, CaseIterable, Sendable {
         of text: String?,
         at path: String,
         among files: UnitFiles = UnitFiles(),
-        _ wishes: Wishes,
+        _ options: Options,
         zones: ZoneCatalog
     ) throws(Problem) -> Plan {
         var plan: Plan
         do throws(Untranslatable) {
-            plan = try translate(text, at: path, among: files, wishes)
+            plan = try translate(text, at: path, among: files, options)
         } catch { throw Problem(.badRequest, .relaying(error.reason)) }
         for index in plan.jobs.indices {
-            plan.jobs[index].apply(wishes, label: label)
+            plan.jobs[index].apply(options, label: label)
         }
         plan.jobs.check(zones)
         return plan
@@ -75,13 +75,13 @@ package enum ImportKind: String, CaseIterable, Sendable {
         _ given: String?,
         at path: String,
         among files: UnitFiles,
-        _ wishes: Wishes
+        _ options: Options
     ) throws(Untranslatable) -> Plan {
         let text = given ?? ""
         switch self {
         case .systemd: return UnitSearch(given, at: path, among: files).plan()
         case .kubernetes:
-            return KubernetesCronJob.plan(of: try Self.rows(in: text), as: wishes.form)
+            return KubernetesCronJob.plan(of: try Self.rows(in: text), as: options.form)
         case .dkron: return Plan(jobs: try Self.rows(in: text).map(DkronJob.translate(forImport:)))
         case .cronicle:
             let jobs = CronicleEvent.translate(
@@ -92,7 +92,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
             return Plan(jobs: jobs)
         case .xxlJob:
             let rows = try SQLDump.isDump(text) ? XXLJob.rows(ofDump: text) : Self.rows(in: text)
-            return Plan(jobs: XXLJob.translate(rows, apps: wishes.apps))
+            return Plan(jobs: XXLJob.translate(rows, apps: options.apps))
         }
     }
 
@@ -134,21 +134,21 @@ package enum ImportKind: String, CaseIterable, Sendable {
 }
 
 extension ImportedJob {
-    fileprivate mutating func apply(_ wishes: ImportKind.Wishes, label: String) {
+    fileprivate mutating func apply(_ options: ImportKind.Options, label: String) {
         var members = spec.object ?? [:]
-        name = name.isEmpty ? "" : wishes.prefix + name
+        name = name.isEmpty ? "" : options.prefix + name
         if let parent {
-            let prefixed = wishes.prefix + parent
+            let prefixed = options.prefix + parent
             members["after"] =
                 spec["after"]?[parent].map { .object([prefixed: $0]) } ?? .string(prefixed)
         }
         if members["schedule"] != nil, !spec.text("schedule").contains("TZ=") {
-            members[SpecPath.timeZone] = members[SpecPath.timeZone] ?? wishes.zone.map(Value.string)
+            members[SpecPath.timeZone] = members[SpecPath.timeZone] ?? options.zone.map(Value.string)
         }
-        accepted = wishes.accepted
+        accepted = options.accepted
         // The person has said where it runs.
-        if members["where"] == nil, wishes.selector != nil { accepted.insert(.nodes) }
-        members["where"] = members["where"] ?? wishes.selector
+        if members["where"] == nil, options.selector != nil { accepted.insert(.nodes) }
+        members["where"] = members["where"] ?? options.selector
         members["labels"] = .of(spec.texts("labels") + [label])
         spec = .object(members)
     }

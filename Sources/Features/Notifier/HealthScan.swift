@@ -1,4 +1,4 @@
-// From what a patrol has seen to incidents.
+// From what a scan has seen to incidents.
 
 package import Gossip
 package import Messages
@@ -7,7 +7,7 @@ package import Vocabulary
 
 /// Remembers between two scans what is no trouble yet, or may be none any more; pure.
 struct HealthScan {
-    /// So many jobs, runs and incidents are looked at in one patrol.
+    /// So many jobs, runs and incidents are looked at in one scan.
     static let page = 400
 
     /// What every node says of itself while the store is away.
@@ -42,7 +42,7 @@ struct HealthScan {
         return ids.compactMap { alerts.incidents[$0] }
     }
 
-    /// Takes in how members stand, which is known even while the rest of a patrol fails.
+    /// Takes in how members stand, which is known even while the rest of a scan fails.
     mutating func take(
         _ members: [Member],
         failing checks: [FailedCheck]?,
@@ -56,24 +56,24 @@ struct HealthScan {
     }
 
     mutating func take(
-        _ sight: ScanSnapshot,
+        _ snapshot: ScanSnapshot,
         _ members: [Member],
         into alerts: inout AlertMachine,
         at now: Instant
     ) {
-        for failure in sight.failures { alerts.ended(failure) }
-        for (id, subject) in sight.subjects { alerts.saw(subject, of: id, at: now) }
-        alerts.saw(sight.refusals, at: now)
-        alerts.saw(dropped: sight.dropped, at: now)
-        for (run, job) in sight.runs { alerts.saw(open: run, of: job, at: now) }
+        for failure in snapshot.failures { alerts.ended(failure) }
+        for (id, subject) in snapshot.subjects { alerts.saw(subject, of: id, at: now) }
+        alerts.saw(snapshot.refusals, at: now)
+        alerts.saw(dropped: snapshot.dropped, at: now)
+        for (run, job) in snapshot.runs { alerts.saw(open: run, of: job, at: now) }
         let tags = Set(members.filter(\.isPresent).flatMap(\.tags.keys))
-        for job in sight.jobs { take(job, tags: tags, into: &alerts, at: now) }
-        overdue.take(sight.obligations, into: &alerts, at: now)
+        for job in snapshot.jobs { take(job, tags: tags, into: &alerts, at: now) }
+        overdue.take(snapshot.obligations, into: &alerts, at: now)
         for topic in alerts.open.keys {
             if topic.kind == .noWorker, tags.contains(AppName(topic.subject, in: topic.tenant).tag)
             {
                 alerts.recover(topic, at: now)
-            } else if topic.kind == .noWorker, sight.isRoundOver, !needed.contains(topic) {
+            } else if topic.kind == .noWorker, snapshot.isRoundOver, !needed.contains(topic) {
                 alerts.close(topic, as: .deleted, at: now)
             } else if topic.kind == .channelTrouble,
                 alerts.rules.channel(topic.subject, in: topic.tenant) == nil
@@ -83,7 +83,7 @@ struct HealthScan {
         }
         lapsed = lapsed.filter { alerts.open[$0] != nil }
         lastPlaced = lastPlaced.filter { $1.duration(to: now) < timings.missingNode }
-        guard sight.isRoundOver else { return }
+        guard snapshot.isRoundOver else { return }
         deserted = deserted.filter { needed.contains($0.key) }
         needed = []
     }
@@ -109,7 +109,7 @@ struct HealthScan {
     }
 
     private mutating func take(
-        _ job: JobSight,
+        _ job: JobSnapshot,
         tags: Set<String>,
         into alerts: inout AlertMachine,
         at now: Instant
@@ -149,7 +149,7 @@ struct HealthScan {
         }
     }
 
-    private func troubles(of job: JobSight, _ rules: MessageRules, at now: Instant) -> [Incident] {
+    private func troubles(of job: JobSnapshot, _ rules: MessageRules, at now: Instant) -> [Incident] {
         guard let due = job.due else { return [] }
         var found: [Incident] = []
         if let overdue = job.overdue {
@@ -207,7 +207,7 @@ struct HealthScan {
     }
 }
 
-extension JobSight {
+extension JobSnapshot {
     fileprivate func topic(_ kind: Incident.Kind) -> Incident.Topic { .init(kind, of: key) }
 
     fileprivate func incident(

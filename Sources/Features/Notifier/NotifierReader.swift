@@ -76,7 +76,7 @@ actor NotifierReader {
             input.silences = try await MessageLog(host.store).silences(at: SystemClock.wall)
         }
         if let incidents = look.scanned {
-            // What the events tell must not wait for a patrol that fails.
+            // What the events tell must not wait for a scan that fails.
             do {
                 try await InjectedFault.check("patrol")
                 let present = Set(host.members.filter(\.isPresent).map(\.name))
@@ -85,7 +85,7 @@ actor NotifierReader {
                     at: SystemClock.wall
                 )
                 var round = round
-                input.sight = try await round.sight(of: incidents, watching: look.watched)
+                input.snapshot = try await round.snapshot(of: incidents, watching: look.watched)
                 self.round = round
             } catch { input.scanError = "\(error)" }
         }
@@ -108,7 +108,7 @@ actor NotifierReader {
 
     /// Where events were not read in time, how each job stands now has to do.
     ///
-    /// The patrol's next round finds the jobs that have begun to fail.
+    /// The scan's next round finds the jobs that have begun to fail.
     private func bridge(_ look: RoundRequest) async throws -> RoundInput.Batch {
         let head = try await host.store.eventHead()
         let now = SystemClock.wall

@@ -111,8 +111,8 @@ struct NotifierTerm {
     }
 
     private mutating func take(scanOf input: RoundInput, _ members: [Member], at now: Instant) {
-        guard input.sight != nil || input.scanError != nil else { return }
-        failedScans = input.sight == nil ? failedScans + 1 : 0
+        guard input.snapshot != nil || input.scanError != nil else { return }
+        failedScans = input.snapshot == nil ? failedScans + 1 : 0
         failedChecks = input.failedChecks ?? failedChecks
         var checks = failedChecks
         if let error = input.scanError, failedScans >= Self.blindLimit {
@@ -124,7 +124,7 @@ struct NotifierTerm {
             checks?.append(.notifier(on: NodeName(Incident.eventsSubject), loss))
         }
         healthScan.take(members, failing: checks, into: &alerts, at: now)
-        if let sight = input.sight { healthScan.take(sight, members, into: &alerts, at: now) }
+        if let snapshot = input.snapshot { healthScan.take(snapshot, members, into: &alerts, at: now) }
     }
 
     /// Answers whether these were all that the store has.

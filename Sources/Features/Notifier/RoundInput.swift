@@ -21,7 +21,7 @@ package struct RoundRequest: Sendable {
     package let place: NotifierRecord.Place
     /// The jobs that have an incident.
     package let watched: Set<ObjectKey>
-    /// In a round with a patrol: the incidents whose subjects are looked at.
+    /// In a round with a scan: the incidents whose subjects are looked at.
     package let scanned: [Incident]?
     /// Whether an acknowledgement ends an incident, so that silences matter without any policy.
     var awaitsAcknowledgement = false
@@ -51,8 +51,8 @@ package struct RoundInput: Sendable {
     /// Whether the store has removed events that were not read.
     package var hasLostEvents = false
     /// It is read behind the batches.
-    package var sight: ScanSnapshot?
-    /// Read with each patrol but apart from it, since they tell why a patrol fails.
+    package var snapshot: ScanSnapshot?
+    /// Read with each scan but apart from it, since they tell why a scan fails.
     package var failedChecks: [FailedCheck]?
     /// Why there is no sight, although one was asked for.
     package var scanError: String?
@@ -79,7 +79,7 @@ package struct InboxContents: Sendable {
     var isEmpty: Bool { messages.isEmpty && withdrawn.isEmpty && forgotten.isEmpty }
 }
 
-/// What a patrol has seen: trouble of which no event tells, because nothing happens.
+/// What a scan has seen: trouble of which no event tells, because nothing happens.
 package struct ScanSnapshot: Sendable {
     /// How the subject of an incident stands.
     package enum Subject: Sendable {
@@ -94,7 +94,7 @@ package struct ScanSnapshot: Sendable {
     /// Now and then: the last ends of those jobs, where they are failures that no event has told.
     package var failures: [RunEnd] = []
     /// Some of the jobs.
-    package var jobs: [JobSight] = []
+    package var jobs: [JobSnapshot] = []
     /// Whether all jobs have had their turn with these.
     package var isRoundOver = true
     package var obligations: [Obligation] = []

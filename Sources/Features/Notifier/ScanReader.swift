@@ -15,11 +15,11 @@ package import Vocabulary
 struct ScanReader: Sendable {
     /// So many of the starts that have waited longest are looked at.
     private static let startLimit = 1_000
-    /// So many times the list is asked in one patrol; it answers a megabyte at most.
+    /// So many times the list is asked in one scan; it answers a megabyte at most.
     private static let readLimit = 4
-    /// So many pages of jobs that have come due are checked in one patrol.
+    /// So many pages of jobs that have come due are checked in one scan.
     private static let cursorPages = 20
-    /// So many open runs are read in one patrol at most.
+    /// So many open runs are read in one scan at most.
     private static let runLimit = 5_000
     /// An upgrade and a restore bring failures of which no event tells.
     private static let auditPause = Duration.seconds(600)
@@ -34,7 +34,7 @@ struct ScanReader: Sendable {
     private var upcoming = UpcomingTimes()
     /// Up to where the edits of the list have been read.
     private var revision: Revision?
-    /// Those of the last patrol; their jobs and runs are looked at again out of turn.
+    /// Those of the last scan; their jobs and runs are looked at again out of turn.
     private var obligations: [Obligation] = []
     /// When the last round began that looked at how each job has last ended, and whether this does.
     private var audit: (began: MonotonicInstant, goesOn: Bool)?
@@ -52,21 +52,21 @@ struct ScanReader: Sendable {
         revision = nil
     }
 
-    /// Has the next patrol look at the jobs whose runs were given back without having begun.
+    /// Has the next scan look at the jobs whose runs were given back without having begun.
     mutating func note(_ events: [RunEvent]) {
         for case .ended(let run, _) in events where run.state == .returned {
             upcoming.markOutdated([run.name])
         }
     }
 
-    mutating func sight(
+    mutating func snapshot(
         of incidents: [Incident],
         watching watched: Set<ObjectKey>
     ) async throws -> ScanSnapshot {
-        var sight = ScanSnapshot()
-        for incident in incidents { sight.subjects[incident.id] = try await subject(of: incident) }
-        sight.refusals = try await refusals()
-        sight.dropped = try await host.operations.droppedWork()
+        var snapshot = ScanSnapshot()
+        for incident in incidents { snapshot.subjects[incident.id] = try await subject(of: incident) }
+        snapshot.refusals = try await refusals()
+        snapshot.dropped = try await host.operations.droppedWork()
         let census = try await host.store.timerCensus()
         let timers = try await TimerTrouble.all(
             in: census,
@@ -83,7 +83,7 @@ struct ScanReader: Sendable {
             )
         var specs: [UID: JobSpec] = [:]
         for job in Set(runs.map(\.key.job)) { specs[job] = try await host.replica.jobSpec(of: job) }
-        sight.runs = runs.reversed().map { ($0, specs[$0.key.job]) }
+        snapshot.runs = runs.reversed().map { ($0, specs[$0.key.job]) }
         let now = SystemClock.monotonic
         if lastJob == nil {
             let isDue = audit.map { $0.began.duration(to: now) >= Self.auditPause } ?? true
@@ -93,7 +93,7 @@ struct ScanReader: Sendable {
             obligations.map(\.job) + listed.compactMap(\.topic.job)
             + timers.keys.shuffled().prefix(HealthScan.page)
         let page = try await nextJobs()
-        sight.isRoundOver = lastJob == nil
+        snapshot.isRoundOver = lastJob == nil
         let cutoff = SystemClock.wall.advanced(by: .zero - host.timings.obligationDelay)
         var records = page
         try await noteEditedJobs()
@@ -101,8 +101,8 @@ struct ScanReader: Sendable {
             if let record = try await host.replica.record(key) { records.append(record) }
         }
         let members = try await host.workingMembers()
-        sight.jobs = try await jobs(records, timers: timers, among: members, watching: watched)
-        for entry in sight.jobs.flatMap(\.upcomingTimes) { upcoming.add(entry, after: cutoff) }
+        snapshot.jobs = try await jobs(records, timers: timers, among: members, watching: watched)
+        for entry in snapshot.jobs.flatMap(\.upcomingTimes) { upcoming.add(entry, after: cutoff) }
         var finder = ObligationFinder(
             host,
             among: members,
@@ -110,10 +110,10 @@ struct ScanReader: Sendable {
             listed: Set(listed.compactMap(\.topic.job)),
             at: SystemClock.wall
         )
-        obligations = try await finder.obligations(in: sight)
-        sight.obligations = obligations
-        if audit?.goesOn == true { sight.failures = try await lastFailures(of: page) }
-        return sight
+        obligations = try await finder.obligations(in: snapshot)
+        snapshot.obligations = obligations
+        if audit?.goesOn == true { snapshot.failures = try await lastFailures(of: page) }
+        return snapshot
     }
 
     private mutating func noteEditedJobs() async throws {
@@ -266,16 +266,16 @@ struct ScanReader: Sendable {
         timers: [ObjectKey: TimerTrouble],
         among members: [Member],
         watching watched: Set<ObjectKey>
-    ) async throws -> [JobSight] {
+    ) async throws -> [JobSnapshot] {
         guard !records.isEmpty else { return [] }
         // What is due by a time before the reads has not been claimed in between.
         let now = SystemClock.wall
         let cursors = try await host.store.cursors(of: records.map(\.uid))
         let starts = try await starts(of: records, watching: watched)
-        var sights: [JobSight] = []
+        var snapshots: [JobSnapshot] = []
         for record in records {
             guard let job = ifValid({ try JobDocument.decodeBody(record.body) }) else {
-                sights.append(JobSight(unreadable: record))
+                snapshots.append(JobSnapshot(unreadable: record))
                 continue
             }
             var unclaimed: Instant?
@@ -293,7 +293,7 @@ struct ScanReader: Sendable {
                     at: now
                 )
             }
-            var sight = JobSight(
+            var snapshot = JobSnapshot(
                 record.key,
                 uid: record.uid,
                 job,
@@ -303,24 +303,24 @@ struct ScanReader: Sendable {
                 starts: starts[record.uid] ?? [],
                 at: now
             )
-            sight.cursor = cursors[record.uid]
-            sight.isPingMissing = try await host.store.isPingMissing(
+            snapshot.cursor = cursors[record.uid]
+            snapshot.isPingMissing = try await host.store.isPingMissing(
                 of: record.uid,
                 job,
                 zones: host.zones,
                 by: now
             )
-            sight.pingDeadline = try await host.store.pingDeadline(
+            snapshot.pingDeadline = try await host.store.pingDeadline(
                 of: record.uid,
                 job,
                 zones: host.zones,
                 at: now
             )
-            sight.timers = timers[record.key]
-            if sight.due != nil || watched.contains(record.key) { sight.place(among: members) }
-            sights.append(sight)
+            snapshot.timers = timers[record.key]
+            if snapshot.due != nil || watched.contains(record.key) { snapshot.place(among: members) }
+            snapshots.append(snapshot)
         }
-        return sights
+        return snapshots
     }
 }
 

@@ -98,7 +98,7 @@ extension TimerTrouble {
         let retried = try await host.store.oldestRetriedTimers(of: Array(jobs.keys))
         let cutoff = census.clock.advanced(by: .zero - lateness)
         let explained = explainedJobs(among: jobs)
-        var hindrances = HindranceSight(
+        var blockers = BlockerFinder(
             store: host.store,
             replica: host.replica,
             editor: editor,
@@ -130,7 +130,7 @@ extension TimerTrouble {
                 retried: retried[uid],
                 failure: explained.contains(uid)
                     ? try await host.store.timerFailure(of: uid, at: census.clock) : nil,
-                wait: isBehind ? await hindrances.wait(ofTimersOf: key, at: nil) : nil,
+                wait: isBehind ? await blockers.wait(ofTimersOf: key, at: nil) : nil,
                 pacedUntil: paced,
                 lateness: lateness,
                 at: census.clock

@@ -14,10 +14,10 @@ extension FlowStep {
     ///
     /// What the chain was started with goes before the schedule's values, and those before the
     /// defaults.
-    mutating func settleParameters(by sight: ClaimSight?, at instant: Instant) {
-        for (name, parameter) in sight?.parameters ?? [:]
+    mutating func settleParameters(by snapshot: ClaimContext?, at instant: Instant) {
+        for (name, parameter) in snapshot?.parameters ?? [:]
         where inputs[InputName.parameter(name)] == nil {
-            startParameters[name] = startParameters[name] ?? sight?.scheduled[instant]?[name]
+            startParameters[name] = startParameters[name] ?? snapshot?.scheduled[instant]?[name]
             inputs[InputName.parameter(name)] = startParameters[name] ?? parameter.standard
         }
     }

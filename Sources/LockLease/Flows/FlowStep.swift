@@ -251,7 +251,7 @@ extension LeaseStore {
         let outcomes = try await claim(session, id: id, items: items)
         var keys: [RunKey] = []
         for case (let item, .won(let grants)) in zip(items, outcomes)
-        where item.sight?.needsInputs == true {
+        where item.snapshot?.needsInputs == true {
             keys += grants.map(\.key)
         }
         guard !keys.isEmpty else { return outcomes }

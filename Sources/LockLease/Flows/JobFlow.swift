@@ -126,7 +126,7 @@ extension JobFlow {
 }
 
 /// What only a node knows, and tells the store with its claim of a job that has a ``JobFlow``.
-package struct ClaimSight: Equatable, Sendable {
+package struct ClaimContext: Equatable, Sendable {
     /// Whose job it is.
     package var tenant = ""
     /// The nodes that may run the job.

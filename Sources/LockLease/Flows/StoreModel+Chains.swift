@@ -9,7 +9,7 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ sight: ClaimSight?,
+        _ snapshot: ClaimContext?,
         at now: Instant
     ) -> FlowStep {
         var step = step(job.uid, key.instant)
@@ -21,7 +21,7 @@ extension StoreModel {
         if !job.flow.isFollower { step.origin = nil }
         step.attempt = max(step.attempt, key.attempt)
         step.isSerial = step.isSerial || job.flow.isSerial
-        step.settleParameters(by: sight, at: key.instant)
+        step.settleParameters(by: snapshot, at: key.instant)
         if !cause.isPart {
             step.results = [:]
             step.dropped = [:]
@@ -261,14 +261,14 @@ extension StoreModel {
         of step: inout FlowStep,
         _ job: JobCursor,
         _ instant: Instant,
-        _ sight: ClaimSight?
+        _ snapshot: ClaimContext?
     ) {
-        let due = instant.advanced(by: .zero - (sight?.jitter[instant] ?? .zero))
+        let due = instant.advanced(by: .zero - (snapshot?.jitter[instant] ?? .zero))
         for need in job.flow.needs {
             guard let first = need.first else { continue }
             // Starts by hand are in no schedule, and what is due just now may have no step yet.
             var known = (index(of: first).map { $0.open + $0.over } ?? []).filter { $0 <= due }
-            if let last = sight?.lastDue[instant]?[first] {
+            if let last = snapshot?.lastDue[instant]?[first] {
                 known.append(self.instant(standingFor: last, of: first, begun: known))
             }
             step.awaited[need.name] = known.max()

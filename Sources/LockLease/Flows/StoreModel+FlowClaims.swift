@@ -22,11 +22,11 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ sight: ClaimSight?,
+        _ snapshot: ClaimContext?,
         at now: Instant
     ) {
         let end = hold(job, at: now)
-        guard end != nil || !divert(key, cause, of: job, sight, at: now) else { return }
+        guard end != nil || !divert(key, cause, of: job, snapshot, at: now) else { return }
         // The catch-ups behind this one wait from now on.
         _ = add(
             key,
@@ -42,7 +42,7 @@ extension StoreModel {
         of trigger: Trigger,
         _ job: JobCursor,
         by node: NodeName,
-        _ sight: ClaimSight?,
+        _ snapshot: ClaimContext?,
         at now: Instant
     ) -> ClaimOutcome? {
         if case .part(let owner) = trigger.cause {
@@ -53,7 +53,7 @@ extension StoreModel {
         }
         guard job.hasRoom else { return .taken(cursor: job.at) }
         guard let flow = job.gate.flow else { return nil }
-        guard !job.lacksNodes(in: sight) else { return .taken(cursor: job.at) }
+        guard !job.lacksNodes(in: snapshot) else { return .taken(cursor: job.at) }
         if flow.shards != nil,
             instantsUnderWay(of: job.uid, counting: \.isPart).count >= job.capacity
         {
@@ -61,7 +61,7 @@ extension StoreModel {
         }
         if let refusal = cooldownRefusal(of: trigger, job, at: now) { return refusal }
         guard !awaitsChain(trigger, of: job) else { return .taken(cursor: job.at) }
-        guard divert(trigger.key, trigger.cause, of: job, sight, at: now) else {
+        guard divert(trigger.key, trigger.cause, of: job, snapshot, at: now) else {
             return poolRefusal(of: trigger, job, at: now)
         }
         pending[trigger.id] = nil
@@ -73,14 +73,14 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ sight: ClaimSight?,
+        _ snapshot: ClaimContext?,
         at now: Instant
     ) -> Bool {
-        if job.flow.within != nil, isHeldByPrecondition(key, cause, of: job, sight, at: now) {
+        if job.flow.within != nil, isHeldByPrecondition(key, cause, of: job, snapshot, at: now) {
             return true
         }
-        guard job.flow.shards != nil, !job.lacksNodes(in: sight) else { return false }
-        divide(key, cause, of: job, sight, at: now)
+        guard job.flow.shards != nil, !job.lacksNodes(in: snapshot) else { return false }
+        divide(key, cause, of: job, snapshot, at: now)
         return true
     }
 
@@ -89,7 +89,7 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ sight: ClaimSight?,
+        _ snapshot: ClaimContext?,
         at now: Instant
     ) -> Bool {
         var step = step(job.uid, key.instant)
@@ -99,7 +99,7 @@ extension StoreModel {
             pass(step, of: job, key.instant, because: .after, at: now)
             return true
         }
-        findNeeds(of: &step, job, key.instant, sight)
+        findNeeds(of: &step, job, key.instant, snapshot)
         // What a person starts does not wait.
         guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
             if cause.isBackfill, !mayYetBeMet(step, of: job, key.instant, at: now) {
@@ -136,7 +136,7 @@ extension StoreModel {
 
 extension JobCursor {
     /// Whether it runs on every node and the claim names none, so that its time has to wait.
-    fileprivate func lacksNodes(in sight: ClaimSight?) -> Bool {
-        flow.shards == .nodes && sight?.nodes.isEmpty != false
+    fileprivate func lacksNodes(in snapshot: ClaimContext?) -> Bool {
+        flow.shards == .nodes && snapshot?.nodes.isEmpty != false
     }
 }

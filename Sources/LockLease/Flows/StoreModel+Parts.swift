@@ -8,12 +8,12 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        _ sight: ClaimSight?,
+        _ snapshot: ClaimContext?,
         at now: Instant
     ) {
-        let nodes = sight?.nodes ?? []
+        let nodes = snapshot?.nodes ?? []
         let lastAttempt = step(job.uid, key.instant).attempt
-        var step = begin(key, cause, of: job, sight, at: now)
+        var step = begin(key, cause, of: job, snapshot, at: now)
         (step.state, step.parts.firstAttempt) = (.skipped, max(key.attempt, lastAttempt + 1))
         switch job.flow.shards {
         case .count(let count): step.parts.count = count

@@ -41,7 +41,7 @@ extension StoreModel {
         var hasKilled = false
         var valueBytes = 0
         let outcomes = items.map { item -> ClaimOutcome in
-            guard item.sight != nil else { return decide(item, for: claim, &hasKilled) }
+            guard item.snapshot != nil else { return decide(item, for: claim, &hasKilled) }
             // Parts and values must not make a commit too large for a store; the rest comes later.
             guard counters.triggers - triggersBefore < 1_000, valueBytes < 256 << 10 else {
                 return .early(clock: now)
@@ -96,12 +96,12 @@ extension StoreModel {
             }
             shortenCooldown(of: job, at: claim.now)
             jobs[job.uid]?.cursor.at = to
-            return .won(settle(Array(zip(runs, plan.verdicts)), of: job, item.sight, for: claim))
+            return .won(settle(Array(zip(runs, plan.verdicts)), of: job, item.snapshot, for: claim))
         case .trigger(let id, let run):
             guard let waiting = pending[id], waiting.trigger.key.job == item.job else {
                 return .taken(cursor: job.at)
             }
-            return decide(waiting, as: run, of: job, item.sight, for: claim)
+            return decide(waiting, as: run, of: job, item.snapshot, for: claim)
         }
     }
 
@@ -109,19 +109,19 @@ extension StoreModel {
         _ waiting: PendingTrigger,
         as run: RunID,
         of job: JobCursor,
-        _ sight: ClaimSight?,
+        _ snapshot: ClaimContext?,
         for claim: Claim
     ) -> ClaimOutcome {
         let trigger = waiting.trigger
         guard job.admits(trigger.cause) else { return .disabled }
         guard !claim.isEarly(trigger.notBefore) else { return .early(clock: claim.now) }
-        if let outcome = detour(of: trigger, job, by: claim.node, sight, at: claim.now) {
+        if let outcome = detour(of: trigger, job, by: claim.node, snapshot, at: claim.now) {
             return outcome
         }
         guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
         pending[trigger.id] = nil
         return .won([
-            open(run, trigger.key, trigger.cause, waiting.lineage, of: job.uid, sight, for: claim)
+            open(run, trigger.key, trigger.cause, waiting.lineage, of: job.uid, snapshot, for: claim)
         ])
     }
 
@@ -139,7 +139,7 @@ extension StoreModel {
     private mutating func settle(
         _ verdicts: [(PlannedRun, OverlapPlan.Verdict)],
         of job: JobCursor,
-        _ sight: ClaimSight?,
+        _ snapshot: ClaimContext?,
         for claim: Claim
     ) -> [Grant] {
         var grants: [Grant] = []
@@ -147,10 +147,10 @@ extension StoreModel {
             let key = RunKey(job: job.uid, instant: planned.instant)
             switch verdict {
             case .start where job.gate.flow?.defers == true:
-                postpone(key, planned.cause, of: job, sight, at: claim.now)
+                postpone(key, planned.cause, of: job, snapshot, at: claim.now)
             case .start:
                 grants.append(
-                    open(planned.run, key, planned.cause, Lineage(), of: job.uid, sight, for: claim)
+                    open(planned.run, key, planned.cause, Lineage(), of: job.uid, snapshot, for: claim)
                 )
             case .wait(let cause):
                 _ = add(key, of: job.name, cause, Lineage(), notBefore: claim.now)
@@ -167,12 +167,12 @@ extension StoreModel {
         _ cause: Cause,
         _ lineage: Lineage,
         of uid: UID,
-        _ sight: ClaimSight?,
+        _ snapshot: ClaimContext?,
         for claim: Claim
     ) -> Grant {
         guard var job = jobs[uid]?.cursor else { preconditionFailure("job \(uid) is gone") }
         let hasStep = job.gate.flow != nil || cause.isPart
-        let step = hasStep ? begin(key, cause, of: job, sight, at: claim.now) : nil
+        let step = hasStep ? begin(key, cause, of: job, snapshot, at: claim.now) : nil
         let node = if case .part(let owner?) = cause { owner } else { claim.node }
         let fence = job.takeFence()
         jobs[uid]?.cursor = job

@@ -72,7 +72,7 @@ package struct TimerOrder: Equatable, Sendable {
 
 /// What a caller wants of one timer.
 package struct TimerChange: Equatable, Sendable {
-    package enum Wish: Equatable, Sendable {
+    package enum Request: Equatable, Sendable {
         case set(TimerSetting)
         case cancel
         /// Gives one that has failed or expired its next attempt.
@@ -80,13 +80,13 @@ package struct TimerChange: Equatable, Sendable {
     }
 
     package let key: TimerKey
-    package let wish: Wish
+    package let options: Request
     /// Of a cancel or a retry that has an idempotency key; a setting carries its own.
     package var stamp: UInt64?
 
-    package init(_ wish: Wish, _ key: TimerKey) {
+    package init(_ options: Request, _ key: TimerKey) {
         self.key = key
-        self.wish = wish
+        self.options = options
     }
 }
 

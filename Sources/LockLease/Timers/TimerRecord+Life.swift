@@ -60,7 +60,7 @@ extension TimerRecord {
     func earlierResult(of change: TimerChange) -> TimerAnswer.Result? {
         guard let request = change.stamp else { return nil }
         if remembers(~request) { return .started }
-        return remembers(request) ? (change.wish == .retry ? .retried : .cancelled) : nil
+        return remembers(request) ? (change.options == .retry ? .retried : .cancelled) : nil
     }
 
     /// A cancel that came too late is kept with its stamp inverted, which needs no further field.

@@ -35,10 +35,10 @@ struct LogCopies: Sendable {
         from offset: Int64,
         of run: RunID,
         job: UID,
-        keep wish: Retention
+        keep options: Retention
     ) async throws(LogError) -> Int64? {
         guard let part = LogPart(page, from: offset) else { return nil }
-        return try await sink.copy(part, of: run, job: job, keep: Self.granting(wish))
+        return try await sink.copy(part, of: run, job: job, keep: Self.granting(options))
     }
 
     /// Adds short logs, in one commit.
@@ -48,11 +48,11 @@ struct LogCopies: Sendable {
         try await sink.add(logs)
     }
 
-    private static func granting(_ wish: Retention) -> Retention {
+    private static func granting(_ options: Retention) -> Retention {
         var keep = Retention()
         keep.runs = .max
-        keep.age = min(wish.age, Self.age)
-        keep.logBytes = min(wish.logBytes, Self.logLimit)
+        keep.age = min(options.age, Self.age)
+        keep.logBytes = min(options.logBytes, Self.logLimit)
         return keep
     }
 

@@ -265,16 +265,16 @@ package struct DispatchMachine: Sendable {
     // MARK: The scheduler's wishes
 
     mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
-        let wishes = scheduler.handle(event, at: now)
+        let options = scheduler.handle(event, at: now)
         // All that was granted takes its slot before any of it gives one back.
         let approvalsBefore = approvals.count
-        for case .start(let grant) in wishes { open(grant) }
+        for case .start(let grant) in options { open(grant) }
         let hasNewApproval = approvals.count > approvalsBefore
         var actions: [Action] = []
         var refused: [(grant: Grant, why: Refusal)] = []
         var unfit: [RunReport] = []
-        for wish in wishes {
-            switch wish {
+        for options in options {
+            switch options {
             case .claim(let id, let items): actions += claim(id, items, at: now)
             case .start(let grant):
                 guard let session else { continue }
@@ -330,17 +330,17 @@ package struct DispatchMachine: Sendable {
             guard let job = found[item.job] else { return nil }
             var item = item
             if job.hasFlow || catchingUp.contains(item.job) {
-                item.sight = scheduler.sight(for: item, job.spec, job.links, births: job.births)
-                item.sight?.tenant = job.name.tenant
+                item.snapshot = scheduler.snapshot(for: item, job.spec, job.links, births: job.births)
+                item.snapshot?.tenant = job.name.tenant
             }
             if job.spec.flow.shards == .executors {
-                item.sight?.nodes = job.executors.keys.sorted().map { NodeName($0) }
-            } else if !job.unheardNodes.isEmpty, let heard = item.sight?.nodes {
-                item.sight?.nodes = Set(heard + job.unheardNodes).sorted()
+                item.snapshot?.nodes = job.executors.keys.sorted().map { NodeName($0) }
+            } else if !job.unheardNodes.isEmpty, let heard = item.snapshot?.nodes {
+                item.snapshot?.nodes = Set(heard + job.unheardNodes).sorted()
             }
             return item
         }
-        let plain = rest.filter { $0.sight == nil }
+        let plain = rest.filter { $0.snapshot == nil }
         requests[id]?.items = plain
         if plain.isEmpty { requests[id] = nil }
         var actions = plain.isEmpty ? [] : [Action.claim(id, plain, request.session)]

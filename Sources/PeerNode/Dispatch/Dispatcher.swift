@@ -421,7 +421,7 @@ package actor Dispatcher: ListHolder {
             let outcomes = try await store.claimWithInputs(session, id: id, items: items)
             claims.count(outcomes)
             handle(.claimed(id, outcomes))
-            if zip(items, outcomes).contains(where: { $0.sight != nil && $1 == .won([]) }) {
+            if zip(items, outcomes).contains(where: { $0.snapshot != nil && $1 == .won([]) }) {
                 tell(.triggered)
             }
         } catch {

@@ -112,7 +112,7 @@ final class SpanExporter: Sendable {
             state.counts.waiting += fitting.count
             state.counts.dropped += items.count - fitting.count
         }
-        errand.wish(())
+        errand.options(())
     }
 
     /// `count`: How many items it stands for; a record may be gone.

@@ -132,10 +132,10 @@ import Vocabulary
             var node = Node(storeLoss: .skip)
             failure(&node, try node.firstClaim())
             let start = Instant(unixSeconds: 1_780_272_000)
-            var wishes = node.at(90, .heard(.deadlineReached))
-            wishes += node.at(90, .heard(.cursors([Self.a: start, Self.b: start])))
-            wishes += node.at(90, .heard(.deadlineReached))
-            guard case .define(let id, let uids)? = wishes.first(where: \.isDefine) else {
+            var options = node.at(90, .heard(.deadlineReached))
+            options += node.at(90, .heard(.cursors([Self.a: start, Self.b: start])))
+            options += node.at(90, .heard(.deadlineReached))
+            guard case .define(let id, let uids)? = options.first(where: \.isDefine) else {
                 return []
             }
             return node.at(90, .defined(id, node.definitions(uids))).flatMap {

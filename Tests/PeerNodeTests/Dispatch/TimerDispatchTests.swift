@@ -147,8 +147,8 @@ import Vocabulary
         let key = try #require(node.started.first?.grant.cause.timer)
         var setting = TimerSetting(.after(.seconds(1)), stamp: 99)
         setting.replaces = true
-        for wish in [TimerChange.Wish.set(setting), .cancel] {
-            try node.order(.change([TimerChange(wish, key)], revision: node.revision, room: 1))
+        for options in [TimerChange.Request.set(setting), .cancel] {
+            try node.order(.change([TimerChange(options, key)], revision: node.revision, room: 1))
             try node.wait(.seconds(2))
         }
         #expect(node.successors == [.epoch, .endOfTime])

@@ -32,8 +32,8 @@ final class NotifierFixture {
     var paused: Set<String> = []
     /// What the next look finds in the inbox.
     var post = InboxContents()
-    /// What the patrol sees besides the subjects of incidents.
-    var sight: (Instant) -> ScanSnapshot = { _ in ScanSnapshot() }
+    /// What the scan sees besides the subjects of incidents.
+    var snapshot: (Instant) -> ScanSnapshot = { _ in ScanSnapshot() }
     var scanError: String?
     /// Whether the next look finds that unread events are gone.
     var hasLostEvents = false
@@ -236,10 +236,10 @@ final class NotifierFixture {
         guard let incidents = look.scanned else { return input }
         input.failedChecks = failedChecks
         input.scanError = scanError
-        input.sight = scanError == nil ? sight(now) : nil
+        input.snapshot = scanError == nil ? snapshot(now) : nil
         for incident in incidents where incident.topic.kind.isOfJob {
             let name = incident.topic.subject
-            input.sight?.subjects[incident.id] = .job(
+            input.snapshot?.subjects[incident.id] = .job(
                 UID(name),
                 isPaused: paused.contains(name),
                 ended: nil

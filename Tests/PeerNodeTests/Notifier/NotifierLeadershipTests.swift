@@ -321,7 +321,7 @@ import Vocabulary
         starts causes: @escaping () -> [Cause]
     ) -> NotifierFixture {
         let fixture = NotifierFixture(nodes: nodes, policy: policy)
-        fixture.sight = { [unowned fixture] now in
+        fixture.snapshot = { [unowned fixture] now in
             let run = fixture.run(.open)
             var job = Job(spec: spec)
             if fixture.paused.contains("etl") {
@@ -336,7 +336,7 @@ import Vocabulary
                     notBefore: NotifierFixture.beginning
                 )
             }
-            var seen = JobSight(
+            var seen = JobSnapshot(
                 run.name,
                 uid: run.key.job,
                 job,
@@ -345,9 +345,9 @@ import Vocabulary
                 at: now
             )
             seen.place(among: fixture.members)
-            var sight = ScanSnapshot()
-            sight.jobs = [seen]
-            return sight
+            var snapshot = ScanSnapshot()
+            snapshot.jobs = [seen]
+            return snapshot
         }
         return fixture
     }
@@ -447,12 +447,12 @@ import Vocabulary
         for policy in [nil, ["when": "too-long", "longer_than": "5s"]] as [Value?] {
             let fixture = NotifierFixture(policy: policy)
             var run = fixture.run(.open)
-            fixture.sight = { _ in
-                var sight = ScanSnapshot()
+            fixture.snapshot = { _ in
+                var snapshot = ScanSnapshot()
                 if run.state.isOpen {
-                    sight.runs = [(run, JobSpec(task: .approval(ApprovalTask())))]
+                    snapshot.runs = [(run, JobSpec(task: .approval(ApprovalTask())))]
                 }
-                return sight
+                return snapshot
             }
             fixture.pass(seconds: 7_200)
             #expect(
@@ -508,9 +508,9 @@ import Vocabulary
 
     @Test func `says nothing of the run of a deleted job`() {
         let fixture = NotifierFixture(policy: ["when": "too-long", "longer_than": "1s"])
-        var sight = ScanSnapshot()
-        sight.runs = [(fixture.run(.open), nil)]
-        fixture.sight = { _ in sight }
+        var snapshot = ScanSnapshot()
+        snapshot.runs = [(fixture.run(.open), nil)]
+        fixture.snapshot = { _ in snapshot }
         fixture.pass(seconds: 20)
         #expect(fixture.requests.isEmpty)
     }
@@ -518,12 +518,12 @@ import Vocabulary
     @Test func `follows the run that is too long now, in a job that keeps being so`() {
         let fixture = NotifierFixture(policy: ["when": "too-long", "longer_than": "1s"])
         for state in [RunState.succeeded, .succeeded, .timedOut] {
-            var sight = ScanSnapshot()
+            var snapshot = ScanSnapshot()
             var run = fixture.run(.open)
-            sight.runs = [(run, NotifierFixture.job)]
-            fixture.sight = { _ in sight }
+            snapshot.runs = [(run, NotifierFixture.job)]
+            fixture.snapshot = { _ in snapshot }
             fixture.pass(seconds: 10)
-            sight.runs = []
+            snapshot.runs = []
             run.state = state
             run.finishedAt = fixture.now
             fixture.tell(.ended(RunEnd(run, .over(state), job: NotifierFixture.job)))
@@ -534,9 +534,9 @@ import Vocabulary
 
     @Test func `finds a failure of which no event has told, and tells it once`() {
         let fixture = NotifierFixture(policy: ["when": "failed"])
-        var sight = ScanSnapshot()
-        sight.failures = [RunEnd(fixture.run(.failed), .over(.failed), job: NotifierFixture.job)]
-        fixture.sight = { _ in sight }
+        var snapshot = ScanSnapshot()
+        snapshot.failures = [RunEnd(fixture.run(.failed), .over(.failed), job: NotifierFixture.job)]
+        fixture.snapshot = { _ in snapshot }
         fixture.pass(seconds: 20)
         #expect(fixture.arrived.count == 1 && fixture.incidents.map(\.count) == [1])
     }

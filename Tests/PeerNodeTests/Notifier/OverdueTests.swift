@@ -19,14 +19,14 @@ import Vocabulary
 
     private func owe(_ work: @escaping (Instant) -> Obligation.Work?) {
         let run = fixture.run(.open)
-        fixture.sight = { now in
-            var sight = ScanSnapshot()
+        fixture.snapshot = { now in
+            var snapshot = ScanSnapshot()
             if let work = work(now) {
-                sight.obligations = [
+                snapshot.obligations = [
                     Obligation(work, of: run.name, uid: run.key.job, NotifierFixture.job)
                 ]
             }
-            return sight
+            return snapshot
         }
     }
 
@@ -39,10 +39,10 @@ import Vocabulary
         fixture.stalled = [fixture.notifier]
         fixture.pass(seconds: 300)
         #expect(told == [.overdue] && !fixture.stalled.contains(fixture.notifier))
-        fixture.sight = { [former = fixture.sight] now in
-            var sight = former(now)
-            sight.obligations[0].isExcused = true
-            return sight
+        fixture.snapshot = { [former = fixture.snapshot] now in
+            var snapshot = former(now)
+            snapshot.obligations[0].isExcused = true
+            return snapshot
         }
         fixture.pass(seconds: 30)
         #expect(told == [.overdue])

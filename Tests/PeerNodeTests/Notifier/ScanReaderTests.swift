@@ -1,4 +1,4 @@
-// What a real patrol reads, in a list that is longer than one of its pages.
+// What a real scan reads, in a list that is longer than one of its pages.
 
 import CronEval
 import Documents
@@ -121,7 +121,7 @@ import Vocabulary
         _ = try await healthScan(after: position)
         try await save(["z-saved"])
         try await giveBackRun(of: returned)
-        let names = try await healthScan(after: position).sight?.jobs.map(\.key.name)
+        let names = try await healthScan(after: position).snapshot?.jobs.map(\.key.name)
         #expect(names?.filter { $0.hasPrefix("z-") }.sorted() == ["z-returned", "z-saved"])
     }
 
@@ -132,7 +132,7 @@ import Vocabulary
         for job in jobs { items.append(try await start(job, as: job.key.name)) }
         _ = try await node.store.claim(session, id: RequestID("claim"), items: items)
         var counts: [Int?] = []
-        for _ in 1...4 { counts.append(try await healthScan(after: nil).sight?.runs.count) }
+        for _ in 1...4 { counts.append(try await healthScan(after: nil).snapshot?.runs.count) }
         #expect(counts == [HealthScan.page, HealthScan.page, HealthScan.page + 1, HealthScan.page])
     }
 
@@ -141,7 +141,7 @@ import Vocabulary
         var upcoming = UpcomingTimes()
         let start = SystemClock.wall
         for _ in 1...3 {
-            let job = try #require(try await healthScan(after: nil).sight?.jobs.first)
+            let job = try #require(try await healthScan(after: nil).snapshot?.jobs.first)
             for entry in job.upcomingTimes { upcoming.add(entry, after: start) }
         }
         let limits = [

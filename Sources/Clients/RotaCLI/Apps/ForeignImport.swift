@@ -128,7 +128,7 @@ enum ForeignImport {
         let shown = path == "-" ? "standard input" : path.plain
         let disk = session.world.files
         let kind = kind(session)
-        let wishes = try wishes(kind, session)
+        let options = try options(kind, session)
         var files = UnitFiles()
         if path != "-" {
             files.text = { path in ifSuccessful { try SavedText.read(disk.read(path)) } }
@@ -146,7 +146,7 @@ enum ForeignImport {
                 of: text,
                 at: whole(path),
                 among: files,
-                wishes,
+                options,
                 zones: session.zones
             )
         } catch {
@@ -178,48 +178,48 @@ enum ForeignImport {
         return FileStore.realPath(folder.isEmpty ? "." : folder).map { "\($0)/\(name)" } ?? path
     }
 
-    private static func wishes(
+    private static func options(
         _ kind: ImportKind,
         _ session: Session
-    ) throws(Failure) -> ImportKind.Wishes {
+    ) throws(Failure) -> ImportKind.Options {
         let given = session.invocation
-        var wishes = ImportKind.Wishes()
-        wishes.prefix = given.text("prefix") ?? ""
-        wishes.zone = given.text("tz")
-        if let zone = wishes.zone, session.zones.offset(at: .epoch, in: zone) == nil {
+        var options = ImportKind.Options()
+        options.prefix = given.text("prefix") ?? ""
+        options.zone = given.text("tz")
+        if let zone = options.zone, session.zones.offset(at: .epoch, in: zone) == nil {
             throw .usage("there is no time zone \(zone.quoted). Write one like Asia/Shanghai")
         }
-        if wishes.zone == nil {
+        if options.zone == nil {
             // Timers are of this machine; the others' servers are elsewhere.
             let own = kind == .systemd ? MachineZone(of: session.world, session.zones).name : nil
             // Even UTC is written out, or the tenant's zone would take its place.
-            wishes.zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
+            options.zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
             session.note(
-                "Times are taken in \(wishes.zone ?? "UTC") by default; --tz says otherwise."
+                "Times are taken in \(options.zone ?? "UTC") by default; --tz says otherwise."
             )
         }
         for word in given.texts(acceptOption.name) {
-            wishes.accepted.formUnion(
+            options.accepted.formUnion(
                 Difference.allCases.filter { [$0.rawValue, "all"].contains(word) }
             )
         }
-        if given.flag("without-image") { wishes.accepted.insert(.image) }
-        if given.flag("container") { wishes.form = .container }
+        if given.flag("without-image") { options.accepted.insert(.image) }
+        if given.flag("container") { options.form = .container }
         if let cluster = given.text("cluster") {
-            guard wishes.form == .command else {
+            guard options.form == .command else {
                 throw .usage("--cluster does not go with --container")
             }
-            wishes.form = .pod(cluster: cluster)
+            options.form = .pod(cluster: cluster)
         }
-        wishes.selector = try SpecDocument.selector(given)
+        options.selector = try SpecDocument.selector(given)
         for text in given.texts("app") {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
             guard let app = parts.last, AppName.isValid(app) else {
                 throw .usage("--app is \(text.quoted). Write as in 2=billing")
             }
-            wishes.apps[parts.count == 2 ? parts[0] : "*"] = app
+            options.apps[parts.count == 2 ? parts[0] : "*"] = app
         }
-        return wishes
+        return options
     }
 }
 

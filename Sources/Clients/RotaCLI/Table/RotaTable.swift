@@ -35,7 +35,7 @@ package enum RotaTable {
         commands: commands,
         globalOptions: GlobalOption.all,
         synonyms: synonyms,
-        wishes: wishes
+        options: options
     )
 
     private static let synonyms: [String: [String]] = [

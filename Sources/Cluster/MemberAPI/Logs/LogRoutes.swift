@@ -27,28 +27,28 @@ package struct LogRoutes: Sendable {
         _ request: APIRequest<RunID, LogQuery, Nothing>
     ) async throws(Problem) -> HTTPResponse {
         let run = try await origin.runWithLog(of: request.call)
-        let wish = LogWish(request.query, of: request.call.request)
+        let options = LogReadOptions(request.query, of: request.call.request)
         let (remote, page) = try await LogFinding(origin: origin).find(run)
-        if let seen = wish.seen, page.isComplete, seen >= page.end {
+        if let seen = options.seen, page.isComplete, seen >= page.end {
             // An EventSource comes back until it is told that nothing more will come (HTML, 9.2.3).
             return HTTPResponse(status: 204)
         }
         let extent = LogExtent(page, isCopy: remote.place != .own)
-        var answer = HTTPResponse(status: 200, headers: Self.headers(remote, page, wish))
-        if wish.isBytes, extent != nil {
+        var answer = HTTPResponse(status: 200, headers: Self.headers(remote, page, options))
+        if options.isBytes, extent != nil {
             answer.headers.append((name: "Accept-Ranges", value: "bytes"))
         }
         // Where ranges mean nothing the whole is sent (RFC 9110, 14.2).
-        guard let range = wish.range, let extent else {
+        guard let range = options.range, let extent else {
             answer.body = .stream(
                 LogBody(
                     reader: remote,
                     run: run.id,
-                    format: wish.format,
-                    streams: wish.streams,
-                    offset: wish.offset,
-                    limit: wish.limit,
-                    follows: wish.follows
+                    format: options.format,
+                    streams: options.streams,
+                    offset: options.offset,
+                    limit: options.limit,
+                    follows: options.follows
                 )
             )
             return answer
@@ -75,10 +75,10 @@ package struct LogRoutes: Sendable {
     private static func headers(
         _ remote: RemoteLog,
         _ page: LogPage,
-        _ wish: LogWish
+        _ options: LogReadOptions
     ) -> [(name: String, value: String)] {
         var headers = [
-            (name: "Content-Type", value: wish.format.contentType),
+            (name: "Content-Type", value: options.format.contentType),
             (name: "Cache-Control", value: "no-store"),
             (name: "X-Accel-Buffering", value: "no"),
             (name: "Rota-Log-Node", value: remote.node.text),

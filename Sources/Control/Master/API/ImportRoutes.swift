@@ -28,7 +28,7 @@ struct ImportRoutes: Sendable {
         let call = request.call
         var plan = try plan(request.body)
         plan.rename(
-            EarlierImport(try await jobs(like: plan, call), plan.wishes).fit(plan.jobs).names
+            EarlierImport(try await jobs(like: plan, call), plan.options).fit(plan.jobs).names
         )
         let applied = try await master.operations.apply(
             plan.manifests,
@@ -47,20 +47,20 @@ struct ImportRoutes: Sendable {
         if request.hasUserField, request.user != nil {
             throw .field("user", Refusals.routes.userInEachLine())
         }
-        var wishes = CrontabWishes()
-        wishes.prefix = request.prefix
-        wishes.zone = request.timeZone
-        wishes.user = request.user
-        wishes.members = request.sharedFields
+        var options = CrontabOptions()
+        options.prefix = request.prefix
+        options.zone = request.timeZone
+        options.user = request.user
+        options.members = request.sharedFields
         return try CrontabPlan(
             reading: text,
             layout: request.hasUserField ? .system : .user,
-            wishes,
+            options,
             zones: master.zones,
             within: CrontabPlan.Bounds(
                 lines: Limits.crontabLines,
                 bytes: Limits.crontabBytes,
-                memberBytes: JSON.bytes(.object(wishes.members)).count
+                memberBytes: JSON.bytes(.object(options.members)).count
             )
         )
     }
@@ -69,7 +69,7 @@ struct ImportRoutes: Sendable {
         let matches = EarlierImport.matcher(for: plan.jobs)
         var jobs: [Value] = []
         try await master.replica.forEach(.job, in: call.tenant) { record in
-            guard record.key.name.hasPrefix(plan.wishes.prefix) else { return }
+            guard record.key.name.hasPrefix(plan.options.prefix) else { return }
             let job = ObjectDocument.value(of: record)
             if matches(job) { jobs.append(job) }
         }

@@ -48,7 +48,7 @@ struct MemberRoutes: Sendable {
     private func all(
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> MemberListing {
-        let sight = await MemberSight(master)
+        let snapshot = await MemberSnapshot(master)
         // What gossip knows is needed most while the store is away.
         let heard = await master.listedMembers()
         let stored = await ifAvailable {
@@ -56,20 +56,20 @@ struct MemberRoutes: Sendable {
                 members: master.allMembers(), sessions: master.store.sessionsCountingTimers()
             )
         }
-        let members = sight.views(
+        let members = snapshot.views(
             of: stored?.members ?? heard,
             sessions: stored?.sessions ?? [],
             showing: TagFilter(for: request.call.principal)
         )
         var observer = ObserverView()
         observer.name = master.settings.name
-        observer.cluster = sight.ring.clusterFingerprint
-        observer.revision = sight.head.revision
+        observer.cluster = snapshot.ring.clusterFingerprint
+        observer.revision = snapshot.head.revision
         observer.zoneData = ZoneInfoFiles.version
-        observer.usedKey = Int(sight.ring.used.rawValue)
+        observer.usedKey = Int(snapshot.ring.used.rawValue)
         observer.clockOffsetMilliseconds = await master.gossip.clockOffset?.milliseconds
-        observer.limits.skewedMilliseconds = MemberSight.clockWarning.milliseconds
-        observer.limits.outMilliseconds = MemberSight.clockLimit.milliseconds
+        observer.limits.skewedMilliseconds = MemberSnapshot.clockWarning.milliseconds
+        observer.limits.outMilliseconds = MemberSnapshot.clockLimit.milliseconds
         observer.troubleCount = members.reduce(0) { $0 + $1.troubles.count }
         return Listing(request.query.page(of: members), more: observer)
     }

@@ -32,8 +32,8 @@ struct NodeRoutes: Sendable {
         let sessions = try await master.ask { store async throws(StoreError) in
             try await store.sessionsCountingTimers()
         }
-        let sight = await MemberSight(master)
-        let members = sight.views(
+        let snapshot = await MemberSnapshot(master)
+        let members = snapshot.views(
             of: try await master.allMembers(),
             sessions: sessions,
             showing: TagFilter(for: request.call.principal)

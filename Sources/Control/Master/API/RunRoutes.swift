@@ -149,14 +149,14 @@ struct RunRoutes: Sendable {
         guard let end = body.end?.known else {
             throw .field("state", Refusals.starts.markStateWrong())
         }
-        var wish = MarkWish(end.state)
-        wish.job = body.job
-        wish.why = body.reason ?? ""
-        wish.results = body.results
-        wish.isForced = body.isForced
+        var options = MarkOptions(end.state)
+        options.job = body.job
+        options.why = body.reason ?? ""
+        options.results = body.results
+        options.isForced = body.isForced
         let run = try await master.operations.mark(
             request.path,
-            wish,
+            options,
             as: master.caller(request.call)
         )
         var view = RunView(run)

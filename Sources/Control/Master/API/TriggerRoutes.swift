@@ -43,9 +43,9 @@ struct TriggerRoutes: Sendable {
         }
         let now = master.clock.now
         var page = ListPage<Written<TriggerView>>(limit: limit)
-        var sight = HindranceSight(master)
+        var snapshot = BlockerFinder(master)
         for trigger in found {
-            let view = try await sight.view(of: trigger, isDue: due.contains(trigger.id), at: now)
+            let view = try await snapshot.view(of: trigger, isDue: due.contains(trigger.id), at: now)
             guard page.add(view, cursor: "") else { break }
         }
         // The stores read starts from the first on only, so there is no cursor.
@@ -90,7 +90,7 @@ struct TriggerRoutes: Sendable {
     }
 }
 
-extension HindranceSight {
+extension BlockerFinder {
     init(_ master: MasterParts) {
         self.init(
             store: master.store,
@@ -108,9 +108,9 @@ extension HindranceSight {
     ) async throws(Problem) -> TriggerView {
         var isDue = isDue
         if !isDue { isDue = try await isNextInLine(trigger) }
-        let hindrance = isDue ? try await hindrance(of: trigger.name) : nil
+        let blocker = isDue ? try await blocker(of: trigger.name) : nil
         let isPaused = try await job(trigger.name)?.job.isPaused(at: now) == true
-        let wait = trigger.wait(at: now, isDue: isDue, isPaused: isPaused, hindrance: hindrance)
+        let wait = trigger.wait(at: now, isDue: isDue, isPaused: isPaused, blocker: blocker)
         return TriggerView(trigger, waiting: wait)
     }
 }

@@ -62,9 +62,9 @@ struct ClusterTroubles {
     }
 
     private func members() async -> [TroubleList.Entry] {
-        let sight = await MemberSight(master)
+        let snapshot = await MemberSnapshot(master)
         return await master.listedMembers().flatMap { member in
-            (member.troubles + sight.oddities(of: member).map { (.memberTrouble, $0) }).map {
+            (member.troubles + snapshot.oddities(of: member).map { (.memberTrouble, $0) }).map {
                 entry($0.kind, member.name.text, AttentionView($0.reason, of: member))
             }
         }

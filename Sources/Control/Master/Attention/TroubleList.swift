@@ -51,10 +51,10 @@ struct TroubleList {
         filter.tenant = tenant
         let open = Dictionary(grouping: try await master.openRuns(filter), by: \.name.tenant)
         for tenant in try await master.tenants(tenant) {
-            let sight = try await TenantSight(master, tenant: tenant, open: open[tenant] ?? [])
-            seen += sight.entries
-            hasMoreHomeless = hasMoreHomeless || sight.hasMoreHomeless
-            for (run, job) in sight.running { alerts.saw(open: run, of: job, at: now) }
+            let snapshot = try await TenantSnapshot(master, tenant: tenant, open: open[tenant] ?? [])
+            seen += snapshot.entries
+            hasMoreHomeless = hasMoreHomeless || snapshot.hasMoreHomeless
+            for (run, job) in snapshot.running { alerts.saw(open: run, of: job, at: now) }
         }
         let timers = try await Self.timerTroubles(master, of: tenant)
         seen += timers

@@ -32,12 +32,12 @@ struct DoctorRoutes: Sendable {
     /// What a master finds without asking members, who check themselves.
     func findingsOfOthers() async -> [Finding] {
         let members = await master.listedMembers()
-        let sight = await MemberSight(master)
+        let snapshot = await MemberSnapshot(master)
         let compared = members.filter(\.isPresent).flatMap { member in
             FleetFindings.of(
                 member,
-                clockOffset: sight.clockOffset(of: member),
-                lag: sight.lag(of: member)
+                clockOffset: snapshot.clockOffset(of: member),
+                lag: snapshot.lag(of: member)
             )
             .map { $0.about(member.name) }
         }
@@ -65,7 +65,7 @@ struct DoctorRoutes: Sendable {
             MemberDoctor.path,
             within: MemberDoctor.patience
         )
-        let sight = await MemberSight(master)
+        let snapshot = await MemberSnapshot(master)
         var racing: [NodeName] = []
         let stored = await askingStore {
             racing = try await racingNodes()
@@ -81,8 +81,8 @@ struct DoctorRoutes: Sendable {
         for member in members {
             var seen = FleetFindings.of(
                 member,
-                clockOffset: sight.clockOffset(of: member),
-                lag: sight.lag(of: member)
+                clockOffset: snapshot.clockOffset(of: member),
+                lag: snapshot.lag(of: member)
             )
             switch replies[member.name] {
             case .failure(let error): seen.append(.unreached(member.name, error))

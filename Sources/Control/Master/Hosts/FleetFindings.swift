@@ -91,19 +91,19 @@ enum FleetFindings {
         }
         if member.isHearsay { return .ok(.replica, "it has not told of its list yet") }
         guard let lag else { return .warn(.replica, Reasons.checks.listForeign(), mend: mend) }
-        return lag > MemberSight.lagLimit
+        return lag > MemberSnapshot.lagLimit
             ? .warn(.replica, Reasons.checks.listBehind(Int(lag)), mend: mend)
             : .ok(.replica, "its list is up to date")
     }
 
     private static func clock(_ offset: Duration) -> Finding {
-        guard offset.magnitude > MemberSight.clockWarning else {
+        guard offset.magnitude > MemberSnapshot.clockWarning else {
             return .ok(.clock, "its clock agrees with the others")
         }
         let milliseconds = Int(offset.magnitude.milliseconds)
         let detail = Reasons.troubles.clockSkewed(milliseconds, offset < .zero, true)
         let mend = "timedatectl set-ntp true"
-        return offset.magnitude > MemberSight.clockLimit
+        return offset.magnitude > MemberSnapshot.clockLimit
             ? .fail(.clock, detail, mend: mend) : .warn(.clock, detail, mend: mend)
     }
 }

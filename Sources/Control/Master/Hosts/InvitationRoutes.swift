@@ -90,16 +90,16 @@ struct InvitationRoutes: Sendable {
         guard call.request.body.count <= 4_096 else {
             throw Refusals.hosts.joinTooLarge()
         }
-        let wish = JoinRequest(lenient: try call.document())
+        let options = JoinRequest(lenient: try call.document())
         let ring = master.keys.keys.ring
         let ticket: Ticket
         do throws(InvitationError) {
-            ticket = try Ticket(wish.ticket)
+            ticket = try Ticket(options.ticket)
             try ticket.check(key: ring.usedKey, at: master.clock.now)
         } catch {
             throw Problem(.notAllowed, .relaying("\(error)"), hint: "rota cluster invite")
         }
-        let names = wish.names.map(\.text)
+        let names = options.names.map(\.text)
         if let taken = master.gossip.members.first(where: {
             $0.isPresent && names.contains($0.name.text)
         }) {

@@ -57,17 +57,17 @@ struct BackfillRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, BackfillRequest>
     ) async throws(Problem) -> Reply<BackfillView> {
         let call = request.call
-        let wish = try BackfillWish(request.body)
+        let options = try BackfillOptions(request.body)
         let isPlan = request.body.isPlan || request.query.isTrial
         let id = try call.requestID()
         let backfill = try await master.operations.backfill(
             request.path,
-            wish,
+            options,
             expecting: try Conditions(call.request).expectation,
             as: master.caller(call),
             isPlan ? .trial : .change(id)
         )
-        var view = BackfillView(backfill, of: wish)
+        var view = BackfillView(backfill, of: options)
         view.isPlan = isPlan
         if let job = await ifAvailable({ try await master.replica.record(backfill.job) }) {
             view.warnings = await master.overlapWarnings(of: job.uid)
@@ -77,11 +77,11 @@ struct BackfillRoutes: Sendable {
 }
 
 extension BackfillView {
-    fileprivate init(_ backfill: Backfill, of wish: BackfillWish) {
+    fileprivate init(_ backfill: Backfill, of options: BackfillOptions) {
         self.init()
         job = backfill.job.name
-        from = wish.from
-        to = wish.to
+        from = options.from
+        to = options.to
         starts = backfill.items.count(where: \.verdict.isStart)
         for verdict in BackfillVerdict.allCases {
             counts[verdict.outcome.word] = backfill.items.count { $0.verdict == verdict }

@@ -101,7 +101,7 @@ struct JobViewer {
         _ now: Instant
     ) async throws(Problem) -> Instant? {
         guard let length = job.spec.flow.cooldown,
-            case .cooldown(let end)? = try await HindranceSight(master).cooldown(of: uid, job.spec)
+            case .cooldown(let end)? = try await BlockerFinder(master).cooldown(of: uid, job.spec)
         else { return job.next(after: now, by: schedule) }
         return job.next(after: end.advanced(by: .zero - length), by: schedule).map { max($0, end) }
     }

@@ -87,10 +87,10 @@ struct WhyRoutes: Sendable {
             try await addTimers(of: record, to: &facts)
         }
         if !waiting.isEmpty {
-            var sight = HindranceSight(master)
-            facts.hindrance = try await sight.hindrance(of: record.key)
+            var snapshot = BlockerFinder(master)
+            facts.blocker = try await snapshot.blocker(of: record.key)
         } else {
-            facts.hindrance = try await HindranceSight(master).cooldown(of: record.uid, job.spec)
+            facts.blocker = try await BlockerFinder(master).cooldown(of: record.uid, job.spec)
         }
         return VerdictView(facts, of: record.uid)
     }
@@ -178,18 +178,18 @@ struct WhyRoutes: Sendable {
     private func addTimers(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem)
     {
         let timers = try await master.editor.timerCensus().jobs[record.uid] ?? TimerCensus.Job()
-        var sight = HindranceSight(master)
+        var snapshot = BlockerFinder(master)
         let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers
         facts.timerRetry = try await master.ask { store async throws(StoreError) in
             try await store.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason
         }
-        facts.timerWait = isDue ? await sight.wait(ofTimersOf: record.key, at: nil) : nil
+        facts.timerWait = isDue ? await snapshot.wait(ofTimersOf: record.key, at: nil) : nil
     }
 
     private func addQuotas(_ call: Call, to facts: inout WhyFacts) async throws(Problem) {
         let limits = try await master.editor.tenant(call.tenant).quotas
-        for quota in Hindrance.quotas {
+        for quota in Blocker.quotas {
             guard let limit = limits[quota] else { continue }
             let used = try await master.editor.use(of: quota, in: call.tenant)
             facts.quotas.append(

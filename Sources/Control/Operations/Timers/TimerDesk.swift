@@ -100,7 +100,7 @@ final class TimerDesk: Sendable {
                 (lines[line] ?? []).prefix { request in
                     defer {
                         count += request.changes.count
-                        for case .set(let setting) in request.changes.map(\.wish) {
+                        for case .set(let setting) in request.changes.map(\.options) {
                             bytes += setting.data.byteCount
                         }
                     }

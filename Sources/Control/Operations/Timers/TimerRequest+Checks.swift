@@ -98,7 +98,7 @@ extension TimerItem {
             }
             var change = TimerChange(operation.known == .cancel ? .cancel : .retry, key)
             // Both have an empty body, so one key would give them the same stamp.
-            if isKeyed { change.stamp = change.wish == .retry ? stamp.byteSwapped : stamp }
+            if isKeyed { change.stamp = change.options == .retry ? stamp.byteSwapped : stamp }
             return change
         }
     }

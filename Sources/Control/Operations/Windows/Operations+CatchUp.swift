@@ -217,33 +217,33 @@ extension Operations {
         let name = record.key.name
         let timeline = try await timeline(of: record, job)
         let history = try await history(of: record, in: window)
-        let wishes = history.spans(owedBy: window).compactMap(timeline.backfill)
+        let options = history.spans(owedBy: window).compactMap(timeline.backfill)
         let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))
-        guard !job.isPing, !wishes.isEmpty || unexplained != nil else { return true }
+        guard !job.isPing, !options.isEmpty || unexplained != nil else { return true }
         try await demandUnpaused(record, job)
         guard try await isFree(record, job, ofJobsBehind: behind, in: window) else { return false }
         var question: Problem?
-        for wish in wishes + [unexplained].compactMap(\.self) {
-            let trial = try await backfill(name, wish, as: caller, .trial)
+        for options in options + [unexplained].compactMap(\.self) {
+            let trial = try await backfill(name, options, as: caller, .trial)
             let verdicts = trial.items.map(\.verdict)
             guard !verdicts.contains(.isToCome) else { return false }
             guard trial.next == nil else {
-                throw Refusals.windows.outgrown(name, wish.from, wish.to)
+                throw Refusals.windows.outgrown(name, options.from, options.to)
             }
             // The cluster of a backup may have caught up after it was made.
             let mayBeDone =
                 try await acceptedAt() >= window.plan.until && verdicts.contains(.starts)
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
-                throw Refusals.windows.inDoubt(name, wish.from, wish.to)
+                throw Refusals.windows.inDoubt(name, options.from, options.to)
             }
-            if wish == unexplained, verdicts.contains(.starts) {
-                question = Refusals.windows.skipsUnexplained(name, wish.from, wish.to)
+            if options == unexplained, verdicts.contains(.starts) {
+                question = Refusals.windows.skipsUnexplained(name, options.from, options.to)
             }
         }
-        for (number, wish) in wishes.enumerated() {
+        for (number, options) in options.enumerated() {
             let id = RequestID("window \(window.id) \(record.uid) \(number)")
             try await demandKept(window)
-            _ = try await backfill(name, wish, as: caller, .change(id))
+            _ = try await backfill(name, options, as: caller, .change(id))
         }
         if let question { throw question }
         return true

@@ -8,8 +8,8 @@ extension Operations {
     /// Refuses a catch-up of so many `starts` of `job` that would be refused when its time comes.
     func demandCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws(Problem)
     {
-        guard starts <= BackfillWish.unasked else {
-            throw Refusals.windows.tooManyStarts(job.key.name, starts, BackfillWish.unasked)
+        guard starts <= BackfillOptions.unasked else {
+            throw Refusals.windows.tooManyStarts(job.key.name, starts, BackfillOptions.unasked)
         }
         if starts > 0 { try await demandApprover(before: [job], caller) }
     }

@@ -69,17 +69,17 @@ struct PauseHistory {
 
 extension JobTimeline {
     /// What runs the instants that pauses have taken out of `span`; `nil` if there were none.
-    func backfill(ofPausedIn span: Range<Instant>) -> BackfillWish? {
+    func backfill(ofPausedIn span: Range<Instant>) -> BackfillOptions? {
         let due = instants(
             from: span.lowerBound,
             through: span.upperBound,
-            limit: BackfillWish.most + 1
+            limit: BackfillOptions.most + 1
         )
         let taken = due.filter { span.contains($0) && self.span(at: $0)?.stretch.isPaused == true }
         guard let first = taken.first, let last = taken.last else { return nil }
         // With all of it, so that the backfill says that it leaves some out.
-        let isCut = due.count > BackfillWish.most && due.last == last
+        let isCut = due.count > BackfillOptions.most && due.last == last
         let end = isCut ? span.upperBound.advanced(by: .milliseconds(-1)) : last
-        return BackfillWish(from: first, to: end, limit: BackfillWish.most)
+        return BackfillOptions(from: first, to: end, limit: BackfillOptions.most)
     }
 }

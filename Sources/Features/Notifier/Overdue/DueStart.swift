@@ -14,7 +14,7 @@ package struct DueStart {
     /// `nil` for a scheduled time that nobody has claimed.
     private let cause: Cause?
 
-    package var hindrance: Hindrance?
+    package var blocker: Blocker?
     /// Until when the rate of the job's pool explains a wait.
     package var pacedUntil = Instant.epoch
     package var isJobRunning = false
@@ -49,7 +49,7 @@ package struct DueStart {
     }
 
     private func isLimited(at cutoff: Instant) -> Bool {
-        switch hindrance {
+        switch blocker {
         case nil, .noNode, .noWorker: false
         case .fullPool, .usedUp, .cooldown: true
         case .busyChain(let other): other != key.instant

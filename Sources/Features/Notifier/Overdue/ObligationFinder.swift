@@ -9,7 +9,7 @@ internal import Operations
 internal import Verdicts
 internal import Vocabulary
 
-/// Finds the obligations of one patrol.
+/// Finds the obligations of one scan.
 struct ObligationFinder {
     /// So many of a tenant's obligations of one kind are followed at a time.
     private static let tenantShare = 100
@@ -23,9 +23,9 @@ struct ObligationFinder {
     private let listed: Set<ObjectKey>
     private let now: Instant
     private let cutoff: Instant
-    private var hindrances: HindranceSight
+    private var blockers: BlockerFinder
 
-    /// `former`: What the last patrol has found.
+    /// `former`: What the last scan has found.
     ///
     /// `listed`: The jobs that are listed as overdue.
     init(
@@ -42,7 +42,7 @@ struct ObligationFinder {
         self.listed = listed
         self.now = now
         cutoff = now.advanced(by: .zero - host.timings.obligationDelay)
-        hindrances = HindranceSight(
+        blockers = BlockerFinder(
             store: host.store,
             replica: host.replica,
             editor: host.operations.editor,
@@ -50,11 +50,11 @@ struct ObligationFinder {
         )
     }
 
-    /// Those of all waiting starts and windows, and of the jobs and runs in `sight`.
-    mutating func obligations(in sight: ScanSnapshot) async throws -> [Obligation] {
+    /// Those of all waiting starts and windows, and of the jobs and runs in `snapshot`.
+    mutating func obligations(in snapshot: ScanSnapshot) async throws -> [Obligation] {
         let all =
-            try await ofStarts() + ofSchedules(sight.jobs) + ofGiveBacks(sight.jobs)
-            + ofRuns(sight.runs.map(\.run)) + ofWindows() + ofPings(sight.jobs)
+            try await ofStarts() + ofSchedules(snapshot.jobs) + ofGiveBacks(snapshot.jobs)
+            + ofRuns(snapshot.runs.map(\.run)) + ofWindows() + ofPings(snapshot.jobs)
         return all.filter { !$0.isExcused || former.contains($0.work) && listed.contains($0.job) }
     }
 
@@ -63,13 +63,13 @@ struct ObligationFinder {
         let due = try await host.store.dueTriggers(perJob: 1).filter { $0.notBefore <= cutoff }
         var found: [Obligation] = []
         for start in share(of: due, by: { ($0.name, .start($0.key)) }) {
-            guard let job = try await hindrances.job(start.name)?.job,
+            guard let job = try await blockers.job(start.name)?.job,
                 !(job.isPaused(at: now) && start.cause.waitsInPause)
             else { continue }
             let uid = start.key.job
             var due = try await dueStart(start.key, start.cause, of: start.name, job.spec)
             if !due.obligation(among: members, by: cutoff).isExcused {
-                due.isJobRunning = try await !hindrances.isIdle(uid)
+                due.isJobRunning = try await !blockers.isIdle(uid)
                 if job.spec.flow.shards != nil {
                     due.hasWaitingShards = try await host.store.waitingTriggers(of: uid).contains(
                         where: \.cause.isPart
@@ -89,7 +89,7 @@ struct ObligationFinder {
         return found
     }
 
-    private mutating func ofSchedules(_ jobs: [JobSight]) async throws -> [Obligation] {
+    private mutating func ofSchedules(_ jobs: [JobSnapshot]) async throws -> [Obligation] {
         let due = jobs.compactMap { job in
             (stillUnclaimed(job) ?? job.unclaimed).flatMap {
                 $0 <= cutoff ? (job: job, key: RunKey(job: job.uid, instant: $0)) : nil
@@ -105,7 +105,7 @@ struct ObligationFinder {
     }
 
     /// The time that was found before, which an edit of the schedule does not undo.
-    private func stillUnclaimed(_ job: JobSight) -> Instant? {
+    private func stillUnclaimed(_ job: JobSnapshot) -> Instant? {
         guard !job.isPaused, let cursor = job.cursor else { return nil }
         for case .scheduledTime(let key) in formerByJob[job.uid, default: []].map(\.work)
         where cursor < key.instant {
@@ -115,7 +115,7 @@ struct ObligationFinder {
     }
 
     /// Each attempt of such a run is punctual, so that no single start is ever overdue.
-    private func ofGiveBacks(_ jobs: [JobSight]) async throws -> [Obligation] {
+    private func ofGiveBacks(_ jobs: [JobSnapshot]) async throws -> [Obligation] {
         let suspects = jobs.filter {
             !$0.isPaused && ($0.waitingAttempt > Self.giveBackLimit || formerByJob[$0.uid] != nil)
         }
@@ -177,7 +177,7 @@ struct ObligationFinder {
         return share(of: found) { ($0.job, $0.work) }
     }
 
-    private func ofPings(_ jobs: [JobSight]) -> [Obligation] {
+    private func ofPings(_ jobs: [JobSnapshot]) -> [Obligation] {
         let found = jobs.filter(\.isPingMissing).compactMap { job in
             job.spec.map { Obligation(.missingPing(job.uid), of: job.key, uid: job.uid, $0) }
         }
@@ -187,7 +187,7 @@ struct ObligationFinder {
     private mutating func ofWindows() async throws -> [Obligation] {
         var found: [Obligation] = []
         for (window, name, obstacle) in try await host.operations.stuckCatchUps() {
-            guard let (uid, job) = try await hindrances.job(name) else { continue }
+            guard let (uid, job) = try await blockers.job(name) else { continue }
             // Without an obstacle, it may be waiting for the jobs before it.
             guard obstacle != nil || job.spec.flow.after.isEmpty else { continue }
             found.append(
@@ -204,8 +204,8 @@ struct ObligationFinder {
         _ spec: JobSpec
     ) async throws -> DueStart {
         var start = DueStart(key, cause, of: job, spec)
-        start.hindrance = try await hindrances.hindrance(of: job)
-        if case .pacedPool(let name, _)? = start.hindrance {
+        start.blocker = try await blockers.blocker(of: job)
+        if case .pacedPool(let name, _)? = start.blocker {
             let pool = ObjectKey(tenant: job.tenant, kind: .pool, name: name)
             start.pacedUntil = try await host.store.pacedUntil(of: pool, at: now)
         }

@@ -3,7 +3,7 @@
 internal import Messages
 package import Vocabulary
 
-/// Lists a job once one of its obligations has been seen at every patrol for long enough; pure.
+/// Lists a job once one of its obligations has been seen at every scan for long enough; pure.
 ///
 /// A single look proves little: a pool may have a free place for a moment, and after an outage all
 /// work is behind.

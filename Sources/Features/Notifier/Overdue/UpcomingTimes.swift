@@ -1,8 +1,8 @@
-// The times that come due before the patrol reaches their jobs again.
+// The times that come due before the scan reaches their jobs again.
 
 internal import Vocabulary
 
-/// Remembers the next time of each job that a patrol has looked at; pure.
+/// Remembers the next time of each job that a scan has looked at; pure.
 ///
 /// A round through 100,000 jobs takes minutes. With these, a job is checked when it is due.
 struct UpcomingTimes: Sendable {

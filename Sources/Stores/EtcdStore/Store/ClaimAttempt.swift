@@ -23,7 +23,7 @@ struct ClaimParts {
         var runs = 0
         let total = Set(items.map(\.job)).count
         // Jobs with a flow need room for more conditions, and may share a pool.
-        let most = items.contains { $0.sight != nil } ? Self.jobs * 2 / 3 : Self.jobs
+        let most = items.contains { $0.snapshot != nil } ? Self.jobs * 2 / 3 : Self.jobs
         let parts = max(1, (total + most - 1) / most)
         let share = (total + parts - 1) / parts
         for (index, item) in items.enumerated() {

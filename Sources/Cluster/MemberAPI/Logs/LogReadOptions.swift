@@ -6,7 +6,7 @@ internal import HTTPService
 package import Vocabulary
 
 /// What `GET /v1/runs/{id}/log` was asked for.
-struct LogWish {
+struct LogReadOptions {
     let format: LogFormat
     let streams: LogStreams
     /// Negative: so many bytes before the end.

@@ -13,7 +13,7 @@ internal import Platform
 internal import Vocabulary
 
 /// The members as this master sees them at one moment.
-struct MemberSight: Sendable {
+struct MemberSnapshot: Sendable {
     /// A clock further off than this deserves a look.
     static let clockWarning = Duration.milliseconds(250)
     /// Further off, a node is out of the race for what is due to the second.
@@ -27,7 +27,7 @@ struct MemberSight: Sendable {
     private let keysSeen: [NodeName: KeyID]
     /// With their deadlines.
     private let draining: [NodeName: Instant?]
-    private let clocks: ClockSight
+    private let clocks: ClockSnapshot
     /// Whether the list has a secret, so that members before 0.3.0 cannot read it.
     private let hasSecrets: Bool
 
@@ -35,7 +35,7 @@ struct MemberSight: Sendable {
         ring = master.keys.keys.ring
         head = await master.replica.position()
         me = master.settings.name
-        clocks = ClockSight(master)
+        clocks = ClockSnapshot(master)
         keysSeen = master.gossip.keysSeen
         let secrets = await ifAvailable {
             try await master.replica.records(
@@ -177,7 +177,7 @@ struct MemberSight: Sendable {
 }
 
 /// How far members' clocks are off, as this master can tell.
-struct ClockSight: Sendable {
+struct ClockSnapshot: Sendable {
     private let me: NodeName
     /// How far this master's clock is ahead of most; nothing while it is about right.
     private let ahead: Duration
@@ -185,7 +185,7 @@ struct ClockSight: Sendable {
     init(_ master: MasterParts) {
         me = master.settings.name
         let correction = master.clock.correction
-        ahead = correction.magnitude > MemberSight.clockWarning ? .zero - correction : .zero
+        ahead = correction.magnitude > MemberSnapshot.clockWarning ? .zero - correction : .zero
     }
 
     /// How far a member's clock is ahead of this master's; of most others', if this one is wrong.

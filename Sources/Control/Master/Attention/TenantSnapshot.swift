@@ -14,7 +14,7 @@ internal import Platform
 internal import Vocabulary
 
 /// All of a tenant that a ``TroubleList`` does not leave to the notifier.
-struct TenantSight {
+struct TenantSnapshot {
     /// How long the index may take to find jobs that cannot be read; it goes on with the next ask.
     private static let patience = Duration.milliseconds(100)
 

@@ -4,7 +4,7 @@ package import Manifests
 package import Vocabulary
 
 /// Why no node can take a start of a job now, whichever start it is.
-package enum Hindrance: Equatable, Sendable {
+package enum Blocker: Equatable, Sendable {
     /// With what keeps each node out; `nil` if there is no node at all.
     case noNode(Reason?)
     case noWorker(app: String)

@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// How a step is to count, and what it hands on.
-package struct MarkWish: Equatable, Sendable {
+package struct MarkOptions: Equatable, Sendable {
     private static let reasonBytes = 1_000
 
     package let state: RunState

@@ -5,8 +5,8 @@ internal import Messages
 internal import Verdicts
 package import Vocabulary
 
-/// One job as a patrol sees it; pure.
-package struct JobSight: Sendable {
+/// One job as a scan sees it; pure.
+package struct JobSnapshot: Sendable {
     let key: ObjectKey
     let uid: UID
     /// `nil`: it cannot be read.

@@ -8,19 +8,19 @@ package import Vocabulary
 internal import API
 internal import Manifests
 
-/// Finds the hindrances of many jobs, and looks at each job, pool and tenant once.
-package struct HindranceSight {
+/// Finds the blockers of many jobs, and looks at each job, pool and tenant once.
+package struct BlockerFinder {
     private let store: any LeaseStore
     private let replica: Replica
     private let editor: Editor
     private let members: [Member]
     private var jobs: [ObjectKey: (uid: UID, job: Job)] = [:]
-    private var ofJobs: [ObjectKey: Hindrance?] = [:]
-    private var ofPools: [ObjectKey: Hindrance?] = [:]
+    private var ofJobs: [ObjectKey: Blocker?] = [:]
+    private var ofPools: [ObjectKey: Blocker?] = [:]
     /// By tenant, the job of each open run.
     private var openRuns: [String: [ObjectKey]] = [:]
     private var idle: [UID: Bool] = [:]
-    private var ofTenants: [String: Hindrance?] = [:]
+    private var ofTenants: [String: Blocker?] = [:]
 
     package init(store: any LeaseStore, replica: Replica, editor: Editor, members: [Member]) {
         self.store = store
@@ -30,7 +30,7 @@ package struct HindranceSight {
     }
 
     /// What keeps all nodes from the job; `nil` also for one that is gone or cannot be read.
-    package mutating func hindrance(of job: ObjectKey) async throws(Problem) -> Hindrance? {
+    package mutating func blocker(of job: ObjectKey) async throws(Problem) -> Blocker? {
         if let known = ofJobs[job] { return known }
         let found = try await find(job)
         ofJobs[job] = .some(found)
@@ -51,7 +51,7 @@ package struct HindranceSight {
         // Of a time to come only the pauses are known.
         guard later == nil else { return nil }
         if let full = try await timerShare(of: key.tenant) { return full }
-        if let hindrance = try await hindrance(of: key) { return hindrance.wait }
+        if let blocker = try await blocker(of: key) { return blocker.wait }
         return try await rate(of: job.spec, in: key.tenant)?.wait ?? Reasons.waits.awaitsNode()
     }
 
@@ -73,7 +73,7 @@ package struct HindranceSight {
         return found
     }
 
-    private func rate(of spec: JobSpec, in tenant: String) async throws(Problem) -> Hindrance? {
+    private func rate(of spec: JobSpec, in tenant: String) async throws(Problem) -> Blocker? {
         guard let name = spec.flow.pool,
             let pool = try await replica.object(
                 ObjectKey(tenant: tenant, kind: .pool, name: name)
@@ -93,7 +93,7 @@ package struct HindranceSight {
         return (record.uid, job)
     }
 
-    private mutating func find(_ key: ObjectKey) async throws(Problem) -> Hindrance? {
+    private mutating func find(_ key: ObjectKey) async throws(Problem) -> Blocker? {
         guard let (uid, job) = try await job(key) else { return nil }
         let spec = job.spec
         if let name = spec.flow.pool,
@@ -128,7 +128,7 @@ package struct HindranceSight {
         return TimerUse.count(use) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
     }
 
-    package func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {
+    package func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard let length = spec.flow.cooldown else { return nil }
         let entry = try await ask { store async throws(StoreError) in
             try await store.ledger(Cooldown.key(job))
@@ -137,7 +137,7 @@ package struct HindranceSight {
         return end > editor.clock.now ? .cooldown(until: end) : nil
     }
 
-    private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {
+    private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Blocker? {
         guard spec.flow.isSerial else { return nil }
         let outcome = try await ask { store async throws(StoreError) in
             try await store.steer(.askTurn(job), posting: [])
@@ -146,9 +146,9 @@ package struct HindranceSight {
         return .busyChain(instant)
     }
 
-    private mutating func pool(_ key: ObjectKey) async throws(Problem) -> Hindrance? {
+    private mutating func pool(_ key: ObjectKey) async throws(Problem) -> Blocker? {
         if let known = ofPools[key] { return known }
-        var found: Hindrance?
+        var found: Blocker?
         if let record = try await replica.object(key), !record.isDeleted,
             let limit = PoolSpec(body: record.body)?.limit, try await use(ofPool: key) >= limit
         {
@@ -184,11 +184,11 @@ package struct HindranceSight {
         do throws(StoreError) { return try await question(store) } catch { throw Problem(error) }
     }
 
-    private mutating func quota(of tenant: String) async throws(Problem) -> Hindrance? {
+    private mutating func quota(of tenant: String) async throws(Problem) -> Blocker? {
         if let known = ofTenants[tenant] { return known }
         let limits = try await editor.tenant(tenant).quotas
-        var found: Hindrance?
-        for quota in Hindrance.quotas where found == nil {
+        var found: Blocker?
+        for quota in Blocker.quotas where found == nil {
             guard let limit = limits[quota] else { continue }
             if try await editor.use(of: quota, in: tenant) >= limit {
                 found = .usedUp(quota, limit: limit)

@@ -6,31 +6,31 @@ import Testing
 
 @testable import MemberAPI
 
-@Suite struct LogWishTests {
-    private func wish(
+@Suite struct LogReadOptionTests {
+    private func options(
         offset: Int,
         _ headers: [(name: String, value: String)]
-    ) throws(Problem) -> LogWish {
+    ) throws(Problem) -> LogReadOptions {
         let request = HTTPRequest(
             method: "GET",
             path: "/v1/runs/R/log",
             query: [(name: "offset", value: "\(offset)")],
             headers: headers
         )
-        return LogWish(try LogQuery(query: request.query), of: request)
+        return LogReadOptions(try LogQuery(query: request.query), of: request)
     }
 
     @Test func `a stream of events goes on where its reader was cut off`() throws {
         let events = (name: "accept", value: "text/event-stream")
-        #expect(try wish(offset: 7, [events]).offset == 7)
+        #expect(try options(offset: 7, [events]).offset == 7)
         let seen = (name: "last-event-id", value: "4711")
-        #expect(try wish(offset: 7, [events, seen]).offset == 4_711)
-        #expect(try wish(offset: 7, [events, seen]).seen == 4_711)
-        #expect(try wish(offset: 7, [events]).seen == nil)
+        #expect(try options(offset: 7, [events, seen]).offset == 4_711)
+        #expect(try options(offset: 7, [events, seen]).seen == 4_711)
+        #expect(try options(offset: 7, [events]).seen == nil)
         // The id means nothing in another form, and an odd one nothing at all.
-        #expect(try wish(offset: 7, [seen]).offset == 7)
+        #expect(try options(offset: 7, [seen]).offset == 7)
         for odd in ["-1", "x", "", "99999999999999999999"] {
-            #expect(try wish(offset: 7, [events, (name: "last-event-id", value: odd)]).offset == 7)
+            #expect(try options(offset: 7, [events, (name: "last-event-id", value: odd)]).offset == 7)
         }
     }
 }

@@ -6,7 +6,7 @@ internal import Vocabulary
 
 extension RotaTable {
     /// By the words of a command or an option that does not exist.
-    static var wishes: [String: String] {
+    static var options: [String: String] {
         let calendar = "\(ScheduleRules.name(of: \.calendar)).\(CalendarUse.name(of: \.except))"
         let rows: KeyValuePairs<[String], String> = [
             ["copy", "clone", "cp"]: "rota job show JOB -o yaml | rota job add NEW -f -",
@@ -17,14 +17,14 @@ extension RotaTable {
             ["add --calendar"]: "rota job set JOB \(calendar)=NAME, once the job is added",
             ["set --calendar"]: "rota job set JOB \(calendar)=NAME",
         ]
-        var wishes = ["run list": "rota run list --job JOB"]
+        var options = ["run list": "rota run list --job JOB"]
         for (option, edit) in editsByOption {
-            wishes["job set --\(option)"] = "rota job set JOB \(edit)"
+            options["job set --\(option)"] = "rota job set JOB \(edit)"
         }
         for (words, line) in rows {
-            for word in words { wishes["job \(word)"] = line }
+            for word in words { options["job \(word)"] = line }
         }
-        return wishes
+        return options
     }
 
     private static var editsByOption: [String: String] {

@@ -5,7 +5,7 @@ internal import Fields
 package import Vocabulary
 
 /// A stretch of the past, and how much of it is wanted.
-package struct BackfillWish: Equatable, Sendable {
+package struct BackfillOptions: Equatable, Sendable {
     /// More than this have to be asked for by number.
     package static let unasked = 1_000
     /// At most so many at once.
