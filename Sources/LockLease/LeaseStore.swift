@@ -266,7 +266,7 @@ package protocol LeaseStore: Sendable {
     ) async throws(StoreError) -> TimerOutcome
     func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord]
     /// Its cost grows with the jobs that have timers; on etcd also with the timers.
-    func timerCensus() async throws(StoreError) -> TimerCensus
+    func timerSummary() async throws(StoreError) -> TimerSummary
     /// How many timers a tenant may keep unless its quota says otherwise; `nil`: any number.
     var timerLimit: Int? { get }
 

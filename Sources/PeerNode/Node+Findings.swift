@@ -33,7 +33,7 @@ extension NodeParts {
             )
         return [session, await runnerFinding(), cgroupFinding()] + ruleFindings() + traceFindings()
             + logFindings() + logStoreFindings() + keyFindings()
-            + (await PodWarden(self).findings())
+            + (await PodController(self).findings())
     }
 
     /// A node that is forgotten when it stops comes back with its key file and nothing else.

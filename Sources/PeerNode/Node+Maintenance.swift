@@ -112,7 +112,7 @@ extension NodeParts {
     }
 
     private func pruneTimers(in store: any LeaseStore) async throws {
-        let jobs = try await readableJobs(Array(store.timerCensus().jobs.keys))
+        let jobs = try await readableJobs(Array(store.timerSummary().jobs.keys))
         _ = try await store.pruneTimers { uid, state in
             jobs[uid]?.spec.retention(ofTimersIn: state)
         }

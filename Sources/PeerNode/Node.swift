@@ -107,7 +107,7 @@ package struct Node: Sendable {
             { await parts.compat.watchPings(under: parts.monitor) },
             { await parts.catchUpWindows() },
             { await parts.spans?.run(under: parts.monitor) },
-            { await PodWarden(parts).run() },
+            { await PodController(parts).run() },
         ]
     }
 }

@@ -7,11 +7,11 @@ internal import Vocabulary
 extension SimulatedNode {
     func perform(_ action: TimerAction) {
         switch action {
-        case .takeCensus:
+        case .readSummary:
             ask(isWriting: false) { [unowned world] in
-                world.store.model.timerCensus(at: world.storeClock)
-            } then: { [unowned self] census, _ in
-                handle(.timers(.census(census)))
+                world.store.model.timerSummary(at: world.storeClock)
+            } then: { [unowned self] summary, _ in
+                handle(.timers(.summary(summary)))
             }
         case .claim(let job, let claim): self.claim(claim, of: job)
         case .audit(let job, let through): audit(job, through: through)

@@ -34,7 +34,7 @@ extension World {
 
     /// The jobs that have timers, each with its trouble.
     var timerSnapshots: [JobSnapshot] {
-        store.model.timerCensus(at: storeClock).jobs.sorted { $0.key < $1.key }.compactMap {
+        store.model.timerSummary(at: storeClock).jobs.sorted { $0.key < $1.key }.compactMap {
             uid,
             timers in
             guard let key = timers.name, let job = job(key)?.job else { return nil }

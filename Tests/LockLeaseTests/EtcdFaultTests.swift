@@ -110,7 +110,7 @@ import Vocabulary
             _ = try await call.value
             Issue.record("no answer was lost")
         } catch StoreError.unknown {
-            #expect(try await direct.timerCensus().jobs[job.uid]?.total == 45)
+            #expect(try await direct.timerSummary().jobs[job.uid]?.total == 45)
         }
         let again = try await direct.timers(order, posting: [])
         #expect(again.answers.count { $0.result == .created } == 45)

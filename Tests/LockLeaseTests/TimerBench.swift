@@ -111,7 +111,7 @@ struct TimerBench {
     }
 
     func counts() async throws -> [TimerState: Int] {
-        try await bench.other.timerCensus().jobs[uid]?.counts ?? [:]
+        try await bench.other.timerSummary().jobs[uid]?.counts ?? [:]
     }
 }
 

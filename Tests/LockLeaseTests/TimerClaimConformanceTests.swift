@@ -252,9 +252,9 @@ import Vocabulary
             !page.isEmpty
         { all += page.map(\.id) }
         #expect(Set(all).count == 990 && all == all.sorted())
-        let census = try #require(try await timers.bench.store.timerCensus().jobs[timers.uid])
-        #expect(census.counts == [.waiting: 989, .cancelled: 1] && census.name == Bench.key("a"))
-        #expect(census.oldest == [.waiting: Bench.at(5), .cancelled: Bench.at(0)])
+        let summary = try #require(try await timers.bench.store.timerSummary().jobs[timers.uid])
+        #expect(summary.counts == [.waiting: 989, .cancelled: 1] && summary.name == Bench.key("a"))
+        #expect(summary.oldest == [.waiting: Bench.at(5), .cancelled: Bench.at(0)])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -301,7 +301,7 @@ import Vocabulary
         #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 3)
         try await timers.end(running, as: .returned)
         #expect(try await timers.bench.store.pruneTimers { _, _ in nil } == 1)
-        #expect(try await timers.bench.store.timerCensus().jobs.isEmpty)
+        #expect(try await timers.bench.store.timerSummary().jobs.isEmpty)
     }
 
     @Test(arguments: BackEnd.allCases)

@@ -18,7 +18,7 @@ import Vocabulary
     }
 
     @Test func `that has proved nothing has the store asked ten times a second at most`() throws {
-        let desk = try Workshop().operations.timerDesk
+        let desk = try Workshop().operations.timerBatcher
         let admitted = (0..<1_000).filter {
             desk.admitsLook(at: MonotonicInstant(sinceBoot: .milliseconds($0)))
         }

@@ -5,17 +5,17 @@ import Vocabulary
 
 /// What these are to catch: a Pod that wanders between nodes, and one that nobody takes.
 @Suite struct `The custody of Pods` {
-    private var custody = PodCustody()
-    private var pod = PodTie(site: PodTask(anyOf: "prod").site, name: "a-r1")
+    private var adoptionPolicy = PodAdoptionPolicy()
+    private var pod = PodReference(site: PodTask(anyOf: "prod").site, name: "a-r1")
     private let run = RunID("r2")
 
     /// Those of `seconds` in which the Pod is taken, if it is free in each.
     private mutating func takings(in seconds: Range<Int64>, isDraining: Bool = false) -> [Int64] {
         seconds.filter { second in
             let now = MonotonicInstant(sinceBoot: .seconds(second))
-            custody.beginRound(isDraining: isDraining, at: now)
-            guard custody.takes(pod, at: now, Instant(unixSeconds: second)) else { return false }
-            custody.took(pod, as: run, at: now)
+            adoptionPolicy.beginRound(isDraining: isDraining, at: now)
+            guard adoptionPolicy.takes(pod, at: now, Instant(unixSeconds: second)) else { return false }
+            adoptionPolicy.took(pod, as: run, at: now)
             return true
         }
     }
@@ -28,18 +28,18 @@ import Vocabulary
     @Test mutating func `keeps in a drain what nobody else has taken, until the next drain`() {
         pod.leftAt = Instant(unixSeconds: 100)
         #expect(takings(in: 100..<120, isDraining: true) == [115])
-        #expect(!custody.wantsRelief(of: run, in: "prod"))
-        #expect(custody.wantsRelief(of: RunID("r3"), in: "prod"))
+        #expect(!adoptionPolicy.wantsRelief(of: run, in: "prod"))
+        #expect(adoptionPolicy.wantsRelief(of: RunID("r3"), in: "prod"))
         for isDraining in [false, true] {
             #expect(takings(in: 120..<121, isDraining: isDraining) == [])
-            #expect(custody.wantsRelief(of: run, in: "prod") == isDraining)
+            #expect(adoptionPolicy.wantsRelief(of: run, in: "prod") == isDraining)
         }
     }
 
     @Test mutating func `hands Pods on after three silent probes in a row`() {
         let options = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
-            custody.probed(silent: [cluster])
-            return custody.wantsRelief(of: run, in: "prod")
+            adoptionPolicy.probed(silent: [cluster])
+            return adoptionPolicy.wantsRelief(of: run, in: "prod")
         }
         #expect(options == [false, false, false, false, false, true, false])
     }

@@ -32,7 +32,7 @@ import Vocabulary
     @Test(arguments: ["a", "shop/a._b", String(repeating: "a/", count: 60)])
     func `has a name that Kubernetes takes`(job: String) {
         let run = RunID("01MAZPP32J48MQDVRKTZRMGHWQ")
-        #expect(PodSite.isName(PodTie(site: task.site, job: job, run: run).name))
+        #expect(PodSite.isName(PodReference(site: task.site, job: job, run: run).name))
     }
 
     @Test(arguments: [

@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// How this node stands to the timers of one job.
-package struct TimerStanding: Equatable, Sendable {
+package struct TimerAssignment: Equatable, Sendable {
     package let revision: Revision
     /// Those in which it goes first.
     package let lanes: TimerLanes
@@ -19,7 +19,7 @@ extension SchedulerMachine {
     package var spareSlots: Int { max(0, pendingClaims.available) }
 
     /// `nil`: the job is unknown, paused or without timers, or this node may not run it.
-    package mutating func standing(toTimersOf job: UID, at now: Instant) -> TimerStanding? {
+    package mutating func standing(toTimersOf job: UID, at now: Instant) -> TimerAssignment? {
         guard let slot = jobs.slot(of: job), let index = jobs.plan(of: slot),
             plans[index].hasTimers,
             !plans.isPaused(index, at: now)
@@ -40,7 +40,7 @@ extension SchedulerMachine {
             else { return nil }
             if rank == 0 { lanes.insert(TimerLanes(lane: lane)) }
         }
-        return TimerStanding(
+        return TimerAssignment(
             revision: jobs.revision(of: slot),
             lanes: lanes,
             workerRoom: worker(of: slot).map {

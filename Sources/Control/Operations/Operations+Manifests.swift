@@ -117,7 +117,7 @@ extension Operations {
         }
         // What another master has just applied is pruned too.
         try await editor.catchUp()
-        let timers = kinds.contains(.job) ? try await editor.timerCensus().jobs : [:]
+        let timers = kinds.contains(.job) ? try await editor.timerSummary().jobs : [:]
         var steps: [ManifestStep] = []
         for kind in ManifestKind.allCases.reversed() where kinds.contains(kind) {
             try await editor.replica.forEach(kind.objectKind, in: tenant) { record in

@@ -20,7 +20,7 @@ package struct Operations: Sendable {
     package let calendars: CalendarCache
     let tailer: StoreTailer
     let fleet: any Fleet
-    let timerDesk: TimerDesk
+    let timerBatcher: TimerBatcher
     let refusals = RefusalTally()
 
     /// - Parameters:
@@ -47,7 +47,7 @@ package struct Operations: Sendable {
             fleet: fleet
         )
         calendars = CalendarCache(replica: replica)
-        timerDesk = TimerDesk(editor)
+        timerBatcher = TimerBatcher(editor)
         self.tailer = tailer
         self.fleet = fleet
     }

@@ -96,7 +96,7 @@ package struct WhyFacts: Sendable {
     /// What keeps all nodes from a start of it that is due.
     package var blocker: Blocker?
     /// Its timers, if it takes any and the question names no time.
-    package var timers: TimerCensus.Job?
+    package var timers: TimerSummary.Job?
     /// What those of them wait for that are due.
     package var timerWait: Reason?
     package var placement = Placement([])

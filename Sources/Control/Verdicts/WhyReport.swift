@@ -86,7 +86,7 @@ package struct WhyReport: Equatable, Sendable {
         return sentence(facts.at, schedule, clock.zone, jitter == .zero ? nil : jitter, clock.words)
     }
 
-    private mutating func tell(of timers: TimerCensus.Job, _ facts: WhyFacts) {
+    private mutating func tell(of timers: TimerSummary.Job, _ facts: WhyFacts) {
         let counts = TimerState.allCases.compactMap { state in
             timers.counts[state].map { Reasons.why.timersInState($0, state.rawValue) }
         }

@@ -67,16 +67,16 @@ struct ScanReader: Sendable {
         for incident in incidents { snapshot.subjects[incident.id] = try await subject(of: incident) }
         snapshot.refusals = try await refusals()
         snapshot.dropped = try await host.operations.droppedWork()
-        let census = try await host.store.timerCensus()
+        let summary = try await host.store.timerSummary()
         let timers = try await TimerTrouble.all(
-            in: census,
+            in: summary,
             on: host,
             editor: host.operations.editor,
             lateness: host.timings.overdueWork
         )
         let listed = incidents.filter { $0.topic.kind == .overdue }
         let runs =
-            try await longRunningTimers(in: census)
+            try await longRunningTimers(in: summary)
             + nextRuns(
                 with: obligations.compactMap(\.run)
                     + listed.compactMap { $0[.run].map { RunID($0) } }
@@ -177,10 +177,10 @@ struct ScanReader: Sendable {
     }
 
     /// The oldest open runs of some jobs' timers, the newest first; short ones cost no read.
-    private func longRunningTimers(in census: TimerCensus) async throws(StoreError) -> [RunRecord] {
-        let cutoff = census.clock.advanced(by: .zero - NotifierMachine.beat)
+    private func longRunningTimers(in summary: TimerSummary) async throws(StoreError) -> [RunRecord] {
+        let cutoff = summary.clock.advanced(by: .zero - NotifierMachine.beat)
         var runs: [RunRecord] = []
-        let busy = census.jobs.filter { $1.oldest[.running] ?? .endOfTime <= cutoff }.keys
+        let busy = summary.jobs.filter { $1.oldest[.running] ?? .endOfTime <= cutoff }.keys
         for uid in busy.shuffled().prefix(20) {
             let timers = try await host.store.timers(.page(uid, .running, after: nil, limit: 100))
             runs += timers.reversed().compactMap { timer in timer.run.map(timer.record) }

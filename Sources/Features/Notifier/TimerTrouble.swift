@@ -26,7 +26,7 @@ package struct TimerTrouble: Equatable, Sendable {
     /// `wait`: What those that are due wait for.
     /// `pacedUntil`: Until when the rate of the job's pool explains a wait.
     package init?(
-        _ timers: TimerCensus.Job,
+        _ timers: TimerSummary.Job,
         of job: Job,
         full: Int? = nil,
         retried: TimerRecord? = nil,
@@ -78,25 +78,25 @@ package struct TimerTrouble: Equatable, Sendable {
 
 extension TimerTrouble {
     /// The jobs for which the reason of a failure is looked up: twenty of each tenant.
-    private static func explainedJobs(among jobs: [UID: TimerCensus.Job]) -> Set<UID> {
+    private static func explainedJobs(among jobs: [UID: TimerSummary.Job]) -> Set<UID> {
         let failing = jobs.filter { $1.counts[.failed] != nil }.keys.sorted()
         let byTenant = Dictionary(grouping: failing) { jobs[$0]?.name?.tenant }
         return Set(byTenant.values.flatMap { $0.prefix(20) })
     }
 
-    /// Those of the jobs in `census`.
+    /// Those of the jobs in `summary`.
     package static func all(
-        in census: TimerCensus,
+        in summary: TimerSummary,
         of tenant: String? = nil,
         on host: some SendingHost,
         editor: Editor,
         lateness: Duration
     ) async throws -> [ObjectKey: Self] {
-        let jobs = census.jobs.filter { tenant == nil || $1.name?.tenant == tenant }
+        let jobs = summary.jobs.filter { tenant == nil || $1.name?.tenant == tenant }
         guard !jobs.isEmpty else { return [:] }
-        let full = try await host.store.fullTimerQuotas(in: census, of: tenant)
+        let full = try await host.store.fullTimerQuotas(in: summary, of: tenant)
         let retried = try await host.store.oldestRetriedTimers(of: Array(jobs.keys))
-        let cutoff = census.clock.advanced(by: .zero - lateness)
+        let cutoff = summary.clock.advanced(by: .zero - lateness)
         let explained = explainedJobs(among: jobs)
         var blockers = BlockerFinder(
             store: host.store,
@@ -120,7 +120,7 @@ extension TimerTrouble {
             {
                 paced = try await host.store.pacedUntil(
                     of: ObjectKey(tenant: key.tenant, kind: .pool, name: name),
-                    at: census.clock
+                    at: summary.clock
                 )
             }
             troubles[key] = Self(
@@ -129,11 +129,11 @@ extension TimerTrouble {
                 full: full[uid],
                 retried: retried[uid],
                 failure: explained.contains(uid)
-                    ? try await host.store.timerFailure(of: uid, at: census.clock) : nil,
+                    ? try await host.store.timerFailure(of: uid, at: summary.clock) : nil,
                 wait: isBehind ? await blockers.wait(ofTimersOf: key, at: nil) : nil,
                 pacedUntil: paced,
                 lateness: lateness,
-                at: census.clock
+                at: summary.clock
             )
         }
         return troubles

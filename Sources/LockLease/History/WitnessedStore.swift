@@ -397,8 +397,8 @@ extension WitnessedStore {
         try await readingNamed { store async throws(StoreError) in try await store.timers(query) }
     }
 
-    package func timerCensus() async throws(StoreError) -> TimerCensus {
-        try await reading { store async throws(StoreError) in try await store.timerCensus() }
+    package func timerSummary() async throws(StoreError) -> TimerSummary {
+        try await reading { store async throws(StoreError) in try await store.timerSummary() }
     }
 
     package func steer(

@@ -200,7 +200,7 @@ package actor InMemoryLeaseStore: LeaseStore {
     }
 
     package func timers(_ query: TimerQuery) -> [TimerRecord] { model.timers(query) }
-    package func timerCensus() -> TimerCensus { model.timerCensus(at: clock()) }
+    package func timerSummary() -> TimerSummary { model.timerSummary(at: clock()) }
 
     package func steer(
         _ order: FlowOrder,

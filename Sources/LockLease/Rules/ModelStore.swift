@@ -181,7 +181,7 @@ package struct ModelStore: Sendable {
     }
 
     package func timers(_ query: TimerQuery) -> [TimerRecord] { model.timers(query) }
-    package func timerCensus(at now: Instant) -> TimerCensus { model.timerCensus(at: now) }
+    package func timerSummary(at now: Instant) -> TimerSummary { model.timerSummary(at: now) }
 
     package mutating func kill(_ order: KillOrder) -> RunRecord? { model.kill(order) }
 

@@ -193,7 +193,7 @@ extension StoreModel {
         if let step { record.values = step.values(for: key) }
         record.values.outageGrace = job.gate.flow?.outageGrace ?? .zero
         record.values.pod = job.gate.flow?.site.map {
-            PodTie(site: $0, job: job.name.name, run: id)
+            PodReference(site: $0, job: job.name.name, run: id)
         }
         runs[id] = StoredRun(record: record, lineage: lineage)
         openRuns.insert(id)

@@ -13,7 +13,7 @@ package enum TimerQuery: Equatable, Sendable {
 }
 
 /// How many timers each job has, in one question.
-package struct TimerCensus: Equatable, Sendable {
+package struct TimerSummary: Equatable, Sendable {
     package struct Job: Equatable, Sendable {
         /// `nil`: it is deleted.
         package var name: ObjectKey?
@@ -118,10 +118,10 @@ extension LeaseStore {
 
     /// The open runs of timers, also those of deleted jobs; `nil`: of all tenants.
     ///
-    /// - Complexity: A census, and a read for each job that has some; the nodes' slots bound them.
+    /// - Complexity: A summary, and a read for each job that has some; the nodes' slots bound them.
     package func openTimerRuns(in tenant: String?) async throws(StoreError) -> [RunRecord] {
         var runs: [RunRecord] = []
-        for (uid, job) in try await timerCensus().jobs where job.counts[.running] != nil {
+        for (uid, job) in try await timerSummary().jobs where job.counts[.running] != nil {
             if let tenant, let name = job.name, name.tenant != tenant { continue }
             var after: TimerPlace?
             repeat {
@@ -151,9 +151,9 @@ extension LeaseStore {
     package func pruneTimers(
         keep: (UID, TimerState) -> Duration?
     ) async throws(StoreError) -> Int {
-        let census = try await timerCensus()
+        let summary = try await timerSummary()
         var count = 0
-        for (uid, job) in census.jobs {
+        for (uid, job) in summary.jobs {
             // No node looks after the runs of a job that it does not have.
             if job.name == nil, job.counts[.running] != nil {
                 let lost = try await runningTimers(of: uid, through: .endOfTime).lost
@@ -165,7 +165,7 @@ extension LeaseStore {
                 var through = Instant.endOfTime
                 if job.name != nil {
                     guard state.isSettled, let keep = keep(uid, state) else { continue }
-                    through = census.clock.advanced(by: .zero - keep)
+                    through = summary.clock.advanced(by: .zero - keep)
                 }
                 guard oldest <= through else { continue }
                 // In small commits, between which others get on.
@@ -202,8 +202,8 @@ extension StoreModel {
         }
     }
 
-    func timerCensus(at now: Instant) -> TimerCensus {
-        var census = TimerCensus(at: now)
+    func timerSummary(at now: Instant) -> TimerSummary {
+        var summary = TimerSummary(at: now)
         // Without hashing: a simulated node asks every two seconds.
         var sums: [(job: UID, state: TimerState, count: Int, oldest: Instant)] = []
         for timer in timers.values {
@@ -218,8 +218,8 @@ extension StoreModel {
         for sum in sums {
             let job = jobs[sum.job]?.cursor
             let name = job?.isDeleted == false ? job?.name : nil
-            census.add(sum.count, sum.state, since: sum.oldest, of: sum.job, named: name)
+            summary.add(sum.count, sum.state, since: sum.oldest, of: sum.job, named: name)
         }
-        return census
+        return summary
     }
 }

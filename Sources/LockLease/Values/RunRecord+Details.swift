@@ -48,7 +48,7 @@ extension RunRecord {
             if !reader.isAtEnd { values.origin = try reader.chainOrigin() }
             if values.origin == Self.noOrigin { values.origin = nil }
             if !reader.isAtEnd, let site = PodSite(try reader.text()) {
-                values.pod = PodTie(site: site, name: try reader.text())
+                values.pod = PodReference(site: site, name: try reader.text())
                 values.pod?.successor = try reader.flag() ? RunID(reader.text()) : nil
                 values.pod?.leftAt = try reader.flag() ? reader.instant() : nil
             }

@@ -59,7 +59,7 @@ package struct RunValues: Equatable, Sendable {
     /// Whether nothing ran, and a person or a lost run's late report has said how it ended.
     package var isMark = false
     package var origin: ChainOrigin?
-    package var pod: PodTie?
+    package var pod: PodReference?
     /// The job's `outage_grace` when the run was claimed.
     package var outageGrace = Duration.zero
 

@@ -9,7 +9,7 @@ package import Vocabulary
 /// What the shell tells of timers.
 package enum TimerEvent: Sendable {
     /// `nil`: the store did not answer.
-    case census(TimerCensus?)
+    case summary(TimerSummary?)
     case hint(TimerHint)
     /// The store has ends of the job's timers from this node.
     case recorded(UID)
@@ -20,9 +20,9 @@ package enum TimerEvent: Sendable {
     case deadlineReached
 }
 
-/// What the shell is to do for timers; it answers a census and a claim in any case.
+/// What the shell is to do for timers; it answers a summary and a claim in any case.
 package enum TimerAction: Sendable {
-    case takeCensus
+    case readSummary
     /// Read the job, give the claim its deadline, and send it.
     case claim(UID, TimerClaim)
     /// Read the runs that have been open since this time or longer.
@@ -37,10 +37,10 @@ package enum TimerAction: Sendable {
 struct TimerDispatch: Sendable {
     var queues = TimerQueues()
     var random: SeededGenerator
-    /// When the census under way was asked for.
+    /// When the summary under way was asked for.
     var asked: MonotonicInstant?
-    var nextCensus: MonotonicInstant?
-    var censusCount = 0
+    var nextSummary: MonotonicInstant?
+    var summaryCount = 0
     var alarm: MonotonicInstant?
     /// The job of each open run.
     var runs: [RunID: UID] = [:]
@@ -52,18 +52,18 @@ struct TimerDispatch: Sendable {
 }
 
 extension DispatchMachine {
-    /// Every node looks at all runs with every so-manieth census, whoever else does.
+    /// Every node looks at all runs with every so-manieth summary, whoever else does.
     private static let auditTurns = 15
     /// So long a claim without an answer may yet be committed, for all that this node assumes.
     private static let doubtTime = Duration.seconds(30)
 
     mutating func handle(_ event: TimerEvent, at now: Moment) -> [Action] {
         switch event {
-        case .census(let census):
+        case .summary(let summary):
             defer { timers.asked = nil }
-            guard let census, let asked = timers.asked else { return [] }
-            timers.queues.read(census.clock, askedAt: asked)
-            return take(census, at: now)
+            guard let summary, let asked = timers.asked else { return [] }
+            timers.queues.read(summary.clock, askedAt: asked)
+            return take(summary, at: now)
         case .hint(let hint):
             if let standing = scheduler.standing(toTimersOf: hint.job, at: now.wall) {
                 timers.queues.hear(hint, standing)
@@ -100,15 +100,15 @@ extension DispatchMachine {
             isTrusted(at: now.monotonic)
         else { return [] }
         var actions: [Action] = []
-        if timers.asked == nil, timers.nextCensus.map({ $0 <= now.monotonic }) ?? true {
+        if timers.asked == nil, timers.nextSummary.map({ $0 <= now.monotonic }) ?? true {
             timers.asked = now.monotonic
-            timers.nextCensus = now.monotonic.advanced(by: TimerQueues.censusInterval)
-            actions.append(.timers(.takeCensus))
+            timers.nextSummary = now.monotonic.advanced(by: TimerQueues.summaryInterval)
+            actions.append(.timers(.readSummary))
         }
         let clock = timers.queues.clock(at: now)
         actions += claimTimers(timers.queues.due(at: clock), by: session, at: now)
         let times = [
-            timers.asked == nil ? timers.nextCensus : nil,
+            timers.asked == nil ? timers.nextSummary : nil,
             timers.queues.wake(after: clock).map {
                 now.monotonic.advanced(by: clock.duration(to: $0))
             },
@@ -158,22 +158,22 @@ extension DispatchMachine {
         timers.doubts.last.map { $0.at.duration(to: now.monotonic) < Self.doubtTime } == true
     }
 
-    private mutating func take(_ census: TimerCensus, at now: Moment) -> [Action] {
-        timers.censusCount += 1
+    private mutating func take(_ summary: TimerSummary, at now: Moment) -> [Action] {
+        timers.summaryCount += 1
         let hasDoubts = hasDoubts(at: now)
         let through =
-            hasDoubts ? census.clock : census.clock.advanced(by: .zero - TimerQueues.censusInterval)
+            hasDoubts ? summary.clock : summary.clock.advanced(by: .zero - TimerQueues.summaryInterval)
         let own = Set(timers.runs.values)
         var actions: [Action] = []
-        for (job, found) in census.jobs.sorted(by: { $0.key < $1.key }) {
+        for (job, found) in summary.jobs.sorted(by: { $0.key < $1.key }) {
             let standing = scheduler.standing(toTimersOf: job, at: now.wall)
             if let standing, let oldest = found.oldest[.waiting] {
-                timers.queues.count(job, oldest: oldest, at: census.clock, standing)
+                timers.queues.count(job, oldest: oldest, at: summary.clock, standing)
             }
             guard let oldest = found.oldest[.running], oldest <= through,
                 hasDoubts || own.contains(job)
                     || standing?.lanes.contains(TimerLanes(lane: 0)) == true
-                    || timers.censusCount.isMultiple(of: Self.auditTurns)
+                    || timers.summaryCount.isMultiple(of: Self.auditTurns)
             else { continue }
             actions.append(.timers(.audit(job, through: through)))
         }

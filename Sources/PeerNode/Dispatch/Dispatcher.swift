@@ -34,7 +34,7 @@ package actor Dispatcher: ListHolder {
         case readCursors([UID])
         case readLastNodes([UID])
         case survey(JobSurvey)
-        case takeCensus
+        case readSummary
         case claimTimers(UID, TimerClaim)
         case audit(UID, through: Instant)
     }
@@ -281,7 +281,7 @@ package actor Dispatcher: ListHolder {
 
     private func perform(_ action: TimerAction) {
         switch action {
-        case .takeCensus: work.post(.takeCensus)
+        case .readSummary: work.post(.readSummary)
         case .claim(let job, let claim): work.post(.claimTimers(job, claim))
         case .audit(let job, let through): work.post(.audit(job, through: through))
         case .kill(let order): tell(.kill(order))
@@ -348,7 +348,7 @@ package actor Dispatcher: ListHolder {
             }
         case .readLastNodes(let uids): for uid in uids { await readLastNode(uid) }
         case .survey(let survey): await fill(in: survey)
-        case .takeCensus: timers(.census(await ifSuccessful { try await store.timerCensus() }))
+        case .readSummary: timers(.summary(await ifSuccessful { try await store.timerSummary() }))
         case .claimTimers(let job, let claim): timers(await send(claim, of: job))
         case .audit(let job, let through):
             guard

@@ -33,7 +33,7 @@ struct TimerQueues: Sendable {
         }
     }
 
-    static let censusInterval = Duration.seconds(2)
+    static let summaryInterval = Duration.seconds(2)
     private static let batchLimit = 250
     /// How late a timer is when a node takes it that is not its first; and one without any lane.
     private static let patience = Duration.milliseconds(250)
@@ -60,16 +60,16 @@ struct TimerQueues: Sendable {
     mutating func read(_ clock: Instant, askedAt time: MonotonicInstant) { reading = (clock, time) }
 
     /// Takes in when the oldest timer of `job` may start, as of `clock`.
-    mutating func count(_ job: UID, oldest: Instant, at clock: Instant, _ standing: TimerStanding) {
+    mutating func count(_ job: UID, oldest: Instant, at clock: Instant, _ standing: TimerAssignment) {
         let isFirst = !standing.lanes.isEmpty
         let limit = clock.advanced(by: isFirst ? TimerClaim.horizon : .zero - Self.longPatience)
         guard oldest <= limit else { return }
         expect(job, at: oldest)
         // A timer is never due before it is set, but its commit may come a little later.
-        queues[job]?.floor = min(oldest, clock.advanced(by: .zero - Self.censusInterval))
+        queues[job]?.floor = min(oldest, clock.advanced(by: .zero - Self.summaryInterval))
     }
 
-    mutating func hear(_ hint: TimerHint, _ standing: TimerStanding) {
+    mutating func hear(_ hint: TimerHint, _ standing: TimerAssignment) {
         guard !standing.lanes.isEmpty else { return }
         let isOthers = standing.lanes.isDisjoint(with: hint.lanes)
         expect(hint.job, at: isOthers ? hint.at.advanced(by: Self.patience) : hint.at)
@@ -103,7 +103,7 @@ struct TimerQueues: Sendable {
         var claim = draft
         claim.limit = min(claim.limit, queue.limit)
         claim.patience = claim.lanes.isEmpty ? Self.longPatience : Self.patience
-        claim.floor = queue.floor ?? clock(at: now).advanced(by: .zero - Self.censusInterval * 2)
+        claim.floor = queue.floor ?? clock(at: now).advanced(by: .zero - Self.summaryInterval * 2)
         queue.next = nil
         queue.sent = (claim, now.monotonic)
         queues[job] = queue
@@ -136,7 +136,7 @@ struct TimerQueues: Sendable {
         queues[job]?.next = again
     }
 
-    /// The next census brings it back, if there is reason to.
+    /// The next summary brings it back, if there is reason to.
     mutating func forget(_ job: UID) { queues[job] = nil }
 
     private mutating func expect(_ job: UID, at time: Instant) {

@@ -24,14 +24,14 @@ extension PostgresLeaseStore {
         try link.read([TimerStatements.step(for: query)])[0].timers()
     }
 
-    package func timerCensus() throws(StoreError) -> TimerCensus {
-        let rows = try link.read(TimerStatements.census, [clock])
-        var census = TimerCensus(at: Instant(unixMilliseconds: rows.first?.integer(0) ?? 0))
+    package func timerSummary() throws(StoreError) -> TimerSummary {
+        let rows = try link.read(TimerStatements.summary, [clock])
+        var summary = TimerSummary(at: Instant(unixMilliseconds: rows.first?.integer(0) ?? 0))
         _ = rows.map { row in
             guard let job = row.text(1), let state = row.integer(2).flatMap(TimerState.init) else {
                 return
             }
-            census.add(
+            summary.add(
                 Int(row.integer(3) ?? 0),
                 state,
                 since: row.integer(4).map(Instant.init(unixMilliseconds:)),
@@ -41,7 +41,7 @@ extension PostgresLeaseStore {
                 }
             )
         }
-        return census
+        return summary
     }
 
     private func carryOut(

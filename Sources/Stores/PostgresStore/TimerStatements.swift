@@ -16,7 +16,7 @@ enum TimerStatements {
         """
 
     /// Has one row at least, for the clock.
-    static let census = """
+    static let summary = """
         SELECT now, job, state, count, (SELECT min(at) FROM timer
             WHERE timer.job=counts.job AND timer.state=counts.state), tenant, name
         FROM (SELECT \(SliceQuery.clock(1)) AS now) AS clock LEFT JOIN (

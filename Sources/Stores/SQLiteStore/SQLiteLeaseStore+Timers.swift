@@ -24,8 +24,8 @@ extension SQLiteLeaseStore {
         try file().timers(query)
     }
 
-    package func timerCensus() throws(StoreError) -> TimerCensus {
-        var census = TimerCensus(at: settings.clock())
+    package func timerSummary() throws(StoreError) -> TimerSummary {
+        var summary = TimerSummary(at: settings.clock())
         let sql = """
             SELECT job, state, count, tenant, name, (SELECT min(at) FROM timer
                 WHERE timer.job=timer_count.job AND timer.state=timer_count.state)
@@ -34,7 +34,7 @@ extension SQLiteLeaseStore {
         _ = try file().rows(sql, []) { row in
             guard let state = TimerState(code: row.integer(1)) else { return }
             let name = ObjectKey(tenant: row.text(3), kind: .job, name: row.text(4))
-            census.add(
+            summary.add(
                 Int(row.integer(2)),
                 state,
                 since: Instant(unixMilliseconds: row.integer(5)),
@@ -42,7 +42,7 @@ extension SQLiteLeaseStore {
                 named: name.name.isEmpty ? nil : name
             )
         }
-        return census
+        return summary
     }
 }
 

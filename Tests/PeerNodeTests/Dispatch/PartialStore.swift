@@ -76,7 +76,7 @@ extension PartialStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome { throw .unavailable("no timers here") }
     func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] { [] }
-    func timerCensus() async throws(StoreError) -> TimerCensus { TimerCensus(at: .epoch) }
+    func timerSummary() async throws(StoreError) -> TimerSummary { TimerSummary(at: .epoch) }
     func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]

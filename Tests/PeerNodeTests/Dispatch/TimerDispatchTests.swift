@@ -28,10 +28,10 @@ import Vocabulary
         var node = try TimerNode()
         try node.set(100, in: .seconds(600))
         try node.wait(.seconds(60))
-        #expect(node.claims == 0 && node.censuses == 31)
+        #expect(node.claims == 0 && node.summaries == 31)
         var plain = try TimerNode { $0.spec.timers = nil }
         try plain.wait(.seconds(60))
-        #expect(plain.censuses == 0)
+        #expect(plain.summaries == 0)
     }
 
     @Test func `leaves a quarter of its slots to other runs, and goes on as runs end`() throws {
@@ -93,9 +93,9 @@ import Vocabulary
         try node.wait(.seconds(10))
         #expect(node.started.isEmpty && node.timers(.running).isEmpty)
         try node.wait(.seconds(30))
-        let censuses = node.censuses
+        let summaries = node.summaries
         try node.wait(.seconds(60))
-        #expect(node.censuses == censuses)
+        #expect(node.summaries == summaries)
     }
 
     @Test func `gives that back while it stops, and is undrained by nobody`() throws {

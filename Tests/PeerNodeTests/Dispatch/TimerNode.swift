@@ -21,7 +21,7 @@ struct TimerNode {
     private(set) var killed: [RunID] = []
     /// How often it has asked the store.
     private(set) var successors: [Instant] = []
-    private(set) var censuses = 0
+    private(set) var summaries = 0
     private(set) var claims = 0
     /// Whether the answer to the next claim is lost.
     var losesAnswer = false
@@ -162,9 +162,9 @@ struct TimerNode {
         case .wake(let time): alarm = time
         case .kill(let order): killed.append(order.run)
         case .close(_, let end): return try finish(end)
-        case .takeCensus:
-            censuses += 1
-            return [.census(store.timerCensus(at: clock))]
+        case .readSummary:
+            summaries += 1
+            return [.summary(store.timerSummary(at: clock))]
         case .claim(let job, let claim):
             claims += 1
             let outcome = try order(.claim(claim))

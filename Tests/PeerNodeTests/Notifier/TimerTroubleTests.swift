@@ -18,7 +18,7 @@ import Vocabulary
 
     /// `ages`: For how many seconds the oldest in each state has been in it.
     private func code(_ ages: [TimerState: Int], of job: Job) -> String? {
-        var timers = TimerCensus.Job()
+        var timers = TimerSummary.Job()
         timers.counts = ages.mapValues { _ in 2 }
         timers.oldest = ages.mapValues(ago)
         return TimerTrouble(timers, of: job, full: nil, at: Self.now)?.reason.code
@@ -42,7 +42,7 @@ import Vocabulary
     }
 
     @Test func `is no wait for a rate, until the rate would allow a start`() {
-        var timers = TimerCensus.Job()
+        var timers = TimerSummary.Job()
         timers.oldest = [.waiting: ago(600)]
         let found = [-5, 59, 60].map {
             TimerTrouble(timers, of: job, pacedUntil: ago($0), at: Self.now)?.since
@@ -62,7 +62,7 @@ import Vocabulary
     }
 
     @Test func `has a new cause when timers fail in a new way`() {
-        var timers = TimerCensus.Job()
+        var timers = TimerSummary.Job()
         timers.counts = [.failed: 3]
         let failures = [ExitStatus.code(1), .code(1), .code(2)].map { status in
             var attempt = TimerAttempt(

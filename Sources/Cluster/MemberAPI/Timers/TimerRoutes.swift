@@ -159,7 +159,7 @@ package struct TimerRoutes: Sendable {
     ) async throws(Problem) -> TimerListing {
         let key = ObjectKey(tenant: request.call.tenant, kind: .job, name: request.path)
         let job = try await operations.jobOfTimers(key.name, as: caller(request.call))
-        let counts = try await operations.editor.timerCensus().jobs[job]?.counts ?? [:]
+        let counts = try await operations.editor.timerSummary().jobs[job]?.counts ?? [:]
         let start = try request.query.page.cursor.map(TimerCursor.init)
         let wanted = request.query.state?.known
         let now = SystemClock.wall

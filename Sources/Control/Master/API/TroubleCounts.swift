@@ -9,13 +9,13 @@ internal import Vocabulary
 /// How many entries a ``TroubleList`` has, by tenant and kind, and how timers stand.
 struct TroubleCounts: Sendable {
     private var byTenant: [String: [Incident.Kind: Int]] = [:]
-    private var timers: TimerCensus
+    private var timers: TimerSummary
 
     /// `tenant`: `nil` for all of them.
     ///
     /// - Throws: That the store does not answer.
     init(_ master: MasterParts, of tenant: String?) async throws(Problem) {
-        timers = try await master.editor.timerCensus()
+        timers = try await master.editor.timerSummary()
         timers.jobs = timers.jobs.filter {
             $1.name != nil && $1.name?.tenant == tenant ?? $1.name?.tenant
         }

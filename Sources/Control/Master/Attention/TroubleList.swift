@@ -82,11 +82,11 @@ struct TroubleList {
         _ master: MasterParts,
         of tenant: String?
     ) async throws(Problem) -> [Entry] {
-        let census = try await master.editor.timerCensus()
+        let summary = try await master.editor.timerSummary()
         let troubles: [ObjectKey: TimerTrouble]
         do {
             troubles = try await TimerTrouble.all(
-                in: census,
+                in: summary,
                 of: tenant,
                 on: master,
                 editor: master.editor,

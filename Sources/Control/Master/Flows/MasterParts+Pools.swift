@@ -21,7 +21,7 @@ extension MasterParts {
         var open = RunFilter()
         open.tenant = tenant
         var runs = try await openRuns(open).filter { priorities[$0.key.job] != nil }
-        for (job, timers) in try await editor.timerCensus().jobs
+        for (job, timers) in try await editor.timerSummary().jobs
         where priorities[job] != nil && timers.counts[.running] != nil
             && runs.count < Self.poolUseLimit
         {
@@ -74,10 +74,10 @@ extension MasterParts {
         let timers = try await ask { store async throws(StoreError) in
             try await store.ledger(keys: keys)
         }
-        let census = try await editor.timerCensus()
+        let summary = try await editor.timerSummary()
         var due: [String: Instant] = [:]
-        for found in census.jobs.values where found.name?.tenant == tenant {
-            guard let since = found.oldest[.waiting], since <= census.clock,
+        for found in summary.jobs.values where found.name?.tenant == tenant {
+            guard let since = found.oldest[.waiting], since <= summary.clock,
                 let pool = found.name.flatMap({ jobs?[$0.name]?.pool })
             else { continue }
             due[pool] = min(since, due[pool] ?? since)

@@ -177,7 +177,7 @@ struct WhyRoutes: Sendable {
 
     private func addTimers(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem)
     {
-        let timers = try await master.editor.timerCensus().jobs[record.uid] ?? TimerCensus.Job()
+        let timers = try await master.editor.timerSummary().jobs[record.uid] ?? TimerSummary.Job()
         var snapshot = BlockerFinder(master)
         let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers

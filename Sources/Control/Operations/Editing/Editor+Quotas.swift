@@ -86,7 +86,7 @@ extension Editor {
             sum = try await accounts.users().count { $0.roles[tenant] != nil }
         case .messages: sum = try await MessageLog(store).posted(by: tenant, at: clock.now)
         case .timers:
-            sum = try await timerCensus().jobs.values.filter { $0.name?.tenant == tenant }.map(
+            sum = try await timerSummary().jobs.values.filter { $0.name?.tenant == tenant }.map(
                 \.total
             ).reduce(0, +)
         case .logBytes:

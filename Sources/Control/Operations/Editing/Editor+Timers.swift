@@ -36,9 +36,9 @@ extension Editor {
                 ? former : nil
         }
         guard !losing.isEmpty else { return }
-        let census = try await timerCensus()
+        let summary = try await timerSummary()
         for record in losing {
-            let open = census.jobs[record.uid]?.unsettled ?? 0
+            let open = summary.jobs[record.uid]?.unsettled ?? 0
             guard open == 0 else { throw Refusals.timers.timersLeft(record.key.name, open) }
         }
     }
@@ -67,8 +67,8 @@ extension Editor {
     }
 
     /// How many timers each job of the cluster has.
-    package func timerCensus() async throws(Problem) -> TimerCensus {
-        do throws(StoreError) { return try await store.timerCensus() } catch {
+    package func timerSummary() async throws(Problem) -> TimerSummary {
+        do throws(StoreError) { return try await store.timerSummary() } catch {
             throw Problem(error)
         }
     }

@@ -138,18 +138,18 @@ extension Operations {
                 record = try await reach(key, as: caller) { key async throws(Problem) in
                     try await attempt == 0 ? knownRecord(key) : editor.record(key)
                 }
-                let spec = try timerDesk.job(of: record).spec
+                let spec = try timerBatcher.job(of: record).spec
                 guard spec.timers != nil else { throw Refusals.timers.jobWithoutTimers(key.name) }
                 wanted = Array(try await changes(spec).dropFirst(answers.count))
                 guard try await restoreTrouble() == nil else {
                     throw Refusals.timers.timersBeingRestored()
                 }
             } catch {
-                guard attempt == 0, caller != nil || timerDesk.admitsLook() else { throw error }
+                guard attempt == 0, caller != nil || timerBatcher.admitsLook() else { throw error }
                 continue
             }
             guard !wanted.isEmpty else { return answers }
-            let made = try await timerDesk.send(
+            let made = try await timerBatcher.send(
                 wanted,
                 of: record,
                 posting: answers.isEmpty ? writes : []
@@ -174,7 +174,7 @@ extension Operations {
         }
         do throws(Problem) {
             let record = try await read(key)
-            if try timerDesk.job(of: record).spec.task.app == app { return record }
+            if try timerBatcher.job(of: record).spec.task.app == app { return record }
         } catch  where error.kind == .notFound {}
         throw Refusals.timers.timersNotOfApp(app, key.name.plain)
     }

@@ -15,12 +15,12 @@ extension LeaseStore {
     /// - Complexity: One read of the store for each tenant that has timers; `tenant` names the only
     ///   one to look at.
     package func fullTimerQuotas(
-        in census: TimerCensus,
+        in summary: TimerSummary,
         of tenant: String? = nil
     ) async throws(Problem) -> [UID: Int] {
         var full: [UID: Int] = [:]
         for case (let name?, let jobs) in Dictionary(
-            grouping: census.jobs,
+            grouping: summary.jobs,
             by: \.value.name?.tenant
         )
         where name == tenant ?? name {

@@ -30,7 +30,7 @@ extension EtcdLeaseStore {
         return try entries.map(timer)
     }
 
-    package func timerCensus() async throws(StoreError) -> TimerCensus {
+    package func timerSummary() async throws(StoreError) -> TimerSummary {
         try await ready()
         let listing = try await read([.all(under: keys.timerJobs, .keysOnly)])
         let jobs = listing.answers[0].entries.map { UID(keys.lastPart($0.key)) }
@@ -41,14 +41,14 @@ extension EtcdLeaseStore {
                 }
         }
         var answers = try await read(ranges, at: listing.revision).answers.makeIterator()
-        var census = TimerCensus(at: gateway.clock)
+        var summary = TimerSummary(at: gateway.clock)
         var slice = slice()
         for job in jobs {
             try add([job], [answers.next() ?? RangeAnswer()], in: &slice)
             let cursor = slice.model.jobs[job]?.cursor
             for state in TimerState.allCases {
                 let answer = answers.next() ?? RangeAnswer()
-                census.add(
+                summary.add(
                     Int(answer.count),
                     state,
                     since: try places(answer, of: job).first?.at,
@@ -57,7 +57,7 @@ extension EtcdLeaseStore {
                 )
             }
         }
-        return census
+        return summary
     }
 
     func timer(_ entry: KeyEntry) throws(StoreError) -> TimerRecord {

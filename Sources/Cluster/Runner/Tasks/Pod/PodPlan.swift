@@ -35,7 +35,7 @@ struct PodPlan: Sendable {
             manifest = nil
             return
         }
-        name = PodTie(site: task.site, job: order.name.name, run: order.grant.run).name
+        name = PodReference(site: task.site, job: order.name.name, run: order.grant.run).name
         let container = task.container ?? task.containerNames.first ?? ""
         var labels = task.labels
         labels[PodMark.run] = order.grant.run.text

@@ -7,18 +7,18 @@ import Testing
 import Vocabulary
 
 /// A desk before the job `order`, whose timers the test runs itself.
-struct TimerDesk {
+struct TimerBatcher {
     static let path = "/v1/jobs/order/timers"
 
-    let desk: Desk
+    let batcher: Desk
     let runs: TestRuns
-    var yard: ClusterYard { desk.yard }
+    var yard: ClusterYard { batcher.yard }
 
     static func with(_ work: (Self) async throws -> Void) async throws {
-        try await Desk.with { desk in
-            try await desk.yard.put("order", ["shell": "true", "timers": [:]])
+        try await Desk.with { batcher in
+            try await batcher.yard.put("order", ["shell": "true", "timers": [:]])
             try await work(
-                Self(desk: desk, runs: try await TestRuns(desk.yard, boot: BootIdentity.current))
+                Self(batcher: batcher, runs: try await TestRuns(batcher.yard, boot: BootIdentity.current))
             )
         }
     }

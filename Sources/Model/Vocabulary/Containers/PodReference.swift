@@ -1,7 +1,7 @@
 // Which Pod a run stands for.
 
 /// What the store keeps of a run's Pod, so that any node finds it whatever becomes of the job.
-package struct PodTie: Equatable, Sendable {
+package struct PodReference: Equatable, Sendable {
     package let site: PodSite
     package let name: String
     /// The run that has taken the Pod over from this one.

@@ -8,7 +8,7 @@ internal import Synchronization
 internal import Vocabulary
 
 /// Sends one commit of a job at a time, and puts what comes meanwhile together in the next.
-final class TimerDesk: Sendable {
+final class TimerBatcher: Sendable {
     private typealias Result = Swift.Result<[TimerAnswer], Problem>
 
     private struct Request {
