@@ -26,7 +26,7 @@ package enum AuditAnswer: Equatable, Sendable {
     case same
     /// The copy stands elsewhere, or moved while it was read; ask again when both are at rest.
     case elsewhere(Position)
-    /// It is not: these are the sums of all buckets, in a form that only keepers of copies read.
+    /// It is not: these are the sums of all buckets, in a form that only managers of copies read.
     case sums([UInt8])
     case marks([RowDigest], at: Position)
 }

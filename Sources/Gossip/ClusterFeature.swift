@@ -38,7 +38,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     /// `{{json.NAME}}` in the templates of jobs.
     case jsonNames
     /// The `script` and `files` of shell tasks.
-    case broughtFiles
+    case attachedFiles
     /// A tenant is shown nothing of a removed one of its name.
     case remadeTenants
     /// Objects name the set of manifests that they were applied with.
@@ -83,7 +83,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
-        case .jsonNames, .laterQuotas, .broughtFiles, .remadeTenants, .applySets, .storedSecrets,
+        case .jsonNames, .laterQuotas, .attachedFiles, .remadeTenants, .applySets, .storedSecrets,
             .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks,
             .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers:
             Release(0, 3, 0)
@@ -99,7 +99,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     package var blindsOldMembers: Bool {
         switch self {
         case .storedSecrets: true
-        case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
+        case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .attachedFiles,
             .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
             .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers,
             .pauseOwners, .outageGrace, .cycles, .renames, .laterNames, .exactPayloads,

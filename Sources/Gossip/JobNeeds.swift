@@ -50,7 +50,7 @@ extension ClusterFeature {
         case .containers: job.hasContainer || job.pod != nil
         case .laterNames: job.hasLaterNames
         case .jsonNames: job.hasJSONNames
-        case .broughtFiles: !job.brought.isEmpty
+        case .attachedFiles: !job.attached.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty
         case .runEvents, .runQuotas, .laterQuotas, .remadeTenants, .applySets, .channelFields,
             .troubleKinds, .plannedQuiet, .executorsByHand, .pauseOwners, .renames, .exactPayloads,

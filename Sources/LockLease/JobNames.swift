@@ -55,9 +55,9 @@ extension RunEvent: NamedAfterJobs {
         case .claimed(var run):
             run.visitNames(visit)
             self = .claimed(run)
-        case .ended(var run, let sequel):
+        case .ended(var run, let consequence):
             run.visitNames(visit)
-            self = .ended(run, sequel)
+            self = .ended(run, consequence)
         case .skipped(let job, var name, let range):
             visit(job, &name)
             self = .skipped(job, name, range)

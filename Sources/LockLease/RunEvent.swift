@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// What follows the end of a run, as the commit that ended it has decided.
-package enum RunSequel: Equatable, Sendable {
+package enum RunConsequence: Equatable, Sendable {
     /// Members before 0.3.0 do not say, nor does a backup.
     case untold
     /// Another attempt.
@@ -19,7 +19,7 @@ package enum RunEvent: Equatable, Sendable {
     /// A node has won the run, and starts it; the record is open.
     case claimed(RunRecord)
     /// The run is over: it succeeded, failed, took too long, was killed or was lost.
-    case ended(RunRecord, RunSequel = .untold)
+    case ended(RunRecord, RunConsequence = .untold)
     /// Instants of a job that nobody runs.
     case skipped(UID, ObjectKey, SkipRange)
 

@@ -29,7 +29,7 @@ extension NodeParts {
             : .fail(
                 .session,
                 Reasons.checks.noSession(),
-                mend: "journalctl -u rota-node"
+                fix: "journalctl -u rota-node"
             )
         return [session, await runnerFinding(), cgroupFinding()] + ruleFindings() + traceFindings()
             + logFindings() + logStoreFindings() + keyFindings()
@@ -43,7 +43,7 @@ extension NodeParts {
             let given = ifAvailable({ try MemberOptions.key(at: path) }), given.used != ring.used
         else { return [] }
         return [
-            .fail(.settings, Reasons.checks.keyFileOutdated(path), mend: Reasons.checks.saveKeys())
+            .fail(.settings, Reasons.checks.keyFileOutdated(path), fix: Reasons.checks.saveKeys())
         ]
     }
 
@@ -51,7 +51,7 @@ extension NodeParts {
         let path = RunnerPlace.logFailureFile(in: settings.member.dataFolder)
         guard let bytes = ifAvailable({ try FileStore.read(path) }) else { return [] }
         let failure = Reasons.checks.logStoreFails(String(decoding: bytes, as: UTF8.self))
-        return [.fail(.runner, failure, mend: "journalctl -u rota-runner -g failed")]
+        return [.fail(.runner, failure, fix: "journalctl -u rota-runner -g failed")]
     }
 
     /// Tells for a day that `log-limit` has removed logs.
@@ -62,7 +62,7 @@ extension NodeParts {
             time.duration(to: SystemClock.wall) < .seconds(86_400)
         else { return [] }
         return [
-            .warn(.disk, Reasons.checks.logLimitReached(time), mend: Reasons.checks.raiseLogLimit())
+            .warn(.disk, Reasons.checks.logLimitReached(time), fix: Reasons.checks.raiseLogLimit())
         ]
     }
 
@@ -75,7 +75,7 @@ extension NodeParts {
             .warn(
                 .traces,
                 Reasons.checks.spansNotSent(trouble),
-                mend: Reasons.checks.checkCollector()
+                fix: Reasons.checks.checkCollector()
             )
         ]
     }
@@ -91,18 +91,18 @@ extension NodeParts {
                 .fail(
                     .settings,
                     Reasons.checks.ruleBroken("\(error)"),
-                    mend: Reasons.checks.editFile(path)
+                    fix: Reasons.checks.editFile(path)
                 )
             ]
         }
         let users = Set(rule.tenants.values.flatMap(\.users)).sorted()
         let missing = users.filter { name in ifSuccessful { try HostUser.named(name) } == nil }.map
         { user in
-            Finding.fail(.settings, Reasons.checks.noUser(path, user), mend: "useradd \(user)")
+            Finding.fail(.settings, Reasons.checks.noUser(path, user), fix: "useradd \(user)")
         }
         return missing + containerFindings(under: rule)
             + rule.gaps.map {
-                .warn(.settings, $0.reason(in: path), mend: Reasons.checks.editFile(path))
+                .warn(.settings, $0.reason(in: path), fix: Reasons.checks.editFile(path))
             }
     }
 
@@ -111,7 +111,7 @@ extension NodeParts {
         guard rule.allowsContainers else { return [] }
         let packages = Podman.missingPackages.joined(separator: " ")
         guard packages.isEmpty else {
-            return [.fail(.settings, Reasons.checks.noPodman(), mend: "apt install \(packages)")]
+            return [.fail(.settings, Reasons.checks.noPodman(), fix: "apt install \(packages)")]
         }
         let tables = SubordinateIDs.tables
         let names = rule.containerUsers(own: settings.host.taskUser ?? HostUser.own.name)
@@ -121,7 +121,7 @@ extension NodeParts {
                 return .warn(
                     .settings,
                     Reasons.checks.containersAsRoot(),
-                    mend: "task-user = rota-task"
+                    fix: "task-user = rota-task"
                 )
             }
             guard let range = SubordinateIDs.missing(for: user, in: tables)
@@ -130,14 +130,14 @@ extension NodeParts {
             return .warn(
                 .settings,
                 Reasons.checks.noSubordinateIDs(user.name),
-                mend: "usermod --add-subuids \(ids) --add-subgids \(ids) \(user.name)"
+                fix: "usermod --add-subuids \(ids) --add-subgids \(ids) \(user.name)"
             )
         }
     }
 
     private func runnerFinding() async -> Finding {
         guard await runner.isReady, !health.doubts.isRunnerSilent else {
-            return .fail(.runner, Reasons.checks.runnerSilent(), mend: "journalctl -u rota-runner")
+            return .fail(.runner, Reasons.checks.runnerSilent(), fix: "journalctl -u rota-runner")
         }
         if let lag = await runner.lag {
             return lag.finding(at: settings.member.name, refusesRuns: await runner.refusesRuns)
@@ -148,7 +148,7 @@ extension NodeParts {
         return .warn(
             .runner,
             Reasons.checks.runnerOutdated(),
-            mend: Reasons.checks.drain(settings.member.name)
+            fix: Reasons.checks.drain(settings.member.name)
         )
     }
 
@@ -156,18 +156,18 @@ extension NodeParts {
         func text(at path: String) -> String? {
             ifSuccessful { try SavedText.oneLine(FileStore.read(path)) }
         }
-        let mend = Reasons.checks.useUnits()
+        let fix = Reasons.checks.useUnits()
         if Finding.isInImage {
             return .ok(.cgroups, "its container's limits hold for all runs together")
         }
         guard let group = text(at: RunnerPlace.cgroupFile(in: settings.member.dataFolder)) else {
-            return .warn(.cgroups, Reasons.checks.noCgroups(), mend: mend)
+            return .warn(.cgroups, Reasons.checks.noCgroups(), fix: fix)
         }
         guard text(at: group + "/cgroup.subtree_control")?.contains("memory") == true else {
             return .warn(
                 .cgroups,
                 Reasons.checks.noMemoryController(),
-                mend: mend
+                fix: fix
             )
         }
         return .ok(.cgroups, "each run has a cgroup with its limits")

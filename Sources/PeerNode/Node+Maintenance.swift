@@ -14,12 +14,12 @@ internal import Vocabulary
 
 extension NodeParts {
     /// The first nodes by name look, so that the store's load does not grow with the fleet.
-    private static let windowKeepers = 3
+    private static let windowManagers = 3
 
     /// Nodes catch up after windows, so that this needs no master.
     func catchUpWindows() async {
         await monitor.loop("windows", every: .seconds(5)) {
-            guard members.aliveNodes.count(where: { $0.name < name }) < Self.windowKeepers else {
+            guard members.aliveNodes.count(where: { $0.name < name }) < Self.windowManagers else {
                 return
             }
             try await operations.catchUpWindows()

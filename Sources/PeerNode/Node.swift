@@ -239,7 +239,7 @@ extension NodeParts {
         }
     }
 
-    private func carry(_ news: SessionKeeper.News) async {
+    private func carry(_ news: SessionManager.News) async {
         switch news {
         case .trusted(let session, let until):
             await runner.rely(on: trust(in: session, until: until))

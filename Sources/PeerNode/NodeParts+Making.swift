@@ -72,7 +72,7 @@ extension NodeParts {
             spans: spans,
             dispatcher: dispatcher,
             zones: zones,
-            sessions: sessionKeeper(settings, address, loop, store, newsQueue, log),
+            sessions: sessionManager(settings, address, loop, store, newsQueue, log),
             counters: RunCounters(),
             newsQueue: newsQueue,
             client: client,
@@ -138,15 +138,15 @@ extension NodeParts {
         )
     }
 
-    private static func sessionKeeper(
+    private static func sessionManager(
         _ settings: NodeSettings,
         _ address: String,
         _ loop: EventLoop,
         _ store: any LeaseStore,
         _ newsQueue: Mailbox<NodeNews>,
         _ log: DaemonLog
-    ) -> SessionKeeper {
-        SessionKeeper(
+    ) -> SessionManager {
+        SessionManager(
             loop: loop,
             store: store,
             identity: NodeIdentity(

@@ -33,7 +33,7 @@ struct NodeParts: Sendable {
     let dispatcher: Dispatcher
     /// What its schedules go by.
     let zones: ZoneCatalog
-    let sessions: SessionKeeper
+    let sessions: SessionManager
     let counters: RunCounters
     let newsQueue: Mailbox<NodeNews>
     let client: MemberClient
@@ -57,7 +57,7 @@ struct NodeParts: Sendable {
     var feed: ChangeFeed { services.feed }
     var tailer: StoreTailer { services.tailer }
     var gossip: GossipDriver { services.gossip }
-    var keys: KeyKeeper { services.keys }
+    var keys: KeyManager { services.keys }
     /// Logs of other nodes, as far as they are here.
     var shared: any LogReader { copies?.reader ?? logs }
 
@@ -116,7 +116,7 @@ final class RunCounters: Sendable {
 /// the one place where that knot is tied.
 enum NodeNews: Sendable {
     case gossip(GossipNews)
-    case session(SessionKeeper.News)
+    case session(SessionManager.News)
     case runner(RunnerLink.News)
     case dispatcher(Dispatcher.News)
     /// Other apps have workers here now.

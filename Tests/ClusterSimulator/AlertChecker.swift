@@ -30,21 +30,21 @@ struct AlertChecker {
     init(_ alerting: Alerting) {
         self.alerting = alerting
         world = alerting.world
-        var ends: [(run: RunRecord, sequel: RunSequel)] = []
+        var ends: [(run: RunRecord, consequence: RunConsequence)] = []
         for event in alerting.events.flatMap(\.events) {
-            if case .ended(let run, let sequel) = event { ends.append((run, sequel)) }
+            if case .ended(let run, let consequence) = event { ends.append((run, consequence)) }
             guard case .claimed(let run) = event else { continue }
             lastClaims[run.name] = world.time(of: run.claimedAt)
             if case .retry(let former) = run.cause { retried.insert(former) }
             if case .nodeLoss(let former) = run.cause { retried.insert(former) }
         }
-        for (run, sequel) in ends {
-            if sequel == .attempt { retried.insert(run.id) }
+        for (run, consequence) in ends {
+            if consequence == .attempt { retried.insert(run.id) }
             if run.kill?.author == KillOrder.replacer { replaced.insert(run.name.name) }
             guard !retried.contains(run.id), let time = run.finishedAt else { continue }
             if RunState.troubles.contains(run.state) {
                 fail(run, at: time)
-            } else if case .over(let state) = sequel, state.wentWell {
+            } else if case .over(let state) = consequence, state.wentWell {
                 succeed(run, at: time)
             }
         }

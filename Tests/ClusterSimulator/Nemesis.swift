@@ -161,7 +161,7 @@ final class Nemesis {
         note(node, .minutes(2))
         node.forge(master.key(name))
         world.after(world.draw(.seconds(1)...Int64.minutes(2)), "mend") { [unowned self] in
-            if let record = world.store.model.object(master.key(name)) { node.mend(record) }
+            if let record = world.store.model.object(master.key(name)) { node.fix(record) }
         }
     }
 
@@ -292,7 +292,7 @@ final class Nemesis {
             master.clock.setWall(error: 0, drift: 0, at: world.now)
             for name in master.names {
                 guard let record = world.store.model.object(master.key(name)) else { continue }
-                for node in world.nodes { node.mend(record) }
+                for node in world.nodes { node.fix(record) }
             }
         }
         acceptIfRefused(since: world.now)

@@ -99,8 +99,8 @@ extension SimulatedNode {
         if isUp { feed([forged]) }
     }
 
-    /// Gossip's comparison of copies has found and mended it.
-    func mend(_ record: ObjectRecord) {
+    /// Gossip's comparison of copies has found and fixed it.
+    func fix(_ record: ObjectRecord) {
         guard let ours = disk.records[record.key], ours.revision == record.revision else { return }
         disk.records[record.key] = record
         if isUp { feed([record]) }

@@ -191,10 +191,10 @@ extension World {
         case .claimed(let run): return .started(run)
         case .skipped(let uid, let name, let range):
             return .skipped(SkippedInstants(range, of: name, uid: uid, job: spec, at: time))
-        case .ended(let run, var sequel):
-            if mutant == .retryGuessed, !run.cause.isPart { sequel = .untold }
-            if mutant == .partForWhole, sequel == .parts { sequel = .over(run.state) }
-            return .ended(RunEnd(run, sequel, job: spec))
+        case .ended(let run, var consequence):
+            if mutant == .retryGuessed, !run.cause.isPart { consequence = .untold }
+            if mutant == .partForWhole, consequence == .parts { consequence = .over(run.state) }
+            return .ended(RunEnd(run, consequence, job: spec))
         }
     }
 }

@@ -1,4 +1,4 @@
-// What `RunKeeper` does around `OutageRule`, and that it ends no task without need (I24).
+// What `RunManager` does around `OutageRule`, and that it ends no task without need (I24).
 
 internal import LockLease
 internal import PeerNode

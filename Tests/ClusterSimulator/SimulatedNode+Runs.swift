@@ -1,4 +1,4 @@
-// Runs at work: what `RunKeeper` does around `RunMachine`.
+// Runs at work: what `RunManager` does around `RunMachine`.
 
 internal import LockLease
 internal import PeerNode

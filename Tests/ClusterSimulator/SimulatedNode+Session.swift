@@ -1,4 +1,4 @@
-// The session's core at work: what `SessionKeeper` does.
+// The session's core at work: what `SessionManager` does.
 
 internal import Runner
 internal import LockLease

@@ -14,8 +14,9 @@ internal import Vocabulary
 /// A machine with a node's process on it, or without.
 ///
 /// The cores are the product's own, `DispatchMachine` among them. What is written here once more is
-/// what `SessionKeeper`, `Dispatcher`, `Completions`, `RunKeeper`, `StoreWatch` and `ListFollower`
-/// do around them: they are actors on real clocks and sockets, and too thin to be cut in two.
+/// what `SessionManager`, `Dispatcher`, `Completions`, `RunManager`, `StoreWatch` and
+/// `ListFollower` do around them: they are actors on real clocks and sockets, and too thin to be
+/// cut in two.
 final class SimulatedNode {
     /// What outlives the process.
     struct Disk {

@@ -31,7 +31,7 @@ package final class Scenario {
     let cluster: Simulator
     var chance: SeededGenerator
     var kills: [Kill] = []
-    /// A direction or island that mends itself at the end of the round with this number.
+    /// A direction or island that fixes itself at the end of the round with this number.
     var mendings: [Int: [() -> Void]] = [:]
     var round = 0
     var isLossHigh = false
@@ -78,7 +78,7 @@ package final class Scenario {
         cluster.run(for: .milliseconds(draw(0...5_000)))
         for round in 0..<draw(10...30) {
             self.round = round
-            for mend in mendings.removeValue(forKey: round) ?? [] { mend() }
+            for fix in mendings.removeValue(forKey: round) ?? [] { fix() }
             for fault in faults { cause(fault) }
             commitSome()
             cluster.run(for: .milliseconds(draw(200...1_500)))

@@ -59,7 +59,7 @@ import Testing
         for text in [
             "10.0.0.0/8", "deny", "deny 10.0.0.0/33", "deny host", "allow 1.2.3", "deny ::/x",
         ] {
-            #expect(throws: AddressRule.Flaw.self, "\(text)") { try AddressRule(text) }
+            #expect(throws: AddressRule.ValidationError.self, "\(text)") { try AddressRule(text) }
         }
         #expect(throws: Never.self) { try AddressRule(" \n, ") }
     }

@@ -80,7 +80,7 @@ import Vocabulary
         #expect(marks.count < 10)
     }
 
-    @Test func `a body that the disk changed is found by reading and mended`() async throws {
+    @Test func `a body that the disk changed is found by reading and fixed`() async throws {
         var history = History()
         history.commitJobs(40)
         var replica = try open()
@@ -94,8 +94,8 @@ import Vocabulary
         #expect(report.damaged == [History.key("job-000019")])
         #expect(report.changedBuckets.isEmpty)
         let truth = history.objects[History.key("job-000019")]
-        let mended = try await replica.mend([(History.key("job-000019"), truth)])
-        #expect(mended == [History.key("job-000019")])
+        let fixed = try await replica.fix([(History.key("job-000019"), truth)])
+        #expect(fixed == [History.key("job-000019")])
         #expect(try await scrub(replica).isClean)
         #expect(try await replica.everything() == history.records)
     }
@@ -105,7 +105,7 @@ import Vocabulary
         "UPDATE object SET deleted=1 WHERE number=20",
         "UPDATE object SET created=created+1 WHERE number=20",
     ])
-    func `a row that the disk changed shows beside another copy, and is mended`(
+    func `a row that the disk changed shows beside another copy, and is fixed`(
         sql: String
     ) async throws {
         var history = History()
@@ -122,8 +122,8 @@ import Vocabulary
         #expect(report.changedBuckets.count == 1)
         #expect(await replica.audit().sums.differences(from: sound.audit().sums) == [bucket])
         let key = History.key("job-000019")
-        let mended = try await replica.mend([(key, history.objects[key])])
-        #expect(mended == [key])
+        let fixed = try await replica.fix([(key, history.objects[key])])
+        #expect(fixed == [key])
         #expect(await replica.audit().sums == sound.audit().sums)
         #expect(try await scrub(replica).isClean)
         #expect(try await replica.everything() == history.records)
@@ -154,11 +154,11 @@ import Vocabulary
         _ = try await replica.apply(history.batches)
         let before = try await replica.everything()
         let late = history.commit([(History.key("job-000001"), "later")])
-        #expect(try await replica.mend([(History.key("job-000001"), late.records[0])]).isEmpty)
+        #expect(try await replica.fix([(History.key("job-000001"), late.records[0])]).isEmpty)
         #expect(try await replica.everything() == before)
     }
 
-    @Test func `watchers of a mended list have to list again`() async throws {
+    @Test func `watchers of a fixed list have to list again`() async throws {
         var history = History()
         history.commitJobs(3)
         var replica = try open()
@@ -168,7 +168,7 @@ import Vocabulary
         let cursor = feed.cursor(since: history.head.revision)
         #expect(try await cursor.next(timeout: .zero) == [.bookmark(history.head.revision)])
         let key = History.key("job-000001")
-        _ = try await replica.mend([(key, history.objects[key])])
+        _ = try await replica.fix([(key, history.objects[key])])
         let head = history.head.revision
         await #expect(throws: FeedError.compacted(floor: head, head: head)) {
             try await cursor.next(timeout: .zero)

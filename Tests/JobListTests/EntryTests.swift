@@ -170,7 +170,7 @@ import Vocabulary
     }
 
     @Test(.tags(.randomized))
-    func `follow the documents through batches, installations and mending`() async throws {
+    func `follow the documents through batches, installations and fixing`() async throws {
         for seed in UInt64(1)...4 {
             let history = history(120, seed: seed)
             let replica = try open()
@@ -187,7 +187,7 @@ import Vocabulary
             #expect(try await actual(replica) == expected(history.records), "seed \(seed)")
             #expect(try outlineCounts()[1] == Int64(readable.count))
             let gone = history.records.filter { !$0.isDeleted }.map(\.key).prefix(5)
-            _ = try await replica.mend(gone.map { ($0, nil) })
+            _ = try await replica.fix(gone.map { ($0, nil) })
             #expect(try await actual(replica) == expected(try await replica.everything()))
             await replica.close()
             try FileManager.default.removeItem(atPath: folder.database)

@@ -48,9 +48,9 @@ import Vocabulary
         try await flow.end(flow.take(), as: .failed)
         try await flow.end(parts.dropFirst())
         let batches = try #require(try await flow.bench.other.events(after: start, limit: 20))
-        var sequels: [RunSequel] = []
-        for case .ended(_, let sequel) in batches.flatMap(\.events) { sequels.append(sequel) }
-        #expect(sequels == [.attempt, .parts, .parts, .over(.failed)])
+        var consequences: [RunConsequence] = []
+        for case .ended(_, let consequence) in batches.flatMap(\.events) { consequences.append(consequence) }
+        #expect(consequences == [.attempt, .parts, .parts, .over(.failed)])
     }
 
     @Test(arguments: BackEnd.allCases)

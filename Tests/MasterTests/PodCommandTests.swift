@@ -110,7 +110,7 @@ import Vocabulary
 
     @Test func `gets advice that fits an image`() {
         let finding = Finding.zoneData("2020a", lacking: "Asia/Tokyo", at: .epoch)
-        #expect(finding.mend.hasPrefix("apt") && finding.forImage.mend.contains("newest image"))
+        #expect(finding.fix.hasPrefix("apt") && finding.forImage.fix.contains("newest image"))
     }
 
     @Test func `keeps its tenant from being removed while its Pod goes on`() async throws {

@@ -123,7 +123,7 @@ import Vocabulary
         }
     }
 
-    @Test func `in another tenant is mended there, and names are completed there`() async throws {
+    @Test func `in another tenant is fixed there, and names are completed there`() async throws {
         try await Desk.with { desk in
             await desk.done("pool add here limit=1")
             await desk.done("pool add there limit=1 --tenant shop")

@@ -13,7 +13,7 @@ import Vocabulary
 @Suite final class `A member's certificate`: Sendable {
     private let folder = NSTemporaryDirectory() + "tls-" + UUID().uuidString
     private let start = SystemClock.wall
-    private let nobody: CertificateKeeper.Issuer = { _ in throw MemberError("no master") }
+    private let nobody: CertificateManager.Issuer = { _ in throw MemberError("no master") }
 
     init() throws {
         try FileStore.makeFolder(folder)
@@ -30,14 +30,14 @@ import Vocabulary
         try FileStore.replace(folder + "/ca.key", with: Array(authority.key.pem.utf8))
     }
 
-    private func keeper(
+    private func manager(
         hosts: [String] = ["127.0.0.1"],
         _ change: (inout TLSSettings) -> Void = { _ in }
-    ) throws -> CertificateKeeper {
+    ) throws -> CertificateManager {
         var settings = TLSSettings()
         settings.authorityFile = folder + "/ca.pem"
         change(&settings)
-        return try CertificateKeeper(
+        return try CertificateManager(
             settings,
             name: NodeName("n1"),
             hosts: hosts,
@@ -50,9 +50,9 @@ import Vocabulary
 
     /// Refreshes with a master at hand; answers whether the certificate is a new one.
     @discardableResult
-    private func renews(_ node: CertificateKeeper, onDay number: Int = 0) async throws -> Bool {
+    private func renews(_ node: CertificateManager, onDay number: Int = 0) async throws -> Bool {
         let (former, now) = (node.certificate, day(number))
-        let master = try keeper { $0.authorityKeyFile = folder + "/ca.key" }
+        let master = try manager { $0.authorityKeyFile = folder + "/ca.key" }
         try await node.refresh(at: now) { try master.issue($0, at: now) ?? "" }
         return node.certificate != former
     }
@@ -60,8 +60,8 @@ import Vocabulary
     /// What a member that trusts as `caller` does gets back from one that shows `shown`.
     private func echo(
         _ text: String = "hi",
-        from caller: CertificateKeeper,
-        to shown: CertificateKeeper?
+        from caller: CertificateManager,
+        to shown: CertificateManager?
     ) async throws -> Bool {
         let server = try HTTPServer(settings: HTTPServerSettings(), certificates: shown) {
             .text(String(decoding: $0.body, as: UTF8.self))
@@ -78,7 +78,7 @@ import Vocabulary
     }
 
     @Test func `carries megabytes both ways, once there is one`() async throws {
-        let node = try keeper()
+        let node = try manager()
         #expect(try await !echo(from: node, to: node))
         try await renews(node)
         #expect(try await echo(String(repeating: "x", count: 2 << 20), from: node, to: node))
@@ -88,7 +88,7 @@ import Vocabulary
         async throws
     {
         let (caller, elsewhere, old, stranger) = try (
-            keeper(), keeper(hosts: ["web2"]), keeper(), keeper()
+            manager(), manager(hosts: ["web2"]), manager(), manager()
         )
         try await renews(elsewhere)
         try await renews(old, onDay: -91)
@@ -101,20 +101,20 @@ import Vocabulary
     }
 
     @Test func `is renewed after a third of its life, and when it no longer fits`() async throws {
-        let node = try keeper()
+        let node = try manager()
         #expect(try await renews(node))
         #expect(try await !renews(node, onDay: 29))
         #expect(try await renews(node, onDay: 31))
         // The clock has jumped back, the host has moved, the authority was replaced.
         #expect(try await renews(node, onDay: 0))
-        #expect(try await renews(keeper(hosts: ["10.0.0.2"])))
+        #expect(try await renews(manager(hosts: ["10.0.0.2"])))
         try replaceAuthority()
         #expect(try await renews(node))
     }
 
     @Test func `outlasts a restart and absent masters, and the doctor sees it age`() async throws {
-        try await renews(keeper())
-        let node = try keeper()
+        try await renews(manager())
+        let node = try manager()
         await #expect(throws: MemberError.self) { try await node.refresh(at: day(40), nobody) }
         #expect(try await echo(from: node, to: node))
         #expect(
@@ -127,7 +127,7 @@ import Vocabulary
     @Test func `of the owner's is read again, but not while half of it is replaced`() async throws {
         let first = try await PrivateAuthority()
         let second = try await PrivateAuthority()
-        let node = try keeper {
+        let node = try manager {
             $0.authorityFile = first.file("ca.pem")
             $0.ownFiles = (first.file("server.pem"), first.file("server.key"))
         }
@@ -136,7 +136,7 @@ import Vocabulary
         #expect(try await echo(from: node, to: node))
         try FileStore.move(second.file("server.key"), over: first.file("server.key"))
         try await node.refresh(at: start, nobody)
-        #expect(try await echo(from: keeper { $0.authorityFile = second.file("ca.pem") }, to: node))
+        #expect(try await echo(from: manager { $0.authorityFile = second.file("ca.pem") }, to: node))
         withExtendedLifetime((first, second)) {}
     }
 }

@@ -35,8 +35,8 @@ import Vocabulary
         let header: Value = [
             "url": "https://a.example", "secret": "s", "headers": ["HOST": "{{to}}"],
         ]
-        #expect(channel(.http, header).flawOfHost?.field == "headers")
-        #expect(channel(.http, ["url": "https://{{to}}/key"]).flawOfHost?.field == "url")
+        #expect(channel(.http, header).errorInHost?.field == "headers")
+        #expect(channel(.http, ["url": "https://{{to}}/key"]).errorInHost?.field == "url")
     }
 
     @Test(arguments: [
@@ -55,7 +55,7 @@ import Vocabulary
             ]),
             language: .english
         )
-        #expect(throws: TaskTemplate.Flaw.self) { try template.document(["parameters.id": ".."]) }
+        #expect(throws: TaskTemplate.ValidationError.self) { try template.document(["parameters.id": ".."]) }
         for id in ["7", ""] {
             let links = try template.document(["parameters.id": id]).links
             #expect(links.map(\.value) == ["https://shop.example/orders/" + id])
@@ -63,7 +63,7 @@ import Vocabulary
     }
 
     @Test func `have no json names, since channels escape by themselves`() {
-        #expect(throws: TaskTemplate.Flaw.self) { try Channel.parse("{{json.job}}") }
-        #expect(throws: TaskTemplate.Flaw.self) { try MessageTemplate.parse("{{json.job}}") }
+        #expect(throws: TaskTemplate.ValidationError.self) { try Channel.parse("{{json.job}}") }
+        #expect(throws: TaskTemplate.ValidationError.self) { try MessageTemplate.parse("{{json.job}}") }
     }
 }

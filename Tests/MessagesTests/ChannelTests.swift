@@ -158,6 +158,6 @@ func message(_ text: String = "hello", to recipient: String = "") -> Message {
 
     @Test(arguments: ["a@b\r\nRCPT TO:<c@d>", "-oQ/tmp", "|/bin/sh", "/etc/passwd", "a@b, c@d", ""])
     func `take only one address for a mail`(_ recipient: String) {
-        #expect(Channel.sendmail.flaw(ofRecipient: recipient) != nil)
+        #expect(Channel.sendmail.validationError(ofRecipient: recipient) != nil)
     }
 }

@@ -19,7 +19,7 @@ import Vocabulary
         ("ivan@пример.испытание", "ivan@xn--e1afmkfd.xn--80akhbyknj4f"), ("root", "root"),
     ])
     func `has its domain in ASCII`(written: String, sent: String) {
-        #expect(Channel.sendmail.flaw(ofRecipient: written) == nil)
+        #expect(Channel.sendmail.validationError(ofRecipient: written) == nil)
         #expect(headers(from: "rota@x.example", to: written).contains("To: \(sent)"))
     }
 
@@ -29,7 +29,7 @@ import Vocabulary
         "ada@" + String(repeating: "ü", count: 60),
     ])
     func `is refused as a recipient unless it is one sure address`(written: String) {
-        #expect(Channel.sendmail.flaw(ofRecipient: written) != nil)
+        #expect(Channel.sendmail.validationError(ofRecipient: written) != nil)
     }
 
     @Test(arguments: [

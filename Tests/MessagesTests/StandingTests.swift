@@ -38,11 +38,11 @@ import Vocabulary
         }
 
         /// All that it makes of it is stored, so that a new notifier has it too.
-        mutating func end(_ run: RunRecord, _ sequel: RunSequel? = nil, schedule: Int? = nil) {
+        mutating func end(_ run: RunRecord, _ consequence: RunConsequence? = nil, schedule: Int? = nil) {
             second += 100
             var run = run
             run.finishedAt = now
-            alerts.ended(RunEnd(run, sequel ?? .over(run.state), job: job, schedule: schedule))
+            alerts.ended(RunEnd(run, consequence ?? .over(run.state), job: job, schedule: schedule))
             let stored = alerts.incidents.values.compactMap { Incident($0.value) }
             #expect(
                 Dictionary(uniqueKeysWithValues: stored.map { ($0.id, $0) }) == alerts.incidents
@@ -79,7 +79,7 @@ import Vocabulary
         #expect(story.open == [])
     }
 
-    @Test func `is not mended by a run that began before the failure, nor by a kill`() {
+    @Test func `is not fixed by a run that began before the failure, nor by a kill`() {
         var story = Story()
         story.end(.failed, fence: 2)
         story.end(.succeeded, fence: 1)
@@ -122,7 +122,7 @@ import Vocabulary
         #expect(story.open == [])
     }
 
-    @Test func `is mended by any schedule once all have the same parameters`() {
+    @Test func `is fixed by any schedule once all have the same parameters`() {
         var story = Story()
         story.job.flow.scheduleParameters = [["site": "a"], ["site": "b"]]
         story.end(.failed, fence: 1, schedule: 0)
@@ -131,7 +131,7 @@ import Vocabulary
         #expect(story.open == [])
     }
 
-    @Test func `is mended only by the part that has failed, where the store does not say more`() {
+    @Test func `is fixed only by the part that has failed, where the store does not say more`() {
         var story = Story()
         story.end(story.run(.failed, fence: 1, instant: 0, part: 1), .untold)
         story.end(story.run(.succeeded, fence: 2, instant: 0, part: 2), .untold)
@@ -259,9 +259,9 @@ import Vocabulary
         first.finishedAt = start
         other.finishedAt = start
         second.finishedAt = start.advanced(by: .seconds(9))
-        let sequels = RunSequel.of([first, second, other])
+        let consequences = RunConsequence.of([first, second, other])
         #expect(
-            [first, other, second].map { sequels[$0.id] } == [.attempt, .parts, .over(.failed)]
+            [first, other, second].map { consequences[$0.id] } == [.attempt, .parts, .over(.failed)]
         )
     }
 }

@@ -88,10 +88,10 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         let odd = #"""
             {"fields":[1],"links":{},"people":"ada","table":[1,["a",2]],"title":3}
             """#
-        let mended = #"""
+        let fixed = #"""
             {"fields":[{"name":"","value":""}],"people":["ada"],"table":[[],["a"]]}
             """#
-        #expect(text(MessageDocument(try parsed(odd)).value) == mended)
+        #expect(text(MessageDocument(try parsed(odd)).value) == fixed)
     }
 
     @Test func `of an attempt has an outcome, be it unknown`() throws {
@@ -174,13 +174,13 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
             "facts": ["a": 1, "b": "c"], "labels": "l", "count": "2", "closed": 2, "more": 1,
             "policies": ["p": .null, "q": ["levels": 2]], "told": [1], "untold": [["at": 1]],
         ])
-        let mended = #"""
+        let fixed = #"""
             {"count":1,"facts":{"b":"c"},"kind":"lost","labels":["l"],\#
             "policies":{"p":{"at":"1970-01-01T00:00:01Z","levels":0},\#
             "q":{"at":"1970-01-01T00:00:01Z","levels":2}},"rounds":0,\#
             "since":"1970-01-01T00:00:01Z","told":[{"at":"1970-01-01T00:00:01Z"}],\#
             "untold":[{"at":"1970-01-01T00:00:01Z"}]}
             """#
-        #expect(Incident(odd).map { text($0.value) } == mended)
+        #expect(Incident(odd).map { text($0.value) } == fixed)
     }
 }

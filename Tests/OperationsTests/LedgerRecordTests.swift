@@ -102,12 +102,12 @@ private func second(_ number: Int64) -> Instant { Instant(unixSeconds: number) }
         #expect(text(sets.value) == stored)
         #expect(DeclaredSets(try parsed(stored)) == sets)
         let odd: Value = ["build": "7", "sets": [1, ["names": "a"]], "more": 1]
-        let mended = #"""
+        let fixed = #"""
             {"build":0,"heard":"1970-01-01T00:00:00Z","sets":[{"build":0,"names":[],\#
             "seen":"1970-01-01T00:00:00Z"},{"build":0,"names":["a"],\#
             "seen":"1970-01-01T00:00:00Z"}],"since":"1970-01-01T00:00:00Z"}
             """#
-        #expect(text(DeclaredSets(odd).value) == mended)
+        #expect(text(DeclaredSets(odd).value) == fixed)
     }
 
     @Test func `of pings has only what was heard`() throws {

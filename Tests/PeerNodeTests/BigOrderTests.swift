@@ -111,7 +111,7 @@ final class BigOrderTests: Sendable {
     @Test func `a runner hears of trust and kills while it decodes an order`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let open = RunOrder.shell("sleep 60")
-        await runner.world.keeper.start(open)
+        await runner.world.manager.start(open)
         let gate = DispatchSemaphore(value: 0)
         defer { gate.signal() }
         await runner.door?.decoder.compute({ gate.wait() }, then: { _ in })
@@ -132,7 +132,7 @@ final class BigOrderTests: Sendable {
             for request in requests { node.send(request.line) }
         }
         #expect(try await runner.world.report(of: open).state == .killed)
-        #expect(await runner.world.keeper.trust == trust)
+        #expect(await runner.world.manager.trust == trust)
         #expect(!news.withLock { $0.contains(.callback(1, isKnown: false)) })
         gate.signal()
         try await requireEventually { runner.world.journal.contains(big.grant.run.text) }

@@ -123,7 +123,7 @@ final class RunnerLagTests: Sendable {
     @Test func `a busy one stays until the store has the end of its last run`() async throws {
         let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
         let order = RunOrder.shell("sleep 60")
-        await runner.world.keeper.start(order)
+        await runner.world.manager.start(order)
         let link = await link { $0.replacesOlderRelease = true }
         await link.recorded(RunID("01X"))
         #expect(await link.isReady)
@@ -141,13 +141,13 @@ final class RunnerLagTests: Sendable {
     @Test func `the doctor names an older runner, and fails one that takes no runs`() {
         let node = NodeName("n1")
         let words = "its runner is of an older release until nothing runs"
-        let mend = "rota node drain n1, and undrain it afterwards"
+        let fix = "rota node drain n1, and undrain it afterwards"
         let effect = "; it takes no new runs, since it would not keep tenants apart"
         let findings = [false, true].map {
             RunnerLag.olderRelease.finding(at: node, refusesRuns: $0)
         }
         #expect(findings.map(\.status) == [.warn, .fail])
         #expect(findings.map(\.detail) == [words, words + effect])
-        #expect(findings.map(\.mend) == [mend, mend])
+        #expect(findings.map(\.fix) == [fix, fix])
     }
 }

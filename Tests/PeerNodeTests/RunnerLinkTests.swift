@@ -160,11 +160,11 @@ final class RunnerLinkTests: Sendable {
         let gate = folder + "/gate"
         let order = RunOrder.shell("until [ -e \(gate) ]; do sleep 0.02; done; exit 4")
         await link.start(order)
-        try await requireEventually { await !runner.world.keeper.active.isEmpty }
+        try await requireEventually { await !runner.world.manager.active.isEmpty }
         await runner.cut()
         #expect(FileManager.default.createFile(atPath: gate, contents: nil))
-        try await requireEventually { await runner.world.keeper.active.isEmpty }
-        try await runner.mend()
+        try await requireEventually { await runner.world.manager.active.isEmpty }
+        try await runner.fix()
         try await requireEventually { !reports.isEmpty }
         #expect(reports.map(\.exit) == [.code(4)])
         #expect(await link.runs.isEmpty)
@@ -179,7 +179,7 @@ final class RunnerLinkTests: Sendable {
         let runner = try await RunnerFixture(folder: folder, service: service)
         let former = await link()
         await former.start(.shell("until [ -e \(gate) ]; do sleep 0.02; done; exit 4"))
-        try await requireEventually { await !runner.world.keeper.active.isEmpty }
+        try await requireEventually { await !runner.world.manager.active.isEmpty }
         await former.close()
         try FileStore.rewrite(replaced, with: [])
         let link = await link()
@@ -194,7 +194,7 @@ final class RunnerLinkTests: Sendable {
             token: "",
             outcome: try CallbackOutcome(body: Array(#"{"state":"failed"}"#.utf8))
         )
-        #expect(await runner.world.keeper.active.isEmpty && reports.count == 2)
+        #expect(await runner.world.manager.active.isEmpty && reports.count == 2)
         #expect(await link.runs == [late.grant.run])
         await link.close()
         await runner.end()
@@ -231,7 +231,7 @@ final class RunnerLinkTests: Sendable {
             spec.killGrace = .seconds(1)
         }
         await former.start(order)
-        try await requireEventually { await !runner.world.keeper.active.isEmpty }
+        try await requireEventually { await !runner.world.manager.active.isEmpty }
         async let stopped: Void = former.stop(grace: .zero)
         try await requireEventually { await runner.isStopping }
         let stranger = LineChannel(
@@ -289,9 +289,9 @@ final class RunnerLinkTests: Sendable {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
         await link.start(.order(.worker(WorkerTask(app: "billing", handler: "close"))))
-        try await requireEventually { await !runner.world.keeper.active.isEmpty }
+        try await requireEventually { await !runner.world.manager.active.isEmpty }
         let stopping = Task { await link.stop(grace: .seconds(3_600)) }
-        try await requireEventually { await runner.world.keeper.isStopping }
+        try await requireEventually { await runner.world.manager.isStopping }
         let trust = SessionTrust.of(SessionID(7), for: .seconds(1))
         await link.rely(on: trust)
         await runner.cut()
@@ -344,11 +344,11 @@ final class RunnerFixture: Sendable {
             atPath: folder + "/runner",
             withIntermediateDirectories: true
         )
-        try await mend()
+        try await fix()
     }
 
-    /// Opens a door for the keeper.
-    func mend() async throws {
+    /// Opens a door for the manager.
+    func fix() async throws {
         var settings = RunnerSettings(name: NodeName("n1"), dataFolder: world.folder)
         settings.words = words
         settings.service = service
@@ -358,7 +358,7 @@ final class RunnerFixture: Sendable {
             log: DaemonLog(name: "test", lowest: .error)
         )
         relay.door = door
-        try await door.open(world.keeper)
+        try await door.open(world.manager)
     }
 
     /// Closes the door: nobody hears of this runner, and it goes on.
@@ -377,7 +377,7 @@ final class RunnerFixture: Sendable {
     }
 
     func end() async {
-        await world.keeper.stopAll(grace: .zero)
+        await world.manager.stopAll(grace: .zero)
         await cut()
     }
 }
@@ -433,7 +433,7 @@ final class MuteRunner: Sendable {
     }
 }
 
-/// Carries a keeper's reports to the door that is open.
+/// Carries a manager's reports to the door that is open.
 final class ReportRelay: Sendable {
     private let current = Mutex<RunnerServer?>(nil)
 

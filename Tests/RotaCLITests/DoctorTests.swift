@@ -7,20 +7,20 @@ import Testing
         _ member: String,
         _ status: String,
         _ check: String,
-        mend: String = ""
+        fix: String = ""
     ) -> String {
         #"{"member":"\#(member)","status":"\#(status)","check":"\#(check)","#
-            + #""detail":"what was seen","mend":"\#(mend)"}"#
+            + #""detail":"what was seen","mend":"\#(fix)"}"#
     }
 
     @Test func `equal findings are one line, the worst last, and only a failure fails`()
         async throws
     {
         let mild =
-            [finding("n1", "WARN", "clock", mend: "timedatectl"), finding("", "OK", "store")]
+            [finding("n1", "WARN", "clock", fix: "timedatectl"), finding("", "OK", "store")]
             + (1...4).map { finding("n\($0)", "OK", "disk") }
         var transcript = ""
-        for items in [mild, [finding("n2", "FAIL", "members", mend: "rota node rm n2")] + mild] {
+        for items in [mild, [finding("n2", "FAIL", "members", fix: "rota node rm n2")] + mild] {
             let answer = Canned.json(Canned.list(items.joined(separator: ",")))
             let fake = FakeWorld(answer: Canned.routes(["GET /v1/cluster/checks": answer]))
             await fake.rota("doctor")

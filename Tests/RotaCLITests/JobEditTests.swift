@@ -173,8 +173,8 @@ import Vocabulary
         #expect(await fake.rota("job", "edit", "etl") == .failed)
         #expect(fake.errors.contains("--from-saved"))
         master.change(to: #"{"owner":"ops","schedule":"0 4 * * *","retries":{"limit":2}}"#)
-        let mended = #"{"spec":{"owner":"li","schedule":"0 3 * * *","retries":{"limit":2}}}"#
-        fake.state.withLock { $0.edit = { _ in mended } }
+        let fixed = #"{"spec":{"owner":"li","schedule":"0 3 * * *","retries":{"limit":2}}}"#
+        fake.state.withLock { $0.edit = { _ in fixed } }
         #expect(await fake.rota("job", "edit", "etl", "--from-saved") == .done)
         #expect(
             lastChange(fake) == """

@@ -1,4 +1,4 @@
-// A keeper with what it needs, and orders for it.
+// A manager with what it needs, and orders for it.
 
 internal import Foundation
 internal import HTTPClient
@@ -11,11 +11,11 @@ internal import TestSupport
 internal import Testing
 package import Vocabulary
 
-/// One life of a keeper in a folder of its own, or in that of a previous life.
+/// One life of a manager in a folder of its own, or in that of a previous life.
 package final class RunFixture: Sendable {
     package let loop = EventLoop(name: "runs")
     package let sink: any LogSink
-    package let keeper: RunKeeper
+    package let manager: RunManager
     package let folder: String
     private let ownsFolder: Bool
     private let received: ReportLog
@@ -38,7 +38,7 @@ package final class RunFixture: Sendable {
         self.folder = folder ?? NSTemporaryDirectory() + "rota-" + UUID().uuidString
         let received = ReportLog()
         self.received = received
-        keeper = try RunKeeper(
+        manager = try RunManager(
             loop: loop,
             sink: sink,
             http: http,
@@ -52,8 +52,8 @@ package final class RunFixture: Sendable {
             hear(report)
         }
         let isTrusted = DispatchSemaphore(value: 0)
-        loop.call { [keeper] in
-            keeper.assumeIsolated { $0.rely(on: .inAnHour) }
+        loop.call { [manager] in
+            manager.assumeIsolated { $0.rely(on: .inAnHour) }
             isTrusted.signal()
         }
         isTrusted.wait()
@@ -62,7 +62,7 @@ package final class RunFixture: Sendable {
     deinit {
         loop.stop()
         // Nobody hears of their ends any more.
-        for spare in keeper.spareIDs {
+        for spare in manager.spareIDs {
             kill(spare, SIGKILL)
             _ = waitpid(spare, nil, 0)
         }
@@ -71,13 +71,13 @@ package final class RunFixture: Sendable {
 
     /// Runs `order` to its report.
     package func run(_ order: RunOrder) async throws -> RunReport {
-        await keeper.start(order)
+        await manager.start(order)
         return try await report(of: order)
     }
 
     package func report(of order: RunOrder) async throws -> RunReport {
         try await requireEventually { reports.contains { $0.run == order.grant.run } }
-        await keeper.recorded(order.grant.run)
+        await manager.recorded(order.grant.run)
         return try #require(reports.last { $0.run == order.grant.run })
     }
 

@@ -232,13 +232,13 @@ extension HTTPRunnerTests {
         let sound = try CallbackOutcome(body: Array(#"{"state":"failed","message":"x"}"#.utf8))
         #expect(sound == CallbackOutcome(succeeded: false, message: "x"))
         for text in ["", "[]", "{}", #"{"state":"done"}"#, #"{"state":1}"#, "{\"state\":\"fail"] {
-            #expect(throws: CallbackOutcome.Flaw.self, "\(text)") {
+            #expect(throws: CallbackOutcome.ValidationError.self, "\(text)") {
                 try CallbackOutcome(body: Array(text.utf8))
             }
         }
         let long = #"{"state":"failed","message":"\#(String(repeating: "x", count: 60_000))"}"#
         #expect(try CallbackOutcome(body: Array(long.utf8)).message.count == 1_024)
-        #expect(throws: CallbackOutcome.Flaw.self) {
+        #expect(throws: CallbackOutcome.ValidationError.self) {
             try CallbackOutcome(body: Array((long + long).utf8))
         }
     }

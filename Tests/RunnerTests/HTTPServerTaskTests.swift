@@ -54,12 +54,12 @@ import Vocabulary
         let order = RunOrder.http(HTTPTask(url: "http://127.0.0.1:\(server.port)/")) {
             $0.killGrace = .seconds(30)
         }
-        await world.keeper.start(order)
+        await world.manager.start(order)
         try await requireEventually {
             let page = try? await world.sink.read(order.grant.run, from: 0, limit: 1_024)
             return page?.lines.isEmpty == false
         }
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         let report = try await world.report(of: order)
         #expect(report.state == .killed && !report.reason.contains("KILL"))
         server.stop()

@@ -1,4 +1,4 @@
-// HTTP tasks through the keeper, with a world that answers as told.
+// HTTP tasks through the manager, with a world that answers as told.
 
 import Documents
 import HTTPClient
@@ -142,9 +142,9 @@ import Vocabulary
         let http = ScriptedHTTP(status: 200, chunks: ["first\n"], hangs: .untilCancelled)
         let world = try RunFixture(http: http)
         let order = RunOrder.http(HTTPTask(url: "http://a")) { $0.killGrace = .seconds(60) }
-        await world.keeper.start(order)
+        await world.manager.start(order)
         try await requireEventually { !http.calls.isEmpty }
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         let report = try await world.report(of: order)
         #expect(report.state == .killed)
         #expect(report.reason == "killed by ann")

@@ -29,7 +29,7 @@ struct LogOutageTests {
         let world = try RunFixture(sink: sink)
         let file = world.folder + "/go"
         let order = waiting(for: file, then: "seq 1 2000; sleep 0.3; seq 2001 4000")
-        await world.keeper.start(order)
+        await world.manager.start(order)
         try await requireEventually {
             (try? await sink.read(order.grant.run, from: 0, limit: 9))?.end == 7
         }
@@ -37,7 +37,7 @@ struct LogOutageTests {
         try Data().write(to: URL(filePath: file))
         #expect(try await world.report(of: order).state == .succeeded)
         try await requireEventually { sink.tries >= 3 }
-        #expect(await world.keeper.logStoreHealth.calls.failureCounts[.storeCall("append")] != nil)
+        #expect(await world.manager.logStoreHealth.calls.failureCounts[.storeCall("append")] != nil)
         sink.mood = .well
         let expected = ["out before"] + (1...4_000).map { "out \($0)" }
         #expect(try await world.log(of: order) == expected)
@@ -72,7 +72,7 @@ struct LogOutageTests {
         try await requireEventually {
             (try? await sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
         }
-        #expect(await world.keeper.isWriting)
+        #expect(await world.manager.isWriting)
         #expect(world.journal == [order.grant.run.text])
         sink.mood = .well
         #expect(try await world.log(of: order) == ["out a"])
@@ -91,21 +91,21 @@ struct LogOutageTests {
         }
         // The first life goes on trying, at a sink that stays away.
         let second = try RunFixture(sink: sink.logs, folder: first.folder)
-        #expect(await second.keeper.adoptOrphans() == 0)
+        #expect(await second.manager.adoptOrphans() == 0)
         let log = try await second.log(of: order)
         #expect(
             log == ["out a", "note the runner was ended before it had written all of this log"]
         )
-        #expect(await second.keeper.reported.map(\.report.state) == [.succeeded])
-        await second.keeper.recorded(order.grant.run)
+        #expect(await second.manager.reported.map(\.report.state) == [.succeeded])
+        await second.manager.recorded(order.grant.run)
         try await requireEventually { second.journal.isEmpty }
         // One that is complete is left alone.
         let whole = RunOrder.shell("echo b")
-        await second.keeper.start(whole)
+        await second.manager.start(whole)
         #expect(try await second.log(of: whole) == ["out b"])
         let third = try RunFixture(sink: sink.logs, folder: first.folder)
-        await third.keeper.adoptOrphans()
-        try await requireEventually { await !third.keeper.isWriting }
+        await third.manager.adoptOrphans()
+        try await requireEventually { await !third.manager.isWriting }
         #expect(try await third.log(of: whole) == ["out b"])
     }
 }

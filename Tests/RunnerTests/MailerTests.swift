@@ -60,7 +60,7 @@ import Vocabulary
         ("program /opt/jobs/", "bin/sendmail` into it"), ("serve bank", "`serve shop`"),
         ("user backup", "does not allow tasks as the user"),
     ])
-    func `is not started against the rule, and may be once that is mended`(
+    func `is not started against the rule, and may be once that is fixed`(
         rule: String,
         words: String
     ) async throws {

@@ -62,13 +62,13 @@ import Vocabulary
             node: plain.node,
             session: plain.session
         )
-        await fixture.keeper.start(order)
+        await fixture.manager.start(order)
         try await requireEventually { server.wasAsked("/run") }
-        await fixture.keeper.kill(order.kill())
+        await fixture.manager.kill(order.kill())
         try await requireEventually { server.wasAsked("/kill") }
         if callsBack {
             let outcome = CallbackOutcome(succeeded: false, message: "interrupted")
-            _ = await fixture.keeper.callback(
+            _ = await fixture.manager.callback(
                 grant.run,
                 token: CallbackAddress.vouched,
                 outcome: outcome
@@ -86,11 +86,11 @@ import Vocabulary
     {
         let server = Server(isMute: isMute)
         let fixture = try RunFixture(http: server)
-        await fixture.keeper.nodeCame(servingAt: "n1:8471")
+        await fixture.manager.nodeCame(servingAt: "n1:8471")
         var task = HTTPTask(url: "https://a.example/start")
         task.isAsynchronous = true
         let order = RunOrder.http(task)
-        await fixture.keeper.start(order)
+        await fixture.manager.start(order)
         try await requireEventually { server.wasAsked("/start") }
         if !isMute {
             try await requireEventually {
@@ -98,7 +98,7 @@ import Vocabulary
                 return page?.lines.isEmpty == false
             }
         }
-        await fixture.keeper.kill(order.kill(grace: .seconds(30)))
+        await fixture.manager.kill(order.kill(grace: .seconds(30)))
         let report = try await fixture.report(of: order)
         #expect(report.reason == "killed by ann; its server has not confirmed the end")
     }

@@ -16,14 +16,14 @@ struct RunFactsTests {
         let order = RunOrder.shell(
             "echo ::progress 40 dumping; echo ::set rows=1; sleep 60"
         )
-        await world.keeper.start(order)
+        await world.manager.start(order)
         let run = order.grant.run
         try await requireEventually {
             let facts = try? await world.sink.facts(of: run)
             return facts?.progress == .init(percent: 40, text: "dumping")
                 && facts?.results == ["rows": "1"]
         }
-        await world.keeper.kill(order.kill(grace: .zero))
+        await world.manager.kill(order.kill(grace: .zero))
         _ = try await world.report(of: order)
         // Which of two pipes is read first is not for the task to say.
         let quick = RunOrder.shell("echo ::progress 7; echo ::progress 100; echo ::set a=b >&2")

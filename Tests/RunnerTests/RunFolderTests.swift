@@ -62,7 +62,7 @@ import Vocabulary
 
     /// The folder of a run that has printed it and goes on.
     private func started(_ order: RunOrder, in world: RunFixture) async throws -> String {
-        await world.keeper.start(order)
+        await world.manager.start(order)
         var line: [UInt8]?
         try await requireEventually {
             line = try? await world.sink.read(order.grant.run, from: 0, limit: 999).lines.first?
@@ -141,7 +141,7 @@ import Vocabulary
         let lines = "for f in \(path) \(path)/rota-script ..; do ls $f || echo closed; done"
         let other = order(lines) { $0.user = "daemon" }
         #expect(try await printed(by: other, in: world) == ["closed", "closed", "closed"])
-        await world.keeper.kill(owner.kill())
+        await world.manager.kill(owner.kill())
         #expect(try await world.report(of: owner).state == .killed)
         try await requireNothingLeft(by: world)
     }
@@ -183,7 +183,7 @@ import Vocabulary
             let left = try former.make(with: [TaskFile(name: "a/b", text: "")], for: .own)
             #expect(FileStore.exists(left.path + "/a/b"))
         }
-        await world.keeper.adoptOrphans()
+        await world.manager.adoptOrphans()
         try await requireNothingLeft(by: world)
         try await requireEventually { FileStore.names(in: world.folder + "/run-folders") == [] }
     }

@@ -28,14 +28,14 @@ final class RunOrphanTests: Sendable {
     @Test func `leftover trees of a previous life are ended and their logs closed`() async throws {
         let first = try RunFixture(folder: folder)
         let order = RunOrder.shell("trap '' TERM; echo up; while :; do sleep 0.05; done")
-        await first.keeper.start(order)
+        await first.manager.start(order)
         try await requireEventually {
             (try? await first.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
         // The first life still hears of its run's end, so the second has a log of its own.
         let second = try RunFixture(folder: folder)
         try await second.sink.open(order.grant.run, job: order.grant.key.job, keep: Retention())
-        #expect(await second.keeper.adoptOrphans() == 1)
+        #expect(await second.manager.adoptOrphans() == 1)
         let log = try await second.log(of: order)
         let note = "the runner was started again; what was left of this run has been ended"
         #expect(log == ["note \(note)"])
@@ -45,7 +45,7 @@ final class RunOrphanTests: Sendable {
         // The first life notes the end as well, in the same file, and forgets it once it is told.
         _ = try await first.report(of: order)
         try await requireEventually { second.journal.isEmpty }
-        #expect(await second.keeper.adoptOrphans() == 0)
+        #expect(await second.manager.adoptOrphans() == 0)
     }
 
     @Test func `a process id that was used again is left alone`() async throws {
@@ -60,7 +60,7 @@ final class RunOrphanTests: Sendable {
         try note("01OTHERBOOT {\"boot\":\"no\"}", "01OTHERBOOT {\(leader):\(entry.startTime)}")
         try note("01EMPTY {}", "01TORN \(ours)", "01TORN {\"pid\":1,\"start\":no", "01T")
         let world = try RunFixture(folder: folder)
-        #expect(await world.keeper.adoptOrphans() == 0)
+        #expect(await world.manager.adoptOrphans() == 0)
         try await requireEventually { world.journal.isEmpty }
         #expect(ProcessTable.entry(of: child.processID)?.isZombie == false)
         child.endTree(.kill)
@@ -84,7 +84,7 @@ final class RunOrphanTests: Sendable {
         }
         try note("\(run) {\"boot\":\"\(ProcessTable.bootID)\"}")
         let world = try RunFixture(folder: folder)
-        #expect(await world.keeper.adoptOrphans() == 1)
+        #expect(await world.manager.adoptOrphans() == 1)
         #expect(child.isTreeGone())
         try await reap(child)
     }
@@ -123,7 +123,7 @@ final class RunOrphanTests: Sendable {
             "\(run) {\"pid\":\(leader.processID),\"start\":\(leader.startTime)}"
         )
         let world = try RunFixture(folder: folder)
-        #expect(await world.keeper.adoptOrphans() == 1)
+        #expect(await world.manager.adoptOrphans() == 1)
         #expect(ProcessTable.entry(of: daemon)?.isZombie ?? true)
         #expect(world.journal.isEmpty)
     }
@@ -176,7 +176,7 @@ final class RunOrphanTests: Sendable {
         _ = try root.makeFolder(named: "01EMPTY")
         let child = try ChildProcess.spawn(command, on: loop) { _ in }
         let world = try RunFixture(host: TaskHost(cgroups: root), folder: folder)
-        #expect(await world.keeper.adoptOrphans() == 1)
+        #expect(await world.manager.adoptOrphans() == 1)
         #expect(root.folders.isEmpty)
         #expect(ProcessTable.entry(of: child.processID)?.isZombie ?? true)
         try await reap(child)

@@ -21,30 +21,30 @@ import Vocabulary
 
     /// Starts a statement that never ends, and answers its process.
     private func begin(_ order: RunOrder, in world: RunFixture) async throws -> Int32 {
-        await world.keeper.start(order)
-        try await requireEventually { await world.keeper.process(of: order) != nil }
-        let process = await world.keeper.process(of: order)
+        await world.manager.start(order)
+        try await requireEventually { await world.manager.process(of: order) != nil }
+        let process = await world.manager.process(of: order)
         return try #require(process)
     }
 
     private func spare(in world: RunFixture) async throws -> Int32 {
         #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
-        try await requireEventually { world.keeper.spareIDs.count == 1 }
-        return try #require(world.keeper.spareIDs.first)
+        try await requireEventually { world.manager.spareIDs.count == 1 }
+        return try #require(world.manager.spareIDs.first)
     }
 
     @Test func `ends its own run when its driver crashes, and no other`() async throws {
         let world = try RunFixture()
         let other = RunOrder.shell("sleep 60")
-        await world.keeper.start(other)
+        await world.manager.start(other)
         let order = RunOrder.sql(task(Self.endless))
         kill(try await begin(order, in: world), SIGKILL)
         let report = try await world.report(of: order)
         #expect(report.state == .failed)
         #expect(report.reason.hasPrefix("its driver's process has ended (signal 9"))
         #expect(report.reason.contains("Nobody knows whether it took effect"))
-        #expect(await world.keeper.active == [other.grant.run])
-        await world.keeper.kill(other.kill())
+        #expect(await world.manager.active == [other.grant.run])
+        await world.manager.kill(other.kill())
         #expect(try await world.report(of: other).state == .killed)
     }
 
@@ -85,12 +85,12 @@ import Vocabulary
         #expect(try await begin(foreign, in: world) != spare)
         #expect(try await begin(own, in: world) == spare)
         for order in [foreign, own] {
-            await world.keeper.kill(order.kill())
+            await world.manager.kill(order.kill())
             #expect(try await world.report(of: order).state == .killed)
         }
-        try await requireEventually { world.keeper.spareIDs.count == 2 }
-        let spares = world.keeper.spareIDs
-        await world.keeper.dismissSpares()
+        try await requireEventually { world.manager.spareIDs.count == 2 }
+        let spares = world.manager.spareIDs
+        await world.manager.dismissSpares()
         await eventually("they are gone") { spares.allSatisfy { kill($0, 0) != 0 } }
     }
 
@@ -106,7 +106,7 @@ import Vocabulary
         let limits = try String(contentsOfFile: "/proc/\(process)/limits", encoding: .utf8)
         #expect(limits.contains(#/Max open files +99 /#))
         await eventually("the former is gone") { kill(spare, 0) != 0 }
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         #expect(try await world.report(of: order).state == .killed)
     }
 
@@ -118,7 +118,7 @@ import Vocabulary
     @Test func `that was started ahead and has died is replaced`() async throws {
         let world = try RunFixture()
         kill(try await spare(in: world), SIGKILL)
-        try await requireEventually { world.keeper.spareIDs.isEmpty }
+        try await requireEventually { world.manager.spareIDs.isEmpty }
         #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
     }
 
@@ -171,10 +171,10 @@ import Vocabulary
         message.query = task("SELECT 'Ada' AS name, NULL AS none UNION ALL SELECT '☂', 'a\nb'")
         let order = RunOrder.order(.message(message))
         let process = try await begin(order, in: world)
-        try await requireEventually { await !world.keeper.messageOrders.isEmpty }
-        let table = await world.keeper.messageOrders.first?.table
+        try await requireEventually { await !world.manager.messageOrders.isEmpty }
+        let table = await world.manager.messageOrders.first?.table
         #expect(table == [["name", "none"], ["Ada", ""], ["☂", "a\nb"]])
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         #expect(try await world.report(of: order).state == .killed)
         #expect(kill(process, 0) != 0)
     }
@@ -211,7 +211,7 @@ import Vocabulary
     }
 }
 
-extension RunKeeper {
+extension RunManager {
     fileprivate func process(of order: RunOrder) -> Int32? {
         runs[order.grant.run]?.task?.processID
     }

@@ -1,4 +1,4 @@
-// SQL tasks through the keeper, against real databases behind Debian's drivers.
+// SQL tasks through the manager, against real databases behind Debian's drivers.
 
 import LockLease
 import Platform
@@ -171,12 +171,12 @@ import Vocabulary
         }
         #expect(report.state == .timedOut && !report.reason.contains("KILL"))
         let order = RunOrder.sql(sleep) { $0.killGrace = .seconds(30) }
-        await world.keeper.start(order)
+        await world.manager.start(order)
         let seen = "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%pg_sleep(30' || '0)%'"
         try await requireEventually {
             try await answer(seen, database, world) == "out 1"
         }
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         #expect(try await world.report(of: order).state == .killed)
         try await requireEventually {
             let active = seen + " AND state = 'active'"
@@ -318,7 +318,7 @@ extension SQLTaskTests {
         let world = try RunFixture()
         try await prepare(database, world)
         let orders = (0..<12).map { _ in RunOrder.sql(once(database)) }
-        for order in orders { await world.keeper.start(order) }
+        for order in orders { await world.manager.start(order) }
         for order in orders {
             let report = try await world.report(of: order)
             #expect(report.state == .succeeded, "\(report.reason)")

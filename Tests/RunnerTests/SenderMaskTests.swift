@@ -65,7 +65,7 @@ import Vocabulary
         )
         let delivery = try #require(Delivery(sent.value))
         defer { withExtendedLifetime(world) {} }
-        return await world.keeper.sender.send(delivery)
+        return await world.manager.sender.send(delivery)
     }
 
     @Test(arguments: ["alertmanager", "slack"])

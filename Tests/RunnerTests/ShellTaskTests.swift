@@ -1,4 +1,4 @@
-// What shell tasks may say of themselves, through the keeper and on the real system.
+// What shell tasks may say of themselves, through the manager and on the real system.
 
 import Foundation
 import LockLease
@@ -165,13 +165,13 @@ struct ShellTaskTests {
         let world = try RunFixture(host: TaskHost(cgroups: root))
         let script = "setsid env -i sleep 74 & setsid setsid sleep 75 & echo up; wait"
         let order = RunOrder.shell(script)
-        await world.keeper.start(order)
+        await world.manager.start(order)
         try await requireEventually {
             (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
         let group = try #require(root.folders.first)
         #expect(group.name == order.grant.run.text && group.folder.isPopulated)
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         #expect(try await world.report(of: order).state == .killed)
         #expect(root.folders.isEmpty)
     }

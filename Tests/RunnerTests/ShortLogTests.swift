@@ -22,18 +22,18 @@ import Vocabulary
     }
 
     /// As in a burst, however slow this machine is.
-    private func start(_ order: RunOrder, in keeper: isolated RunKeeper) {
-        keeper.lastBegin = SystemClock.monotonic.advanced(by: .seconds(60))
-        keeper.start(order)
+    private func start(_ order: RunOrder, in manager: isolated RunManager) {
+        manager.lastBegin = SystemClock.monotonic.advanced(by: .seconds(60))
+        manager.start(order)
     }
 
     /// Runs that end within the call that starts them, each with a line that says why.
-    private func refuse(_ count: Int, in keeper: isolated RunKeeper) -> [RunOrder] {
-        keeper.rely(on: nil)
+    private func refuse(_ count: Int, in manager: isolated RunManager) -> [RunOrder] {
+        manager.rely(on: nil)
         let orders = (0..<count).map { _ in
             RunOrder.order(.worker(WorkerTask(app: "a", handler: "h")))
         }
-        for order in orders { start(order, in: keeper) }
+        for order in orders { start(order, in: manager) }
         return orders
     }
 
@@ -67,25 +67,25 @@ import Vocabulary
     @Test func `shows its first line while the task goes on`() async throws {
         let world = try RunFixture()
         let order = RunOrder.shell("echo a; sleep 600")
-        await start(order, in: world.keeper)
+        await start(order, in: world.manager)
         try await requireEventually {
             (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
         }
-        await world.keeper.kill(order.kill(grace: .zero))
+        await world.manager.kill(order.kill(grace: .zero))
         #expect(try await world.report(of: order).state == .killed)
     }
 
     @Test(arguments: [true, false])
     func `holds its report back, but not from a new node`(isGreeted: Bool) async throws {
         let world = try RunFixture()
-        func begin(_ keeper: isolated RunKeeper) -> RunOrder {
-            let order = refuse(1, in: keeper)[0]
-            if isGreeted { keeper.nodeCame(servingAt: "") }
-            #expect(keeper.reported.count == 1 && world.reports.count == (isGreeted ? 1 : 0))
+        func begin(_ manager: isolated RunManager) -> RunOrder {
+            let order = refuse(1, in: manager)[0]
+            if isGreeted { manager.nodeCame(servingAt: "") }
+            #expect(manager.reported.count == 1 && world.reports.count == (isGreeted ? 1 : 0))
             return order
         }
-        let order = await begin(world.keeper)
-        try await requireEventually { await !world.keeper.isWriting }
+        let order = await begin(world.manager)
+        try await requireEventually { await !world.manager.isWriting }
         #expect(world.reports.map(\.run) == [order.grant.run])
     }
 
@@ -100,7 +100,7 @@ import Vocabulary
     @Test func `shares its commit with those that end beside it`() async throws {
         let sink = FlakySink()
         let world = try RunFixture(sink: sink)
-        for order in await refuse(300, in: world.keeper) { _ = try await world.log(of: order) }
+        for order in await refuse(300, in: world.manager) { _ = try await world.log(of: order) }
         #expect(sink.batchSizes == [256, 44] && sink.tries == 0)
     }
 
@@ -108,9 +108,9 @@ import Vocabulary
     func `comes once when the sink is back`(mood: FlakySink.Mood) async throws {
         let sink = FlakySink(mood)
         let world = try RunFixture(sink: sink)
-        let order = await refuse(1, in: world.keeper)[0]
+        let order = await refuse(1, in: world.manager)[0]
         _ = try await world.report(of: order)
-        #expect(await world.keeper.isSinkDoubted)
+        #expect(await world.manager.isSinkDoubted)
         sink.mood = .well
         #expect(try await world.log(of: order).count == 1)
         try await requireEventually { world.journal.isEmpty }

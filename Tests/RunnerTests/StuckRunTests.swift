@@ -24,9 +24,9 @@ struct StuckRunTests {
             (sleep 83; :) & echo up; wait; wait
             """
         )
-        await world.keeper.start(order)
+        await world.manager.start(order)
         try await requireEventually { processes(of: order).count >= 8 }
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         #expect(try await world.report(of: order).state == .killed)
         #expect(processes(of: order).isEmpty)
     }
@@ -34,7 +34,7 @@ struct StuckRunTests {
     @Test func `a run that stays busy after its process was killed from outside`() async throws {
         let world = try RunFixture()
         let order = RunOrder.shell("sleep 84 & echo $$; wait")
-        await world.keeper.start(order)
+        await world.manager.start(order)
         let leader = try await firstNumber(order, world)
         kill(leader, SIGKILL)
         let report = try await world.report(of: order)
@@ -46,7 +46,7 @@ struct StuckRunTests {
     @Test func `a run whose process was waited for by somebody else`() async throws {
         let world = try RunFixture()
         let order = RunOrder.shell("echo $$; exec sleep 84")
-        await world.keeper.start(order)
+        await world.manager.start(order)
         let leader = try await firstNumber(order, world)
         let (isHeld, gate) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
         world.loop.call {
@@ -69,9 +69,9 @@ struct StuckRunTests {
         let order = RunOrder.shell("echo $$; kill -STOP $$; sleep 85") {
             $0.killGrace = .seconds(60)
         }
-        await world.keeper.start(order)
+        await world.manager.start(order)
         _ = try await firstNumber(order, world)
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         let report = try await world.report(of: order)
         #expect(report.state == .killed && report.exit == .signal(15))
     }
@@ -79,7 +79,7 @@ struct StuckRunTests {
     @Test func `a process outside the run that holds its output open`() async throws {
         let world = try RunFixture()
         let order = RunOrder.shell("echo $$; exec sleep 86")
-        await world.keeper.start(order)
+        await world.manager.start(order)
         let leader = try await firstNumber(order, world)
         let loop = EventLoop(name: "outside")
         defer { loop.stop() }
@@ -93,7 +93,7 @@ struct StuckRunTests {
             return (try? FileManager.default.destinationOfSymbolicLink(atPath: link))?
                 .hasPrefix("pipe:") == true
         }
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         #expect(try await world.report(of: order).state == .killed)
         let log = try await world.log(of: order)
         #expect(log.last?.hasPrefix("note the output is still held open by a process") == true)
@@ -107,7 +107,7 @@ struct StuckRunTests {
         let world = try RunFixture(sink: SilentSink())
         let order = RunOrder.shell("echo a; exit 3")
         #expect(try await world.run(order).exit == .code(3))
-        #expect(await world.keeper.active.isEmpty)
+        #expect(await world.manager.active.isEmpty)
     }
 
     @Test func `a task that starts processes faster than they are killed`() async throws {
@@ -117,9 +117,9 @@ struct StuckRunTests {
             let order = RunOrder.shell(
                 "trap '' TERM; echo $$; while :; do setsid sleep 88 & sleep 0.02; done"
             )
-            await world.keeper.start(order)
+            await world.manager.start(order)
             try await requireEventually { StuckRunTests().processes(of: order).count >= 10 }
-            await world.keeper.kill(order.kill())
+            await world.manager.kill(order.kill())
             let report = try await world.report(of: order)
             try #require(report.state == .killed && report.exit == .signal(9))
             try #require(StuckRunTests().processes(of: order).isEmpty)
@@ -169,10 +169,10 @@ struct StuckRunTests {
                 while :; do sleep 0.02; done
                 """
             )
-            await world.keeper.start(order)
+            await world.manager.start(order)
             let daemon = try await StuckRunTests().firstNumber(order, world)
             try await requireEventually { ProcessTable.entry(of: daemon)?.parent == getpid() }
-            await world.keeper.kill(order.kill(grace: .seconds(1)))
+            await world.manager.kill(order.kill(grace: .seconds(1)))
             let report = try await world.report(of: order)
             try #require(ProcessTable.entry(of: daemon) == nil)
             try #require(report.state == .killed)

@@ -77,14 +77,14 @@ import Workers
     @Test func `is killed without a doubt when its worker says that it has stopped`() async throws {
         let fixture = try RunFixture()
         let order = RunOrder.order(.worker(WorkerTask(app: "billing", handler: "close")))
-        await fixture.keeper.start(order)
+        await fixture.manager.start(order)
         for state in ["started", "cancelled"] {
             let item: Value = [
                 "run": .string(order.grant.run.text), "fence": 41, "state": .string(state),
             ]
             let report: Value = ["app": "billing", "worker": "web3/1/x", "runs": [item]]
-            _ = await fixture.keeper.hear(try WorkReport(report, tenant: "default"))
-            await fixture.keeper.kill(order.kill(grace: .zero))
+            _ = await fixture.manager.hear(try WorkReport(report, tenant: "default"))
+            await fixture.manager.kill(order.kill(grace: .zero))
         }
         let report = try await fixture.report(of: order)
         #expect(report.state == .killed)
@@ -99,7 +99,7 @@ import Workers
         let order = RunOrder.shell("true")
         try RunJournal(dataFolder: folder).intend(order)
         let fixture = try RunFixture(folder: folder)
-        await fixture.keeper.adoptOrphans()
+        await fixture.manager.adoptOrphans()
         try await requireEventually {
             (try? await fixture.sink.read(order.grant.run, from: 0, limit: 1))?.isComplete == true
         }
@@ -120,7 +120,7 @@ import Workers
         let order = RunOrder.order(task)
         try RunJournal(dataFolder: folder).intend(order)
         let fixture = try RunFixture(folder: folder)
-        await fixture.keeper.adoptOrphans()
+        await fixture.manager.adoptOrphans()
         let note = "\(who) has not confirmed the end"
         #expect(try await fixture.report(of: order).reason.hasSuffix(note))
         #expect(try await fixture.log(of: order).last?.hasSuffix(note) == true)
@@ -130,7 +130,7 @@ import Workers
     func `says in reason and log that its processes were given up on`() async throws {
         let first = try RunFixture()
         let order = RunOrder.shell("echo up; exec sleep 50")
-        await first.keeper.start(order)
+        await first.manager.start(order)
         try await requireEventually {
             (try? await first.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
@@ -141,7 +141,7 @@ import Workers
             folder: first.folder,
             orphans: { ProcessSnapshot(reaper: getpid(), mark: { _ in nil }, entries: { frozen }) }
         )
-        #expect(await second.keeper.adoptOrphans() == 1)
+        #expect(await second.manager.adoptOrphans() == 1)
         let note = Reasons.endings.survivedKill().text
         #expect(try await second.report(of: order).reason.hasSuffix(note))
         #expect(try await second.log(of: order).last?.hasSuffix(note) == true)

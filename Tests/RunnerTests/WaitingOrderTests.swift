@@ -10,11 +10,11 @@ import Vocabulary
     @Test(arguments: [(30, RunState.succeeded), (0, .returned)])
     func `starts within the grace`(seconds: Int, state: RunState) async throws {
         let world = try RunFixture()
-        func stop(_ keeper: isolated RunKeeper) async {
-            for _ in 0..<3 { keeper.start(.shell("true")) }
-            await keeper.stopAll(grace: .seconds(seconds))
+        func stop(_ manager: isolated RunManager) async {
+            for _ in 0..<3 { manager.start(.shell("true")) }
+            await manager.stopAll(grace: .seconds(seconds))
         }
-        await stop(world.keeper)
+        await stop(world.manager)
         #expect(world.reports.map(\.state) == [state, state, state])
     }
 }

@@ -15,7 +15,7 @@ import Workers
 
     init() async throws {
         fixture = try RunFixture()
-        await fixture.keeper.start(order)
+        await fixture.manager.start(order)
     }
 
     private func say(
@@ -31,13 +31,13 @@ import Workers
             ["app": "billing", "worker": "web3/1/x", "runs": [item]],
             tenant: "default"
         )
-        return await (life ?? fixture).keeper.hear(report).runs[order.grant.run.text]
+        return await (life ?? fixture).manager.hear(report).runs[order.grant.run.text]
     }
 
     /// The runner that finds the journal of the first.
     private func nextLife() async throws -> RunFixture {
         let next = try RunFixture(sink: fixture.sink, folder: fixture.folder)
-        await next.keeper.adoptOrphans()
+        await next.manager.adoptOrphans()
         return next
     }
 
@@ -84,15 +84,15 @@ import Workers
     }
 
     @Test func `goes back if nobody has started it, and cannot be started then`() async throws {
-        await fixture.keeper.giveBack(order.grant.run)
+        await fixture.manager.giveBack(order.grant.run)
         #expect(try await fixture.report(of: order).state == .returned)
         #expect(try await say("started") == ["go": false])
     }
 
     @Test func `stays open while its handler ignores a kill`() async throws {
         _ = try await say("started")
-        await fixture.keeper.kill(order.kill(grace: .zero))
-        await fixture.keeper.giveBack(order.grant.run)
+        await fixture.manager.kill(order.kill(grace: .zero))
+        await fixture.manager.giveBack(order.grant.run)
         #expect(try await say("running")?["cancel"] != nil)
         #expect(fixture.reports.isEmpty)
         _ = try await say("cancelled")
@@ -106,8 +106,8 @@ import Workers
                 == false
         }
         let next = try await nextLife()
-        #expect(await next.keeper.activeOrders.map(\.grant.run) == [order.grant.run])
-        await next.keeper.giveBack(order.grant.run)
+        #expect(await next.manager.activeOrders.map(\.grant.run) == [order.grant.run])
+        await next.manager.giveBack(order.grant.run)
         let answer = try await say("running", to: next)
         #expect(answer?["go"] == true)
         #expect(answer?["cancel"] == "the runner of its node was ended")
@@ -117,7 +117,7 @@ import Workers
         #expect(report.state == .lost)
         #expect(report.reason == "the runner of its node was ended; its handler has stopped")
         #expect(
-            try await next.log(of: order).last == "note \(RunKeeper.orphanNote(for: report.ending))"
+            try await next.log(of: order).last == "note \(RunManager.orphanNote(for: report.ending))"
         )
         try await requireEventually { next.journal.isEmpty }
     }
@@ -143,17 +143,17 @@ import Workers
     @Test(arguments: [true, false])
     func `that is killed is no success after its runner's death`(isBefore: Bool) async throws {
         _ = try await say("started")
-        if isBefore { await fixture.keeper.kill(order.kill(grace: .seconds(60))) }
+        if isBefore { await fixture.manager.kill(order.kill(grace: .seconds(60))) }
         _ = try await say("running")
         let next = try await nextLife()
-        if !isBefore { await next.keeper.kill(order.kill(grace: .seconds(60))) }
+        if !isBefore { await next.manager.kill(order.kill(grace: .seconds(60))) }
         _ = try await say("succeeded", to: next)
         #expect(try await next.report(of: order).state == .lost)
     }
 
     @Test func `is not begun after its runner's death, nor ordered again`() async throws {
         let next = try await nextLife()
-        await next.keeper.start(order)
+        await next.manager.start(order)
         #expect(try await say("started", to: next) == ["go": false])
         #expect(next.reports.isEmpty)
     }
@@ -169,19 +169,19 @@ import Workers
                 tenant: "default"
             )
             let trust = SessionTrust.of(order.session, for: term)
-            await fixture.keeper.rely(on: trust)
-            await fixture.keeper.start(order)
-            let answer = await fixture.keeper.hear(report).runs[run]
+            await fixture.manager.rely(on: trust)
+            await fixture.manager.start(order)
+            let answer = await fixture.manager.hear(report).runs[run]
             return answer == ["go": true] ? (order, trust) : nil
         }
-        #expect(await fixture.keeper.cancelledBy == trust.until.advanced(by: WorkerLease.reaction))
-        await fixture.keeper.stopAll(grace: .zero)
+        #expect(await fixture.manager.cancelledBy == trust.until.advanced(by: WorkerLease.reaction))
+        await fixture.manager.stopAll(grace: .zero)
         #expect(SystemClock.monotonic > trust.until)
         #expect(try await fixture.report(of: order).state == .lost)
     }
 
     @Test func `is not begun under a session that is no longer trusted`() async throws {
-        await fixture.keeper.rely(on: .of(order.session, for: .zero))
+        await fixture.manager.rely(on: .of(order.session, for: .zero))
         #expect(try await say("started") == ["go": false])
     }
 }

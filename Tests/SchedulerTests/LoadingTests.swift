@@ -245,7 +245,7 @@ import Vocabulary
         #expect(Array(node.machine.status.unreadable.keys) == [new[0].uid])
     }
 
-    @Test func `takes a row that was mended although its revision is the same`() {
+    @Test func `takes a row that was fixed although its revision is the same`() {
         var node = Transcript.node()
         var entry = entries(1, seed: 1)[0]
         entry.job = job(every: 10)

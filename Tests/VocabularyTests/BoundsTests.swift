@@ -60,7 +60,7 @@ import Vocabulary
     @Test func `are not filled beyond the limit`() throws {
         let template = try TaskTemplate(Self.text(20_000))
         var filledIn = 0
-        #expect(throws: TaskTemplate.Flaw.exceeding(4 << 20)) {
+        #expect(throws: TaskTemplate.ValidationError.exceeding(4 << 20)) {
             try template.filled(with: Self.values) { value in
                 filledIn += 1
                 return value

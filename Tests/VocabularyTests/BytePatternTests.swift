@@ -42,10 +42,10 @@ import Vocabulary
         let text = String(repeating: "a", count: 20_000)
         #expect(try !isFound("^(a+)+$", in: text + "b"))
         #expect(try !isFound("^(a|aa)*$", in: text + "b"))
-        #expect(throws: BytePattern.Flaw.self) { try BytePattern("((a{100}){100}){100}") }
-        #expect(throws: BytePattern.Flaw.self) { try BytePattern("((((){1000}){1000}b){1000}){9}") }
+        #expect(throws: BytePattern.ValidationError.self) { try BytePattern("((a{100}){100}){100}") }
+        #expect(throws: BytePattern.ValidationError.self) { try BytePattern("((((){1000}){1000}b){1000}){9}") }
         let deep = String(repeating: "(", count: 50) + String(repeating: ")", count: 50)
-        #expect(throws: BytePattern.Flaw.self) { try BytePattern(deep) }
+        #expect(throws: BytePattern.ValidationError.self) { try BytePattern(deep) }
     }
 
     @Test func `what is no pattern is a flaw with its place`() {
@@ -53,10 +53,10 @@ import Vocabulary
             "(", ")", "[", "[a", "*", "a**", "a{", "a{x}", "a{3,2}", "\\", "\\q", "[z-a]", "[ä]",
             "(?=a)", "a{2}{3}", "|*",
         ] {
-            let flaw = #expect(throws: BytePattern.Flaw.self, "\(text)") {
+            let validationError = #expect(throws: BytePattern.ValidationError.self, "\(text)") {
                 try BytePattern(text)
             }
-            #expect(flaw?.detail.hasPrefix("character ") == true, "\(text)")
+            #expect(validationError?.detail.hasPrefix("character ") == true, "\(text)")
         }
     }
 
@@ -66,9 +66,9 @@ import Vocabulary
         #expect(try template.filled(with: values) == "a {{run}}/T {{x}} s")
         #expect(template.secrets == ["P"] && !template.isPlain)
         #expect(try TaskTemplate("plain } { }}").filled(with: [:]) == "plain } { }}")
-        #expect(throws: TaskTemplate.Flaw.self) { try template.filled(with: [:]) }
+        #expect(throws: TaskTemplate.ValidationError.self) { try template.filled(with: [:]) }
         for text in ["{{", "{{nope}}", "{{secret.}}", "{{}}", "x {{job"] {
-            #expect(throws: TaskTemplate.Flaw.self, "\(text)") { try TaskTemplate(text) }
+            #expect(throws: TaskTemplate.ValidationError.self, "\(text)") { try TaskTemplate(text) }
         }
         let url = try TaskTemplate("/x/{{job}}?a=b")
         let escaped = try url.filled(

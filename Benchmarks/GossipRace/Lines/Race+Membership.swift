@@ -83,7 +83,7 @@ extension Race {
         return all
     }
 
-    /// From the mending of a cut cable until everybody sees everybody.
+    /// From the fixing of a cut cable until everybody sees everybody.
     func raceHeal() async throws {
         guard isAlone else {
             return say("# heal is left out: it takes a network namespace, and so root")
@@ -118,7 +118,7 @@ extension Race {
         if known == nil { say("# the cut of \(seconds) s was not noticed by everybody") }
         (cluster as? SerfCluster)?.lookAfresh()
         let began = SystemClock.monotonic
-        try yard.mend()
+        try yard.fix()
         let limit = Duration.seconds(120)
         let whole = await cluster.completed(within: limit)
         let healed = whole.map { began.duration(to: $0) } ?? limit

@@ -47,7 +47,7 @@ final class SplitYard: Sendable {
     }
 
     func cut() throws { try Self.shell("ip link set cable0 down") }
-    func mend() throws { try Self.shell("ip link set cable0 up") }
+    func fix() throws { try Self.shell("ip link set cable0 up") }
 
     func end() async {
         for holder in holders { await holder.end() }

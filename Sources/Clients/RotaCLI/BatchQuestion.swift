@@ -5,7 +5,7 @@ internal import Vocabulary
 /// A question such as `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
 struct BatchQuestion {
     /// What is wrong with a line, as a sentence.
-    struct Flaw: Error {
+    struct ValidationError: Error {
         let sentence: String
 
         init(_ sentence: String) {
@@ -35,27 +35,27 @@ struct BatchQuestion {
     let passedOver: [String]
 
     /// Reads a line; `isFirst` is the one that may have a byte order mark before it.
-    init(_ line: ArraySlice<UInt8>, isFirst: Bool) throws(Flaw) {
+    init(_ line: ArraySlice<UInt8>, isFirst: Bool) throws(ValidationError) {
         var line = line
         if isFirst {
             if line.starts(with: [0xFF, 0xFE]) || line.starts(with: [0xFE, 0xFF]) {
-                throw Flaw("this is UTF-16; save it as UTF-8")
+                throw ValidationError("this is UTF-16; save it as UTF-8")
             }
             if line.starts(with: [0xEF, 0xBB, 0xBF]) { line = line.dropFirst(3) }
         }
         guard line.contains(where: { !" \t\r".utf8.contains($0) }) else {
-            throw Flaw("the line is blank")
+            throw ValidationError("the line is blank")
         }
         guard let members = Wire.value(Array(line))?.object else {
-            throw Flaw("the line is no JSON object")
+            throw ValidationError("the line is no JSON object")
         }
         passedOver = try Self.unknown(in: members)
-        func text(_ name: String) throws(Flaw) -> String? {
+        func text(_ name: String) throws(ValidationError) -> String? {
             guard let value = members[name], value != .null else { return nil }
             guard let text = value.string else { throw Self.wrongKind(name) }
             return text
         }
-        guard let expr = try text("expr") else { throw Flaw("expr is missing") }
+        guard let expr = try text("expr") else { throw ValidationError("expr is missing") }
         self.expr = expr
         tz = try text("tz")
         after = try text("after")
@@ -67,24 +67,24 @@ struct BatchQuestion {
     }
 
     /// A member that is another's name by mistake is a fault: the answer would be another one's.
-    private static func unknown(in members: [String: Value]) throws(Flaw) -> [String] {
+    private static func unknown(in members: [String: Value]) throws(ValidationError) -> [String] {
         guard members.keys.contains(where: { !names.contains($0) }) else { return [] }
         let unknown = members.keys.filter { !names.contains($0) }.sorted()
         for name in unknown {
             let plain = name.lowercased()
             let like = names.first { $0.count > 3 && plain.editDistance(to: $0) == 1 }
             if let meant = synonyms[plain] ?? (names.contains(plain) ? plain : like) {
-                throw Flaw("there is no \(name.showingTheInvisible): did you mean \(meant)?")
+                throw ValidationError("there is no \(name.showingTheInvisible): did you mean \(meant)?")
             }
         }
         return unknown
     }
 
-    private static func wrongKind(_ name: String) -> Flaw {
-        Flaw("\(name) is of the wrong kind: n is a number, all else is text")
+    private static func wrongKind(_ name: String) -> ValidationError {
+        ValidationError("\(name) is of the wrong kind: n is a number, all else is text")
     }
 
-    private static func count(_ value: Value?) throws(Flaw) -> Int? {
+    private static func count(_ value: Value?) throws(ValidationError) -> Int? {
         switch value {
         case nil, .null?: return nil
         case .integer(let number)?: return Int(number)
@@ -95,11 +95,11 @@ struct BatchQuestion {
         }
     }
 
-    private static func rules(jitter: String?, _ dst: Value?) throws(Flaw) -> ScheduleRules {
+    private static func rules(jitter: String?, _ dst: Value?) throws(ValidationError) -> ScheduleRules {
         var rules = ScheduleRules.standard
         if let text = jitter {
             guard let jitter = DurationText.parse(text), jitter <= ScheduleRules.jitterLimit else {
-                throw Flaw("jitter is a duration such as 5m, at most 1d")
+                throw ValidationError("jitter is a duration such as 5m, at most 1d")
             }
             rules.jitter = jitter
         }
@@ -107,13 +107,13 @@ struct BatchQuestion {
         guard let members = dst.object else { throw wrongKind("dst") }
         if let word = members["gap"], word != .null {
             rules.clockChanges.gap = word.string.flatMap(ClockChangePolicy.Gap.init(rawValue:))
-            guard rules.clockChanges.gap != nil else { throw Flaw("dst.gap is next or skip") }
+            guard rules.clockChanges.gap != nil else { throw ValidationError("dst.gap is next or skip") }
         }
         if let word = members["overlap"], word != .null {
             rules.clockChanges.overlap =
                 word.string.flatMap(ClockChangePolicy.Overlap.init(rawValue:))
             guard rules.clockChanges.overlap != nil else {
-                throw Flaw("dst.overlap is first, last or both")
+                throw ValidationError("dst.overlap is first, last or both")
             }
         }
         return rules

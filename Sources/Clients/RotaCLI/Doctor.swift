@@ -1,4 +1,4 @@
-// Every check, with what mends it.
+// Every check, with what fixes it.
 
 internal import API
 internal import CommandTable
@@ -61,7 +61,7 @@ enum Doctor {
         // The worst comes last, where it stays on the screen.
         for status in FindingView.Status.allCases {
             let groups = Dictionary(grouping: findings.filter { $0.status == status }) {
-                [$0.check.text, $0.detail, $0.mend].map(\.plain)
+                [$0.check.text, $0.detail, $0.fix].map(\.plain)
             }
             for (words, group) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
                 let names = group.map { $0.member.plain }.filter { !$0.isEmpty }

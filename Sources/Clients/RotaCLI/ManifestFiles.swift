@@ -21,7 +21,7 @@ struct ManifestFiles {
     /// Files in folders that do not end as manifests do.
     private var leftOut: [String] = []
     /// Files that jobs bring.
-    private var brought: Set<String> = []
+    private var attached: Set<String> = []
     /// Where each manifest was met first.
     private var sources: [String: String] = [:]
 
@@ -47,8 +47,8 @@ struct ManifestFiles {
                 files.refusals.append((path, error))
             }
         }
-        files.refuseBroughtManifests()
-        files.excuseBrought(except: paths)
+        files.refuseAttachedManifests()
+        files.excuseAttached(except: paths)
         if files.refusals.isEmpty { files.tellLeftOut() }
         return files
     }
@@ -106,9 +106,9 @@ struct ManifestFiles {
             throw Failure(.failed, "\(title) is in \(earlier) and again in \(path)".plain)
         }
         sources[title] = path
-        var beside = BroughtFiles(beside: path, in: session.world)
+        var beside = AttachedFiles(beside: path, in: session.world)
         let (spec, failures) = beside.surveying(manifest[.spec] ?? .null)
-        brought.formUnion(beside.paths)
+        attached.formUnion(beside.paths)
         for failure in failures {
             let what = "\(title.plain): \(failure.what)"
             refusals.append(
@@ -120,8 +120,8 @@ struct ManifestFiles {
     }
 
     /// A file that a job brings may look like a manifest, and must not become a job by that.
-    private mutating func refuseBroughtManifests() {
-        for path in brought.intersection(sources.values).sorted() {
+    private mutating func refuseAttachedManifests() {
+        for path in attached.intersection(sources.values).sorted() {
             let failure = Failure(
                 .failed,
                 "\(path.plain) is a manifest, and a job brings it too",
@@ -134,8 +134,8 @@ struct ManifestFiles {
     /// What a job brings may lie among the manifests and end as they do, without being one.
     ///
     /// It may as well be a manifest with a mistake, so it is named. `given`: The paths of `-f`.
-    private mutating func excuseBrought(except given: [String]) {
-        let excused = brought.subtracting(sources.values).subtracting(given)
+    private mutating func excuseAttached(except given: [String]) {
+        let excused = attached.subtracting(sources.values).subtracting(given)
         let unread = excused.intersection(refusals.map(\.path)).sorted()
         refusals.removeAll { excused.contains($0.path) }
         leftOut.removeAll(where: excused.contains)

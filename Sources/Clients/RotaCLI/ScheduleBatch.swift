@@ -62,7 +62,7 @@ struct ScheduleBatch {
             return Self.refuse("the line is longer than \(Self.lineLimit) bytes", into: &output)
         }
         let question: BatchQuestion
-        do throws(BatchQuestion.Flaw) {
+        do throws(BatchQuestion.ValidationError) {
             question = try BatchQuestion(line, isFirst: lineCount == 1)
         } catch {
             return Self.refuse(error.sentence, into: &output)

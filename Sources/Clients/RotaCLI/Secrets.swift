@@ -146,10 +146,10 @@ extension SecretSpec: CommandedSpec {
         }
         let text: String
         do throws(SecretFile.Refusal) { text = try SecretFile.text(in: bytes[...]) } catch {
-            let flaw =
+            let validationError =
                 bytes.count > valueBytes
                 ? "has more than \(valueBytes) bytes" : "is not UTF-8, or has a NUL in it"
-            throw Failure(.failed, "The value \(flaw); nothing was stored")
+            throw Failure(.failed, "The value \(validationError); nothing was stored")
         }
         guard !text.isEmpty else {
             throw Failure(.failed, "The value is empty; nothing was stored", next: fromFile)

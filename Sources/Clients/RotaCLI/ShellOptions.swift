@@ -17,7 +17,7 @@ enum ShellOptions {
     static func command(_ given: Invocation, in world: World) throws(Failure) -> Command? {
         let words = given.texts("argv")
         if let path = given.text("script") {
-            return .script(try BroughtFiles.text(world.input(path), of: path))
+            return .script(try AttachedFiles.text(world.input(path), of: path))
         }
         return given.text("shell").map(Command.line) ?? (words.isEmpty ? nil : .program(words))
     }

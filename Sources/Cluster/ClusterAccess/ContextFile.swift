@@ -58,7 +58,7 @@ package struct ContextFile: Equatable, Sendable {
 
     package init() {}
 
-    /// Reads ``bytes``, also if somebody has mended them by hand; `nil` if they are something else.
+    /// Reads ``bytes``, also if somebody has fixed them by hand; `nil` if they are something else.
     package init?(_ bytes: [UInt8]) {
         guard let value = ifValid({ try JSON.parse(Array(SavedText.read(bytes).utf8)) }) else {
             return nil

@@ -34,11 +34,11 @@ package enum LocalDoctor {
                 return try await user.act { try await examine(read(given), program) }
             }
         } catch {
-            let mend =
+            let fix =
                 "\(error)".contains("Permission denied") && HostUser.ownID != 0
                 ? "sudo rota doctor --local" : "mend it, then systemctl restart \(program.name)"
             let faults = "\(error)".split(separator: "\n").map {
-                Finding.fail(.settings, String($0), mend: mend)
+                Finding.fail(.settings, String($0), fix: fix)
             }
             items = faults.views(of: program.name)
         }
@@ -58,7 +58,7 @@ package enum LocalDoctor {
         let finding = Finding.warn(
             .settings,
             "it is not set up on this host",
-            mend: "rota-master init, or the line from rota cluster invite"
+            fix: "rota-master init, or the line from rota cluster invite"
         )
         return ([finding] + Finding.ofHost(folder: "/var/lib")).views(of: program.name)
     }
@@ -68,11 +68,11 @@ package enum LocalDoctor {
         _ program: MemberProgram
     ) async throws -> [Written<FindingView>] {
         let name = settings.name.text
-        let keeper = try CertificateKeeper.of(settings, log: DaemonLog(name: name, lowest: .error))
+        let manager = try CertificateManager.of(settings, log: DaemonLog(name: name, lowest: .error))
         let keys = GossipKeys(
             try KeyFiles.ring(given: settings.keyRing, folder: settings.dataFolder)
         )
-        let client = MemberClient(certificates: keeper) { keys.memberToken }
+        let client = MemberClient(certificates: manager) { keys.memberToken }
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = SocketAddress.join(MemberAddress.host(of: settings), port)
         var findings = [Finding.ok(.settings, "its settings are right")]
@@ -86,7 +86,7 @@ package enum LocalDoctor {
                 .warn(
                     .members,
                     "it listens at any port, and cannot be asked",
-                    mend: "set listen = HOST:PORT"
+                    fix: "set listen = HOST:PORT"
                 )
             )
         } else if let answer = await ifSuccessful({
@@ -106,13 +106,13 @@ package enum LocalDoctor {
                 .fail(
                     .members,
                     "it does not answer at \(address)",
-                    mend: "systemctl start \(program.name); journalctl -u \(program.name)"
+                    fix: "systemctl start \(program.name); journalctl -u \(program.name)"
                 )
             )
         }
         findings +=
             Finding.ofHost(folder: settings.dataFolder)
-            + Finding.certificates(keeper, at: SystemClock.wall)
+            + Finding.certificates(manager, at: SystemClock.wall)
         findings.append(store)
         return findings.views(of: name)
     }

@@ -18,7 +18,7 @@ package protocol AuditedList: ReplicatedList {
     /// Rows newer than the copy are left out: their changes are on their way.
     ///
     /// - Returns: The keys of the rows that were others.
-    func mend(
+    func fix(
         _ rows: [(key: ObjectKey, record: ObjectRecord?)]
     ) async throws(ReplicaError) -> [ObjectKey]
     /// Reads the next `limit` rows and compares them with what they should be.

@@ -26,7 +26,7 @@ enum ChainRule {
         logged digest: (Revision) -> Digest?
     ) -> Verdict {
         let revision = batch.position.revision
-        if let why = flaw(in: batch) { return .refused(why) }
+        if let why = validationError(in: batch) { return .refused(why) }
         if revision == have.revision {
             return batch.position.digest == have.digest ? .known : .diverged
         }
@@ -40,11 +40,11 @@ enum ChainRule {
 
     /// Whether each of `batches` is sound; that they follow one another is known.
     static func isChain(_ batches: [ChangeBatch]) -> Bool {
-        batches.allSatisfy { flaw(in: $0) == nil }
+        batches.allSatisfy { validationError(in: $0) == nil }
     }
 
     /// Why `batch` cannot be what the store committed, or `nil`.
-    private static func flaw(in batch: ChangeBatch) -> String? {
+    private static func validationError(in batch: ChangeBatch) -> String? {
         let revision = batch.position.revision
         guard revision > batch.previous.revision, revision.sequence <= UInt64(Int64.max) else {
             return "\(revision) does not come after \(batch.previous.revision)"
@@ -54,7 +54,7 @@ enum ChainRule {
             guard record.revision == revision else {
                 return "\(record.key) is of revision \(record.revision), its batch of \(revision)"
             }
-            if let why = flaw(in: record) { return why }
+            if let why = validationError(in: record) { return why }
         }
         let expected = ChainDigest.next(
             after: batch.previous.digest,
@@ -68,7 +68,7 @@ enum ChainRule {
     }
 
     /// Why `record` cannot be a committed state, or `nil`.
-    static func flaw(in record: ObjectRecord) -> String? {
+    static func validationError(in record: ObjectRecord) -> String? {
         guard !record.isDeleted || record.body.isEmpty else {
             return "\(record.key) is deleted and has a body"
         }

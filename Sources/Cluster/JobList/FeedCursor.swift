@@ -29,8 +29,8 @@ package final class FeedCursor: Sendable {
         var isCancelled = false
         /// The watcher has been told that it is far behind, and is not through yet.
         var isLagging = false
-        /// How often the copy had been mended when this cursor began.
-        var mends: Int?
+        /// How often the copy had been fixed when this cursor began.
+        var fixes: Int?
     }
 
     /// What one reading brought, and how far it goes.
@@ -106,7 +106,7 @@ package final class FeedCursor: Sendable {
 
     /// Goes on by one page; `nil` if there was nothing in it for this watcher.
     func step(until deadline: MonotonicInstant) async throws(FeedError) -> [FeedItem]? {
-        try await noticeMending()
+        try await noticeFixing()
         switch state.withLock({ $0.phase }) {
         case .starting(let revision):
             try await start(revision)
@@ -118,14 +118,14 @@ package final class FeedCursor: Sendable {
         }
     }
 
-    /// What was mended has no revision of its own that would bring it: list again.
-    private func noticeMending() async throws(FeedError) {
-        let mends = feed.replica.mendCount.withLock(\.self)
+    /// What was fixed has no revision of its own that would bring it: list again.
+    private func noticeFixing() async throws(FeedError) {
+        let fixes = feed.replica.fixCount.withLock(\.self)
         let before = state.withLock { state in
-            state.mends = state.mends ?? mends
-            return state.mends
+            state.fixes = state.fixes ?? fixes
+            return state.fixes
         }
-        guard before != mends else { return }
+        guard before != fixes else { return }
         let head = await feed.replica.position().revision
         throw .compacted(floor: head, head: head)
     }

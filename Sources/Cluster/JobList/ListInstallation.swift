@@ -39,7 +39,7 @@ package struct InstallProgress: Equatable, Sendable {
     /// Takes note of a chunk; `nil` for a last key if it had no rows.
     ///
     /// - Throws: ``ReplicaError/refused(_:)`` for one that was read before the first: the changes
-    ///   since the first would not mend it.
+    ///   since the first would not fix it.
     package mutating func took(
         _ chunk: SnapshotChunk,
         lastKey key: ObjectKey?

@@ -46,15 +46,15 @@ extension Replica: AuditedList {
         }
     }
 
-    package func mend(
+    package func fix(
         _ rows: [(key: ObjectKey, record: ObjectRecord?)]
     ) throws(ReplicaError) -> [ObjectKey] {
         for row in rows {
-            if let record = row.record, let why = ChainRule.flaw(in: record) {
+            if let record = row.record, let why = ChainRule.validationError(in: record) {
                 throw .refused(why)
             }
         }
-        var mended: [ObjectKey] = []
+        var fixed: [ObjectKey] = []
         try write { file, meta throws(SQLiteError) in
             var meta = meta
             for (key, record) in rows {
@@ -69,15 +69,15 @@ extension Replica: AuditedList {
                 } else {
                     meta.live += try file.remove(key)
                 }
-                mended.append(key)
+                fixed.append(key)
             }
             return meta
         }
-        guard !mended.isEmpty else { return [] }
+        guard !fixed.isEmpty else { return [] }
         // Readers have seen what was there before, and no revision tells them.
-        mendCount.withLock { $0 += 1 }
+        fixCount.withLock { $0 += 1 }
         announce()
-        return mended
+        return fixed
     }
 
     package func scrub(limit: Int) throws(ReplicaError) -> ScrubReport? {

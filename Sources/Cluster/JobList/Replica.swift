@@ -17,8 +17,8 @@ package actor Replica: ReplicatedList {
     package nonisolated let loop: EventLoop
     private nonisolated let observers = Mutex<[@Sendable (Position) -> Void]>([])
     nonisolated let settings: ReplicaSettings
-    /// How often rows were mended behind the readers' backs.
-    nonisolated let mendCount = Mutex(0)
+    /// How often rows were fixed behind the readers' backs.
+    nonisolated let fixCount = Mutex(0)
     /// Reads pages on a thread and a connection of its own, so that no reader delays a write.
     nonisolated let reader: ReplicaReader
     /// What this copy came by last, for those who follow it closely.

@@ -14,13 +14,13 @@ package struct MemberClient: Sendable {
 
     private let client = HTTPClient()
     /// Those of this member; `nil` in a cluster of plain HTTP.
-    package let certificates: CertificateKeeper?
+    package let certificates: CertificateManager?
     private let token: @Sendable () -> String
 
     /// A member with `certificates` calls by HTTPS only, whatever others say of themselves.
     ///
     /// `token`: What this member signs in with now; keys change.
-    package init(certificates: CertificateKeeper? = nil, token: @escaping @Sendable () -> String) {
+    package init(certificates: CertificateManager? = nil, token: @escaping @Sendable () -> String) {
         self.certificates = certificates
         self.token = token
     }

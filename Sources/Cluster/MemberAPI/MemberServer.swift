@@ -11,12 +11,12 @@ package struct MemberServer: Sendable {
     /// Where others dial this member, `host:port`.
     package let address: String
     /// `nil`: it serves plain HTTP.
-    package let certificates: CertificateKeeper?
+    package let certificates: CertificateManager?
     private let server: HTTPServer
 
     /// Reads the certificates' files, and listens.
     package init(_ settings: MemberSettings, log: DaemonLog) async throws {
-        certificates = try CertificateKeeper.of(settings, log: log)
+        certificates = try CertificateManager.of(settings, log: log)
         if settings.tls == nil {
             log.warning(
                 "http.unencrypted",
@@ -56,17 +56,17 @@ package struct MemberServer: Sendable {
     package func stop() { server.stop() }
 }
 
-extension CertificateKeeper {
-    /// The keeper of a member with these settings; `nil` if it serves plain HTTP.
+extension CertificateManager {
+    /// The manager of a member with these settings; `nil` if it serves plain HTTP.
     package static func of(
         _ member: MemberSettings,
         log: DaemonLog
-    ) throws(MemberError) -> CertificateKeeper? {
+    ) throws(MemberError) -> CertificateManager? {
         guard let tls = member.tls else { return nil }
         let hosts =
             [MemberAddress.host(of: member), Machine.hostName, "localhost", "127.0.0.1", "::1"]
             + tls.names
-        return try CertificateKeeper(
+        return try CertificateManager(
             tls,
             name: member.name,
             hosts: Set(hosts).filter(TLSSettings.isHost).sorted(),

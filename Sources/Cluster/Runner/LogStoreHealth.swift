@@ -63,7 +63,7 @@ struct LogStoreHealth {
     }
 }
 
-extension RunKeeper {
+extension RunManager {
     /// Makes a call to the log store, and records its outcome in ``logStoreHealth``.
     func callLogStore<Result>(
         _ call: Activity,
@@ -85,10 +85,10 @@ extension RunKeeper {
     private func scheduleLogStoreCheck() {
         guard !exchange(&logStoreHealth.isCheckScheduled, with: true) else { return }
         loop.call(at: SystemClock.monotonic.advanced(by: .seconds(2))) { [weak self] in
-            self?.assumeIsolated { keeper in
-                keeper.logStoreHealth.isCheckScheduled = false
-                keeper.logStoreHealth.updateFile(at: SystemClock.monotonic)
-                if keeper.logStoreHealth.needsCheck { keeper.scheduleLogStoreCheck() }
+            self?.assumeIsolated { manager in
+                manager.logStoreHealth.isCheckScheduled = false
+                manager.logStoreHealth.updateFile(at: SystemClock.monotonic)
+                if manager.logStoreHealth.needsCheck { manager.scheduleLogStoreCheck() }
             }
         }
     }

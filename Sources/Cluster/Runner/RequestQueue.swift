@@ -44,7 +44,7 @@ struct RequestQueue {
 }
 
 extension RunnerRequest {
-    /// Whether it may pass an order: the keeper remembers both for runs that are yet to come.
+    /// Whether it may pass an order: the manager remembers both for runs that are yet to come.
     fileprivate var isUrgent: Bool {
         switch self {
         case .rely, .kill: true

@@ -55,7 +55,7 @@ extension RunOrder {
 
     /// Refuses the run if its templates come to too much with `values`.
     func checkFilledSize(with values: [String: String]) throws(SpawnError) {
-        do throws(TaskTemplate.Flaw) {
+        do throws(TaskTemplate.ValidationError) {
             try spec.checkFilledSize(with: values)
         } catch { throw .forbidden(error.detail) }
     }
@@ -71,7 +71,7 @@ extension RunOrder {
         switch value {
         case .string(let text):
             guard let template = spec.template(inData: text) else { return value }
-            do throws(TaskTemplate.Flaw) {
+            do throws(TaskTemplate.ValidationError) {
                 return .string(try template.filled(with: values))
             } catch { throw .forbidden(error.detail) }
         case .array(let items): return .array(try items.map(fill))

@@ -1,4 +1,4 @@
-// What a keeper is asked to run, and what it answers.
+// What a manager is asked to run, and what it answers.
 
 package import LockLease
 package import Vocabulary

@@ -40,7 +40,7 @@ package enum RunnerProcess {
             log: log
         )
         try ChildReaper.adoptOrphans()
-        let keeper = try RunKeeper(
+        let manager = try RunManager(
             loop: loop,
             sink: sink,
             http: HTTPClient(),
@@ -51,30 +51,30 @@ package enum RunnerProcess {
             report: { [weak door] report in door?.assumeIsolated { $0.tell(report) } }
         )
         log.info("runner.started", ["pid": "\(Machine.processID)"])
-        await keeper.adoptOrphans()
-        try await door.open(keeper)
+        await manager.adoptOrphans()
+        try await door.open(manager)
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await door.ended() }
             group.addTask {
                 for await _ in stopping.requests { break }
                 guard !Task.isCancelled else { return }
                 await door.refuseStarts()
-                await keeper.stopAll(grace: settings.service?.grace ?? .zero)
+                await manager.stopAll(grace: settings.service?.grace ?? .zero)
             }
-            async let _ = settings.service == nil ? () : report(on: keeper)
+            async let _ = settings.service == nil ? () : report(on: manager)
             await group.next()
             group.cancelAll()
         }
         await door.close()
-        await keeper.dismissSpares()
-        await keeper.dismissPodman()
-        await keeper.awaitRemovals()
-        log.info("runner.stopped", ["unrecorded": "\(await keeper.reported.count)"])
+        await manager.dismissSpares()
+        await manager.dismissPodman()
+        await manager.awaitRemovals()
+        log.info("runner.stopped", ["unrecorded": "\(await manager.reported.count)"])
         return 0
     }
 
-    private static func report(on keeper: RunKeeper) async {
-        await ServiceManager.report { "\(await keeper.active.count) running" }
+    private static func report(on manager: RunManager) async {
+        await ServiceManager.report { "\(await manager.active.count) running" }
     }
 
     private static func host(_ settings: RunnerSettings, _ log: DaemonLog) throws -> TaskHost {

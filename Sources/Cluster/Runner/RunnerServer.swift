@@ -6,13 +6,13 @@ package import Platform
 internal import Vocabulary
 internal import Workers
 
-/// Carries a node's requests to the keeper, and the keeper's reports to the node.
+/// Carries a node's requests to the manager, and the manager's reports to the node.
 package actor RunnerServer {
     private let loop: EventLoop
     private let settings: RunnerSettings
     private let cgroups: CgroupRoot?
     private let log: DaemonLog
-    private var keeper: RunKeeper?
+    private var manager: RunManager?
     private var listener: Socket?
     private var node: LineChannel?
     private var hasGreeted = false
@@ -53,9 +53,9 @@ package actor RunnerServer {
     /// Lets a node in, from now on.
     ///
     /// - Throws: ``SystemError`` if the socket cannot be made.
-    package func open(_ keeper: RunKeeper) throws(SystemError) {
-        self.keeper = keeper
-        keeper.assumeIsolated {
+    package func open(_ manager: RunManager) throws(SystemError) {
+        self.manager = manager
+        manager.assumeIsolated {
             $0.handMessages = { [weak self] order in
                 self?.assumeIsolated {
                     if $0.hasGreeted { $0.node?.send(RunnerNews.messages(order).line) }
@@ -96,7 +96,7 @@ package actor RunnerServer {
     func tell(_ report: RunReport) {
         if hasGreeted { node?.gather(RunnerNews.report(report).line) }
         // This process may die together with its node, and the run would then be done again.
-        if keeper?.assumeIsolated({ $0.isRepeatedIfLost(report.run) }) == true {
+        if manager?.assumeIsolated({ $0.isRepeatedIfLost(report.run) }) == true {
             holdForUnrecordedEnds()
         }
         releaseHold()
@@ -153,52 +153,52 @@ package actor RunnerServer {
         guard let request = item.request else {
             return log.error("runner.unknown-word", ["bytes": "\(item.byteCount)"])
         }
-        guard let keeper else { return }
+        guard let manager else { return }
         if case .hello(let spoken, let address) = request {
-            keeper.assumeIsolated { $0.nodeCame(servingAt: address) }
-            greet(spoken, keeper)
+            manager.assumeIsolated { $0.nodeCame(servingAt: address) }
+            greet(spoken, manager)
             return checkWhetherOutdated()
         }
         guard hasGreeted else { return }
         switch request {
         case .hello: break
         case .hold(let path): lock(hold: path)
-        case .rely(let trust): keeper.assumeIsolated { $0.rely(on: trust) }
+        case .rely(let trust): manager.assumeIsolated { $0.rely(on: trust) }
         case .start(let order):
             newTenants[order.grant.key.job] = order.name.tenant
-            if takesStarts { keeper.assumeIsolated { $0.start(order, noting: item.intent) } }
-        case .kill(let order): keeper.assumeIsolated { $0.kill(order) }
-        case .recorded(let run): keeper.assumeIsolated { $0.recorded(run) }
+            if takesStarts { manager.assumeIsolated { $0.start(order, noting: item.intent) } }
+        case .kill(let order): manager.assumeIsolated { $0.kill(order) }
+        case .recorded(let run): manager.assumeIsolated { $0.recorded(run) }
         case .callback(let number, let run, let token, let outcome):
-            let isKnown = keeper.assumeIsolated {
+            let isKnown = manager.assumeIsolated {
                 $0.callback(run, token: token, outcome: outcome)
             }
             node?.send(RunnerNews.callback(number, isKnown: isKnown).line)
         case .deliver(let number, let delivery):
             // Only the node that has asked knows the number.
             Task { [node] in
-                let attempt = await keeper.sender.send(delivery)
+                let attempt = await manager.sender.send(delivery)
                 if node === self.node { node?.send(RunnerNews.tried(number, attempt).line) }
             }
-        case .settled(let run, let outcome): keeper.assumeIsolated { $0.settle(run, outcome) }
+        case .settled(let run, let outcome): manager.assumeIsolated { $0.settle(run, outcome) }
         case .work(let number, let value):
             let report: WorkReport
             do { report = try WorkReport(passedOn: value) } catch {
                 return log.error("runner.unreadable-report", ["error": "\(error)"])
             }
-            let answer = keeper.assumeIsolated { $0.hear(report) }
+            let answer = manager.assumeIsolated { $0.hear(report) }
             prolongHold()
             node?.send(RunnerNews.worked(number, answer.value).line)
-        case .giveBack(let run): keeper.assumeIsolated { $0.giveBack(run) }
-        case .handOver(let run): keeper.assumeIsolated { $0.handle(.handOver, for: run) }
+        case .giveBack(let run): manager.assumeIsolated { $0.giveBack(run) }
+        case .handOver(let run): manager.assumeIsolated { $0.handle(.handOver, for: run) }
         case .successor(let run, let time):
-            keeper.assumeIsolated { $0.expectSuccessor(of: run, at: time) }
+            manager.assumeIsolated { $0.expectSuccessor(of: run, at: time) }
         case .prune(let policy): Task { await prune(policy) }
         case .stop(let grace): stop(grace)
         }
     }
 
-    private func greet(_ spoken: SpokenVersions, _ keeper: RunKeeper) {
+    private func greet(_ spoken: SpokenVersions, _ manager: RunManager) {
         guard let node else { return }
         node.send(RunnerNews.hello(settings.words).line)
         guard settings.words.common(with: spoken) != nil else {
@@ -212,14 +212,14 @@ package actor RunnerServer {
         if min(spoken.newest, settings.words.newest) >= 3 {
             node.send(RunnerNews.rule(path: settings.host.ruleFile).line)
         }
-        let (active, reported) = keeper.assumeIsolated { ($0.activeOrders, $0.reported) }
+        let (active, reported) = manager.assumeIsolated { ($0.activeOrders, $0.reported) }
         for order in active { node.send(RunnerNews.known(order).line) }
         for (order, report) in reported {
             node.send(RunnerNews.known(order).line)
             node.send(RunnerNews.report(report).line)
         }
         node.send(RunnerNews.ready.line)
-        for order in keeper.assumeIsolated({ $0.messageOrders }) {
+        for order in manager.assumeIsolated({ $0.messageOrders }) {
             node.send(RunnerNews.messages(order).line)
         }
     }
@@ -241,7 +241,7 @@ package actor RunnerServer {
 
     /// Has the hold outlast this process for as long as the leases that workers are given.
     private func prolongHold() {
-        if let end = keeper?.assumeIsolated({ $0.cancelledBy }) { prolongHold(until: end) }
+        if let end = manager?.assumeIsolated({ $0.cancelledBy }) { prolongHold(until: end) }
     }
 
     private func prolongHold(until end: MonotonicInstant) {
@@ -258,24 +258,24 @@ package actor RunnerServer {
     private func releaseHold() {
         guard node == nil else { return }
         holdForUnrecordedEnds()
-        if keeper?.assumeIsolated({ $0.active.isEmpty }) ?? true { hold = nil }
+        if manager?.assumeIsolated({ $0.active.isEmpty }) ?? true { hold = nil }
     }
 
     /// Keeps the session for its term, so that a node that starts again can record the ends.
     ///
     /// Those runs would be lost otherwise, and perhaps repeated.
     private func holdForUnrecordedEnds() {
-        guard hold != nil, let keeper else { return }
-        let (trust, hasEnds) = keeper.assumeIsolated { ($0.trust, $0.hasEndsToLose) }
+        guard hold != nil, let manager else { return }
+        let (trust, hasEnds) = manager.assumeIsolated { ($0.trust, $0.hasEndsToLose) }
         if let trust, hasEnds { prolongHold(until: trust.until.advanced(by: trust.grace)) }
     }
 
     private func prune(_ wanted: LogRetention) async {
-        guard let keeper else { return }
+        guard let manager else { return }
         var policy = wanted
         policy.tenants = exchange(&newTenants, with: [:])
         do {
-            let pruned = try await keeper.pruneLogs(policy)
+            let pruned = try await manager.pruneLogs(policy)
             if pruned.count > 0 { log.info("logs.pruned", ["logs": "\(pruned.count)"]) }
             guard pruned.overLimit > 0 else { return }
             log.warning("logs.over-limit", ["removed": "\(pruned.overLimit)"])
@@ -288,10 +288,10 @@ package actor RunnerServer {
     }
 
     private func stop(_ grace: Duration) {
-        guard let keeper else { return }
+        guard let manager else { return }
         isStopping = true
         Task {
-            await keeper.stopAll(grace: grace)
+            await manager.stopAll(grace: grace)
             hasStopped = true
             node?.send(RunnerNews.stopped.line)
             if node == nil { leave() }
@@ -326,7 +326,7 @@ package actor RunnerServer {
     }
 
     private var isIdle: Bool {
-        keeper?.assumeIsolated { $0.active.isEmpty && !$0.isWriting } ?? true
+        manager?.assumeIsolated { $0.active.isEmpty && !$0.isWriting } ?? true
     }
 
     private func lookAroundLater() {

@@ -275,7 +275,7 @@ extension SchedulerMachine {
         if let slot = present {
             jobs[record: slot].mark = loading.mark
             // What the list says counts, also if that is older than what is known: its history may
-            // have gone back. A row that was mended has another outline under the same revision.
+            // have gone back. A row that was fixed has another outline under the same revision.
             guard row.revision != jobs.revision(of: slot) || jobs.plan(of: slot) != plan
             else { return }
             plans.share(plan)

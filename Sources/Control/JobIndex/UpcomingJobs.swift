@@ -155,7 +155,7 @@ package actor UpcomingJobs {
             do throws(FeedError) {
                 items = try await cursor.next(timeout: .zero)
             } catch {
-                // The copy was mended, restored or is too far ahead: read it anew.
+                // The copy was fixed, restored or is too far ahead: read it anew.
                 self.cursor = nil
                 (tables, unreadable, summaries, divided) = ([:], [:], [:], [:])
                 isListed = false

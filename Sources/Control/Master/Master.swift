@@ -205,7 +205,7 @@ package struct Master: Sendable {
 
     /// Has schedules go by time zone data that is installed while this master runs.
     private func keepZones() async {
-        var keeper = ZoneKeeper(parts.zones)
+        var manager = ZoneManager(parts.zones)
         await parts.monitor.loop(
             "time-zones",
             every: Self.patience,
@@ -213,7 +213,7 @@ package struct Master: Sendable {
             startsAtOnce: true
         ) {
             let former = parts.zones.release
-            if keeper.look(found: ZoneInfoFiles.version, at: SystemClock.monotonic) {
+            if manager.look(found: ZoneInfoFiles.version, at: SystemClock.monotonic) {
                 await parts.upcoming.renewZones()
                 parts.log.info("tzdata.renewed", ["from": former, "to": parts.zones.release])
             }

@@ -46,7 +46,7 @@ struct MasterParts: Sendable {
     var feed: ChangeFeed { services.feed }
     var tailer: StoreTailer { services.tailer }
     var gossip: GossipDriver { services.gossip }
-    var keys: KeyKeeper { services.keys }
+    var keys: KeyManager { services.keys }
     var zones: ZoneCatalog { schedules.zones }
     var calendars: CalendarCache { operations.calendars }
     /// The list as the store has it.

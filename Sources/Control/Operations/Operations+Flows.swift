@@ -7,7 +7,7 @@ package import Vocabulary
 extension Operations {
     /// Runs again what has not gone well in the chain of a run, and what follows that.
     ///
-    /// - Returns: The jobs that go again; none if there was nothing to mend.
+    /// - Returns: The jobs that go again; none if there was nothing to fix.
     package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
         try caller.demand(.retryRun)
         let (run, first) = try await chain(of: id, caller)

@@ -6,7 +6,7 @@ extension Reasons {
     package static let remedies = RemedyReasons()
 }
 
-/// The effects of the commands under `mend`.
+/// The effects of the commands under `fix`.
 package final class RemedyReasons: Catalogue {
     package let runAfterAll = PlainSentence("run-after-all", "run it after all")
     package let runOnceMore = PlainSentence("run-once-more", "run it, perhaps once more")

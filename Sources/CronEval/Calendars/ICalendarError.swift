@@ -1,4 +1,4 @@
-// What is wrong with an iCalendar file, said so that its owner can mend it.
+// What is wrong with an iCalendar file, said so that its owner can fix it.
 
 internal import Vocabulary
 

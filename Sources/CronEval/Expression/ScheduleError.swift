@@ -1,4 +1,4 @@
-// What is wrong with a schedule's text, said so that its author can mend it.
+// What is wrong with a schedule's text, said so that its author can fix it.
 
 package import Vocabulary
 

@@ -44,12 +44,12 @@ extension Format<[String: String]> {
 extension Format {
     /// The same, where every text is a template that `parse` reads, and shows no job's secret.
     package func templates(
-        _ parse: @escaping @Sendable (String) throws(TaskTemplate.Flaw) -> TaskTemplate =
+        _ parse: @escaping @Sendable (String) throws(TaskTemplate.ValidationError) -> TaskTemplate =
             MessageTemplate.parse
     ) -> Self {
         inspected { value, place in
             for text in value.allTexts.sorted() {
-                do throws(TaskTemplate.Flaw) {
+                do throws(TaskTemplate.ValidationError) {
                     guard let secret = try parse(text).secrets.min() else { continue }
                     place.fault(Reasons.messages.secretInMessage(secret))
                 } catch {

@@ -43,8 +43,8 @@ package struct FactFinder: Sendable {
             where wanted.contains(event.name) || rules.wantsEnds(of: event.name.tenant) {
                 switch event {
                 case .claimed(let run): facts.append(.started(run))
-                case .ended(let run, let sequel):
-                    facts.append(.ended(try await end(run, sequel, &known)))
+                case .ended(let run, let consequence):
+                    facts.append(.ended(try await end(run, consequence, &known)))
                 case .skipped(let uid, let name, let range):
                     let skip = SkippedInstants(
                         range,
@@ -97,7 +97,7 @@ package struct FactFinder: Sendable {
         var known: Known = [:]
         var ends: [RunEnd] = []
         for run in runs {
-            let sequel: RunSequel =
+            let consequence: RunConsequence =
                 if attempts[run.key.firstAttempt] ?? 0 > run.key.attempt {
                     .attempt
                 } else if let step = steps[run.key] ?? nil {
@@ -105,25 +105,25 @@ package struct FactFinder: Sendable {
                 } else {
                     .over(run.state)
                 }
-            ends.append(try await end(run, sequel, &known))
+            ends.append(try await end(run, consequence, &known))
         }
         return ends
     }
 
     private func end(
         _ run: RunRecord,
-        _ sequel: RunSequel,
+        _ consequence: RunConsequence,
         _ known: inout Known
     ) async throws(StoreError) -> RunEnd {
         guard let (record, job) = try await job(run.key.job, &known) else {
-            return RunEnd(run, sequel, job: nil)
+            return RunEnd(run, consequence, job: nil)
         }
         let differ = Set(job.spec.flow.scheduleParameters).count > 1
         let schedule = try await reading {
             differ ? try await schedules.schedule(of: record, job) : nil
         }
         let number = schedule?.alternative(naming: run.key.instant)
-        var end = RunEnd(run, sequel, job: job.spec, schedule: number)
+        var end = RunEnd(run, consequence, job: job.spec, schedule: number)
         end.isDrained = try await reading { try await isDrained(run) }
         return end
     }

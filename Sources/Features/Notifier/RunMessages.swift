@@ -52,8 +52,8 @@ package struct RunMessages: Sendable {
                         $0.state == .withdrawn && $0.beginsAnew(in: values["run"] ?? "")
                     }
                 if isOver, !Task.isCancelled { return Self.summary(ended) }
-            } catch let flaw as TaskTemplate.Flaw {
-                return (false, "nothing was sent: " + flaw.detail)
+            } catch let validationError as TaskTemplate.ValidationError {
+                return (false, "nothing was sent: " + validationError.detail)
             } catch let problem as Problem where problem.kind == .quota {
                 return (false, "nothing was sent: " + problem.detail)
             } catch { await Task.pause(for: .seconds(1)) }

@@ -15,14 +15,14 @@ extension StoreModel {
         }
     }
 
-    /// Gives the end of a run, which the running call has told, another sequel.
-    mutating func amend(endOf id: RunID, to sequel: RunSequel) {
+    /// Gives the end of a run, which the running call has told, another consequence.
+    mutating func amend(endOf id: RunID, to consequence: RunConsequence) {
         guard let batch = events.indices.last else { return }
         for index in events[batch].events.indices.reversed() {
             guard case .ended(let run, _) = events[batch].events[index], run.id == id else {
                 continue
             }
-            events[batch].events[index] = .ended(run, sequel)
+            events[batch].events[index] = .ended(run, consequence)
             return
         }
     }
@@ -55,7 +55,7 @@ extension RunEvent {
         }
         return switch self {
         case .claimed(let run): run.values.isEmpty ? self : .claimed(bare(run))
-        case .ended(let run, let sequel): run.values.isEmpty ? self : .ended(bare(run), sequel)
+        case .ended(let run, let consequence): run.values.isEmpty ? self : .ended(bare(run), consequence)
         case .skipped: self
         }
     }

@@ -11,9 +11,9 @@ extension [RunEvent] {
             var body = CompactWriter()
             switch event {
             case .claimed(let run): body.put(run: run)
-            case .ended(let run, let sequel):
+            case .ended(let run, let consequence):
                 body.put(run: run)
-                body.put(sequel)
+                body.put(consequence)
             case .skipped(let uid, let job, let range):
                 body.put(uid.text)
                 body.put(job: job)
@@ -34,7 +34,7 @@ extension [RunEvent] {
             var body = CompactReader(try reader.data())
             switch kind {
             case 0: append(.claimed(try body.run()))
-            case 1: append(.ended(try body.run(), try body.sequel()))
+            case 1: append(.ended(try body.run(), try body.consequence()))
             case 2:
                 let (uid, job) = (UID(try body.text()), try body.jobName())
                 let skip = try StoredSkip(through: try body.instant(), try body.data())
@@ -55,8 +55,8 @@ extension RunEvent {
     }
 }
 
-/// A sequel stands behind its run, where members before 0.3.0 stop reading.
-private enum SequelCode: UInt64 { case attempt, parts, over }
+/// A consequence stands behind its run, where members before 0.3.0 stop reading.
+private enum ConsequenceCode: UInt64 { case attempt, parts, over }
 
 extension CompactWriter {
     fileprivate mutating func put(run: RunRecord) {
@@ -64,25 +64,25 @@ extension CompactWriter {
         put(StoredRun(record: run, lineage: Lineage()).bytes)
     }
 
-    fileprivate mutating func put(_ sequel: RunSequel) {
-        switch sequel {
+    fileprivate mutating func put(_ consequence: RunConsequence) {
+        switch consequence {
         case .untold: break
-        case .attempt: put(SequelCode.attempt.rawValue)
-        case .parts: put(SequelCode.parts.rawValue)
+        case .attempt: put(ConsequenceCode.attempt.rawValue)
+        case .parts: put(ConsequenceCode.parts.rawValue)
         case .over(let state):
-            put(SequelCode.over.rawValue)
+            put(ConsequenceCode.over.rawValue)
             put(state.rawValue)
         }
     }
 }
 
 extension CompactReader {
-    fileprivate mutating func sequel() throws(UnreadableValue) -> RunSequel {
-        guard !isAtEnd, let code = SequelCode(rawValue: try unsigned()) else { return .untold }
+    fileprivate mutating func consequence() throws(UnreadableValue) -> RunConsequence {
+        guard !isAtEnd, let code = ConsequenceCode(rawValue: try unsigned()) else { return .untold }
         return switch code {
         case .attempt: .attempt
         case .parts: .parts
-        case .over: RunState(rawValue: try text()).map(RunSequel.over) ?? .untold
+        case .over: RunState(rawValue: try text()).map(RunConsequence.over) ?? .untold
         }
     }
 

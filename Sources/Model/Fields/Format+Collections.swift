@@ -21,11 +21,11 @@ extension Format {
 
     /// At most `count` entries by name; those that cannot be read are left out.
     ///
-    /// `flaw` answers why a name, or its entry, cannot be taken.
+    /// `validationError` answers why a name, or its entry, cannot be taken.
     package static func map<Entry>(
         of entry: Format<Entry>,
         count: Int,
-        flaw: @escaping @Sendable (String, Entry) -> String? = { _, _ in nil }
+        validationError: @escaping @Sendable (String, Entry) -> String? = { _, _ in nil }
     ) -> Self where Content == [String: Entry] {
         Self(.map(of: entry.shape, count: count)) { value, place in
             guard let members = value.object else {
@@ -36,7 +36,7 @@ extension Format {
             var entries: [String: Entry] = [:]
             for (name, member) in members.sorted(by: { $0.key < $1.key }) {
                 guard let content = entry.read(member, place[name]) else { continue }
-                let why = flaw(name, content)
+                let why = validationError(name, content)
                 if place[name].demand(why == nil, .relaying(why ?? "")) { entries[name] = content }
             }
             return entries

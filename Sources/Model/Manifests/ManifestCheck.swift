@@ -125,16 +125,16 @@ package struct ManifestCheck {
         case .calendar: calendars[name] = CalendarSpec(lenient: spec).calendar
         case .job: try check(job: name, spec)
         case .channel:
-            if let flaw = Channel(spec)?.flawOfHost {
-                throw .fault(.relaying(flaw.detail), at: "#/spec/\(flaw.field)")
+            if let validationError = Channel(spec)?.errorInHost {
+                throw .fault(.relaying(validationError.detail), at: "#/spec/\(validationError.field)")
             }
         case .pool, .secret, .template, .policy: break
         }
         for reference in references where reference.kind == .channel {
-            guard let flaw = specs[reference.title].flatMap(reference.flawOfRecipients) else {
+            guard let validationError = specs[reference.title].flatMap(reference.errorInRecipients) else {
                 continue
             }
-            throw .fault(.relaying(flaw), at: "#/spec")
+            throw .fault(.relaying(validationError), at: "#/spec")
         }
     }
 
@@ -173,7 +173,7 @@ package struct ManifestCheck {
     /// Tells of each circle, and of what else is wrong with chains that are here in full.
     private mutating func checkGraph() {
         for _ in 0..<Problem.faultLimit {
-            do throws(JobGraph.Flaw) {
+            do throws(JobGraph.ValidationError) {
                 _ = try JobGraph(checking: members)
                 return
             } catch {

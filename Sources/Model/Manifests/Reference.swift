@@ -33,10 +33,10 @@ package struct Reference: Hashable, Sendable {
     }
 
     /// Why the channel with this `spec` cannot reach one of the recipients that are written out.
-    package func flawOfRecipients(byChannel spec: Value) -> String? {
+    package func errorInRecipients(byChannel spec: Value) -> String? {
         guard let channel = Channel(spec) else { return nil }
         return channel.recipients(recipients).filter { !$0.contains("{{") }
-            .compactMap(channel.flaw).first
+            .compactMap(channel.validationError).first
     }
 }
 

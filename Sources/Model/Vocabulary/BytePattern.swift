@@ -22,7 +22,7 @@ package struct BytePattern: Equatable, Sendable {
     }
 
     /// Why a text is no pattern, with what to write instead.
-    package struct Flaw: Error, Equatable, Sendable {
+    package struct ValidationError: Error, Equatable, Sendable {
         package let detail: String
     }
 
@@ -30,7 +30,7 @@ package struct BytePattern: Equatable, Sendable {
     /// Whether it has `\b` or a lazy repetition, which release 0.2.0 cannot read.
     package let hasLaterSigns: Bool
 
-    package init(_ text: String) throws(Flaw) {
+    package init(_ text: String) throws(ValidationError) {
         var reader = BytePatternReader(text)
         steps = try reader.steps()
         hasLaterSigns = reader.hasLaterSigns

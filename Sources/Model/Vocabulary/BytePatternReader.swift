@@ -3,7 +3,7 @@
 /// A recursive descent over the expression; groups nest at most 20 deep.
 struct BytePatternReader {
     private typealias Step = BytePattern.Step
-    private typealias Flaw = BytePattern.Flaw
+    private typealias ValidationError = BytePattern.ValidationError
 
     private indirect enum Tree {
         case bytes(ByteSet)
@@ -25,13 +25,13 @@ struct BytePatternReader {
         bytes = Array(text.utf8)
     }
 
-    mutating func steps() throws(BytePattern.Flaw) -> [BytePattern.Step] {
+    mutating func steps() throws(BytePattern.ValidationError) -> [BytePattern.Step] {
         if bytes.starts(with: "(?i)".utf8) {
             ignoresCase = true
             place = 4
         }
         let tree = try alternatives(depth: 0)
-        guard place == bytes.count else { throw flaw("a ) too many; write \\) for the sign") }
+        guard place == bytes.count else { throw validationError("a ) too many; write \\) for the sign") }
         var steps: [Step] = []
         try emit(tree, into: &steps)
         steps.append(.match)
@@ -42,8 +42,8 @@ struct BytePatternReader {
 
     private var next: UInt8? { place < bytes.count ? bytes[place] : nil }
 
-    private func flaw(_ words: String) -> Flaw {
-        Flaw(detail: "character \(place + 1): \(words)")
+    private func validationError(_ words: String) -> ValidationError {
+        ValidationError(detail: "character \(place + 1): \(words)")
     }
 
     private mutating func accept(_ character: Character) -> Bool {
@@ -52,16 +52,16 @@ struct BytePatternReader {
         return true
     }
 
-    private mutating func alternatives(depth: Int) throws(Flaw) -> Tree {
+    private mutating func alternatives(depth: Int) throws(ValidationError) -> Tree {
         guard depth <= Self.depthLimit else {
-            throw flaw("groups nest deeper than \(Self.depthLimit)")
+            throw validationError("groups nest deeper than \(Self.depthLimit)")
         }
         var all = [try sequence(depth: depth)]
         while accept("|") { all.append(try sequence(depth: depth)) }
         return all.count == 1 ? all[0] : .either(all)
     }
 
-    private mutating func sequence(depth: Int) throws(Flaw) -> Tree {
+    private mutating func sequence(depth: Int) throws(ValidationError) -> Tree {
         var all: [Tree] = []
         while let next, next != UInt8(ascii: "|"), next != UInt8(ascii: ")") {
             let atom = try atom(depth: depth)
@@ -70,18 +70,18 @@ struct BytePatternReader {
         return .sequence(all)
     }
 
-    private mutating func atom(depth: Int) throws(Flaw) -> Tree {
+    private mutating func atom(depth: Int) throws(ValidationError) -> Tree {
         let byte = bytes[place]
         place += 1
         switch Character(Unicode.Scalar(byte)) {
         case "(":
             if accept("?") {
                 guard accept(":") else {
-                    throw flaw("of (? only (?:…) and (?i) in front are known")
+                    throw validationError("of (? only (?:…) and (?i) in front are known")
                 }
             }
             let inner = try alternatives(depth: depth + 1)
-            guard accept(")") else { throw flaw("a ( has no ) behind it; write \\( for the sign") }
+            guard accept(")") else { throw validationError("a ( has no ) behind it; write \\( for the sign") }
             return inner
         case "[": return .bytes(cased(try set()))
         case ".": return .bytes(ByteSet([0x0A]).inverted)
@@ -93,14 +93,14 @@ struct BytePatternReader {
             return .atBoundary
         case "*", "+", "?", "{":
             place -= 1
-            throw flaw("nothing to repeat here; write a \\ before the sign")
+            throw validationError("nothing to repeat here; write a \\ before the sign")
         case _: return .bytes(cased(ByteSet([byte])))
         }
     }
 
     private func cased(_ set: ByteSet) -> ByteSet { ignoresCase ? set.ignoringCase : set }
 
-    private mutating func repetition(of atom: Tree) throws(Flaw) -> Tree {
+    private mutating func repetition(of atom: Tree) throws(ValidationError) -> Tree {
         let tree: Tree
         if accept("*") {
             tree = .repeated(atom, least: 0, most: nil)
@@ -116,15 +116,15 @@ struct BytePatternReader {
         // Lazy or greedy, it is found in the same texts.
         if accept("?") { hasLaterSigns = true }
         guard let next, "*+?{".utf8.contains(next) else { return tree }
-        throw flaw("this is repeated already; put it in a group to repeat it again")
+        throw validationError("this is repeated already; put it in a group to repeat it again")
     }
 
-    private mutating func counted(_ atom: Tree) throws(Flaw) -> Tree {
-        guard let least = number() else { throw flaw("write counts such as {3}, {2,} or {2,5}") }
+    private mutating func counted(_ atom: Tree) throws(ValidationError) -> Tree {
+        guard let least = number() else { throw validationError("write counts such as {3}, {2,} or {2,5}") }
         var most: Int? = least
         if accept(",") { most = number() }
         guard accept("}"), most ?? least >= least else {
-            throw flaw("write counts such as {3}, {2,} or {2,5}")
+            throw validationError("write counts such as {3}, {2,} or {2,5}")
         }
         return .repeated(atom, least: least, most: most)
     }
@@ -139,8 +139,8 @@ struct BytePatternReader {
         return value
     }
 
-    private mutating func escaped() throws(Flaw) -> ByteSet {
-        guard let byte = next else { throw flaw("a \\ at the end; write \\\\ for the sign") }
+    private mutating func escaped() throws(ValidationError) -> ByteSet {
+        guard let byte = next else { throw validationError("a \\ at the end; write \\\\ for the sign") }
         place += 1
         switch Character(Unicode.Scalar(byte)) {
         case "d": return .digits
@@ -155,22 +155,22 @@ struct BytePatternReader {
         case _:
             guard !ByteSet.wordBytes.contains(byte), byte < 0x80 else {
                 place -= 1
-                throw flaw("there is no such escape; letters are d w s and D W S, n, r, t")
+                throw validationError("there is no such escape; letters are d w s and D W S, n, r, t")
             }
             return ByteSet([byte])
         }
     }
 
     /// Behind the `[`, through the `]`.
-    private mutating func set() throws(Flaw) -> ByteSet {
+    private mutating func set() throws(ValidationError) -> ByteSet {
         let isInverted = accept("^")
         var set = ByteSet()
         var isFirst = true
         while true {
-            guard let byte = next else { throw flaw("a [ has no ] behind it") }
+            guard let byte = next else { throw validationError("a [ has no ] behind it") }
             if byte == UInt8(ascii: "]"), !isFirst { break }
             isFirst = false
-            guard byte < 0x80 else { throw flaw("a set can hold ASCII only; write (ä|ö) instead") }
+            guard byte < 0x80 else { throw validationError("a set can hold ASCII only; write (ä|ö) instead") }
             place += 1
             if byte == UInt8(ascii: "\\") {
                 set.formUnion(try escaped())
@@ -185,7 +185,7 @@ struct BytePatternReader {
             }
             let last = bytes[place + 1]
             guard byte <= last, last < 0x80, last != UInt8(ascii: "\\") else {
-                throw flaw("the range is backwards; write the lower sign first")
+                throw validationError("the range is backwards; write the lower sign first")
             }
             place += 2
             set.formUnion(ByteSet(byte...last))
@@ -196,9 +196,9 @@ struct BytePatternReader {
 
     // MARK: Steps
 
-    private func emit(_ tree: Tree, into steps: inout [Step]) throws(Flaw) {
+    private func emit(_ tree: Tree, into steps: inout [Step]) throws(ValidationError) {
         guard steps.count < BytePattern.stepLimit else {
-            throw Flaw(
+            throw ValidationError(
                 detail: "it takes more than \(BytePattern.stepLimit) steps; repeat less"
             )
         }
@@ -227,7 +227,7 @@ struct BytePatternReader {
         }
     }
 
-    private func emit(_ all: ArraySlice<Tree>, into steps: inout [Step]) throws(Flaw) {
+    private func emit(_ all: ArraySlice<Tree>, into steps: inout [Step]) throws(ValidationError) {
         guard let first = all.first else { return }
         guard all.count > 1 else { return try emit(first, into: &steps) }
         let start = steps.count
@@ -240,7 +240,7 @@ struct BytePatternReader {
         steps[end] = .jump(steps.count)
     }
 
-    private func emitLoop(_ part: Tree, into steps: inout [Step]) throws(Flaw) {
+    private func emitLoop(_ part: Tree, into steps: inout [Step]) throws(ValidationError) {
         let start = steps.count
         steps.append(.match)
         try emit(part, into: &steps)

@@ -13,14 +13,14 @@ package struct ConnectionString: Hashable, Sendable {
     }
 
     /// Why a text is not taken, with what to write instead; no value is in it.
-    package struct Flaw: Error, Equatable, Sendable {
+    package struct ValidationError: Error, Equatable, Sendable {
         package let detail: String
     }
 
     package let pairs: [Pair]
 
     /// Reads a text in which everything is filled in.
-    package init(_ text: String) throws(Flaw) {
+    package init(_ text: String) throws(ValidationError) {
         var reader = ConnectionReader(text, templates: false)
         pairs = try reader.read()
         try check()
@@ -30,12 +30,12 @@ package struct ConnectionString: Hashable, Sendable {
     ///
     /// One that is such a name and nothing else may be anything; only the filled text can be
     /// judged.
-    package init(template: String) throws(Flaw) {
+    package init(template: String) throws(ValidationError) {
         var reader = ConnectionReader(template, templates: true)
         pairs = try reader.read()
         try check()
         guard !pairs.contains(where: { Self.passwords.contains($0.key) }) else {
-            throw Flaw(
+            throw ValidationError(
                 detail: "everybody who sees the list would see the password, and what is in it "
                     + "could be read as further keys; leave it out, and write "
                     + "password: {{secret.NAME}}"
@@ -57,10 +57,10 @@ package struct ConnectionString: Hashable, Sendable {
     /// They name files that would be loaded, read or written with the node's rights.
     private static let files = ["filedsn", "savefile", "loadext"]
 
-    private func check() throws(Flaw) {
+    private func check() throws(ValidationError) {
         for pair in pairs {
             if Self.files.contains(pair.key) || pair.key.hasPrefix("trace") {
-                throw Flaw(
+                throw ValidationError(
                     detail: "\(pair.key) reaches files of the node; leave it out, or let the "
                         + "host's owner write it into /etc/odbc.ini"
                 )
@@ -72,7 +72,7 @@ package struct ConnectionString: Hashable, Sendable {
                 && !pair.value.contains("/") && !pair.value.contains(".so")
                 && !pair.value.contains(ConnectionReader.placeholder)
             guard isName else {
-                throw Flaw(
+                throw ValidationError(
                     detail: "driver is no name of a driver; write one of those in "
                         + "/etc/odbcinst.ini, as in Driver=PostgreSQL Unicode"
                 )
@@ -95,11 +95,11 @@ private struct ConnectionReader {
         isTemplate = templates
     }
 
-    mutating func read() throws(ConnectionString.Flaw) -> [ConnectionString.Pair] {
+    mutating func read() throws(ConnectionString.ValidationError) -> [ConnectionString.Pair] {
         if isTemplate, rest == "\(Self.placeholder)" { return [] }
         guard rest.contains("=") else {
             guard !rest.contains(where: { ";{}/".contains($0) }) else {
-                throw flaw("the name of a data source has no ; / and braces in it")
+                throw validationError("the name of a data source has no ; / and braces in it")
             }
             return [ConnectionString.Pair(key: "dsn", value: String(rest))]
         }
@@ -111,28 +111,28 @@ private struct ConnectionReader {
         return pairs
     }
 
-    private mutating func readPair() throws(ConnectionString.Flaw) {
+    private mutating func readPair() throws(ConnectionString.ValidationError) {
         let written = rest.prefix { $0 != "=" && $0 != ";" }
         let key = written.filter { $0 != " " }.lowercased()
         let isPlain = key.utf8.allSatisfy {
             (0x61...0x7A).contains($0) || (0x30...0x39).contains($0) || $0 == 0x5F || $0 == 0x2D
         }
         guard !key.isEmpty, isPlain, written.endIndex < rest.endIndex, rest[written.endIndex] == "="
-        else { throw flaw("each part is KEY=VALUE, a key has letters, digits, _ and - only") }
+        else { throw validationError("each part is KEY=VALUE, a key has letters, digits, _ and - only") }
         rest = rest[rest.index(after: written.endIndex)...]
         guard !pairs.contains(where: { $0.key == key }) else {
-            throw flaw("\(key) stands twice; which one counts differs between drivers")
+            throw validationError("\(key) stands twice; which one counts differs between drivers")
         }
         pairs.append(ConnectionString.Pair(key: key, value: try readValue(of: key)))
     }
 
-    private mutating func readValue(of key: String) throws(ConnectionString.Flaw) -> String {
+    private mutating func readValue(of key: String) throws(ConnectionString.ValidationError) -> String {
         rest = rest.drop { $0 == " " }
         guard rest.first == "{" else {
             let value = rest.prefix { $0 != ";" }
             rest = rest[value.endIndex...]
             guard !value.contains(where: { "{}".contains($0) }) else {
-                throw flaw("the value of \(key) has braces within; write { before and } behind it")
+                throw validationError("the value of \(key) has braces within; write { before and } behind it")
             }
             return value.trimmed
         }
@@ -147,18 +147,18 @@ private struct ConnectionReader {
             guard rest.first == "}" else {
                 rest = rest.drop { $0 == " " }
                 guard rest.isEmpty || rest.first == ";" else {
-                    throw flaw("something follows the } of \(key); write ; behind it")
+                    throw validationError("something follows the } of \(key); write ; behind it")
                 }
                 return value
             }
             rest = rest.dropFirst()
             value.append("}")
         }
-        throw flaw("the { of \(key) has no } behind it")
+        throw validationError("the { of \(key) has no } behind it")
     }
 
-    private func flaw(_ detail: String) -> ConnectionString.Flaw {
-        ConnectionString.Flaw(detail: "this is no connection string: \(detail)")
+    private func validationError(_ detail: String) -> ConnectionString.ValidationError {
+        ConnectionString.ValidationError(detail: "this is no connection string: \(detail)")
     }
 
     private static func withPlaceholders(_ text: String) -> String {

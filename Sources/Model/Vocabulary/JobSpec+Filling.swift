@@ -7,13 +7,13 @@ extension JobSpec {
     /// of messages are bounded where they are filled, together with their rows and recipients.
     ///
     /// - Complexity: O(bytes of the templates + the limit) if all have their values.
-    package func checkFilledSize(with values: [String: String]) throws(TaskTemplate.Flaw) {
+    package func checkFilledSize(with values: [String: String]) throws(TaskTemplate.ValidationError) {
         // A node holds the payloads of many runs, and sends up to a thousand in one answer.
         let limit = task.app == nil ? TaskTemplate.byteLimit : WorkerTask.filledPayloadBytes
         var budget = ByteBudget(limit)
         for template in taskTemplates {
             let room = budget.remaining
-            do throws(TaskTemplate.Flaw) {
+            do throws(TaskTemplate.ValidationError) {
                 let filled = try template.filled(with: values, limit: room)
                 if budget.spend(filled.utf8.count) { continue }
             } catch {
@@ -29,7 +29,7 @@ extension TaskTemplate {
     package static let byteLimit = 4 << 20
 }
 
-extension TaskTemplate.Flaw {
+extension TaskTemplate.ValidationError {
     /// That filling would make more than `limit` bytes.
     package static func exceeding(_ limit: Int) -> Self {
         Self(

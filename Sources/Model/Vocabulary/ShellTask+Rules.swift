@@ -12,7 +12,7 @@ extension ShellTask {
     }
 
     /// Why `name` cannot name a variable of a task's environment, or `nil`.
-    package static func flaw(ofVariable name: String) -> String? {
+    package static func validationError(ofVariable name: String) -> String? {
         let isPlain = name.utf8.allSatisfy { $0 == UInt8(ascii: "_") || isLetterOrDigit($0) }
         guard let first = name.utf8.first, isPlain, !(0x30...0x39).contains(first) else {
             let shown = String(name.unicodeScalars.prefix(40)).showingTheInvisible

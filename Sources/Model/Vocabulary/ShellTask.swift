@@ -88,7 +88,7 @@ package struct ShellTask: Hashable, ProcessTask {
     }
 
     /// Its script and its files; a run has a folder of its own if there are any.
-    package var brought: [TaskFile] { script.map { [$0] + files } ?? files }
+    package var attached: [TaskFile] { script.map { [$0] + files } ?? files }
 
     /// The path of what is started: the shell, the program itself, or a script's interpreter.
     package var executable: String {
@@ -111,5 +111,5 @@ package struct ShellTask: Hashable, ProcessTask {
 
 extension JobSpec {
     /// The script and the files of its task.
-    package var brought: [TaskFile] { if case .shell(let task) = task { task.brought } else { [] } }
+    package var attached: [TaskFile] { if case .shell(let task) = task { task.attached } else { [] } }
 }

@@ -60,7 +60,7 @@ package struct TaskFile: Hashable, Sendable {
     }
 
     /// Why `name` cannot name a file beside a script, or `nil`.
-    package static func flaw(ofName name: String) -> String? {
+    package static func validationError(ofName name: String) -> String? {
         guard name.utf8.count <= Limits.nameBytes else {
             return "this name has \(name.utf8.count) bytes; at most \(Limits.nameBytes) are allowed"
         }

@@ -7,7 +7,7 @@ extension TaskTemplate {
     package func filledURL(
         with values: [String: String],
         mayBeEmpty: (String) -> Bool
-    ) throws(Flaw) -> String {
+    ) throws(ValidationError) -> String {
         let url = try filled(with: values, escape: Self.escapedForURL)
         try checkSegments(of: url, mayBeEmpty: mayBeEmpty)
         return url
@@ -20,17 +20,17 @@ extension TaskTemplate {
     /// it, so only the values that `mayBeEmpty` allows, by name, can make it so.
     ///
     /// - SeeAlso: RFC 3986, sections 5.2.4 and 6.2.2.
-    package func checkSegments(of url: String, mayBeEmpty: (String) -> Bool) throws(Flaw) {
+    package func checkSegments(of url: String, mayBeEmpty: (String) -> Bool) throws(ValidationError) {
         // No encoded value has a slash, so the segments are those of the template's own text.
         for (segment, names) in zip(Self.pathSegments(of: url), namesBySegment) {
             if Self.hasDotSegment(segment), let name = names.first {
-                throw Flaw(
+                throw ValidationError(
                     detail: "{{\(name)}} would put . or .. into the path of the URL, which leads "
                         + "elsewhere; give another value"
                 )
             }
             if segment.isEmpty, let name = names.first(where: { !mayBeEmpty($0) }) {
-                throw Flaw(
+                throw ValidationError(
                     detail: "{{\(name)}} is empty, so the path of the URL would lack a segment; "
                         + "give a value"
                 )

@@ -21,7 +21,7 @@ package struct TaskTemplate: Hashable, Sendable {
     package private(set) var unknownNames: [String] = []
 
     /// Why a text is no template, with what to write instead.
-    package struct Flaw: Error, Equatable, Sendable {
+    package struct ValidationError: Error, Equatable, Sendable {
         package let detail: String
 
         package init(detail: String) {
@@ -30,14 +30,14 @@ package struct TaskTemplate: Hashable, Sendable {
     }
 
     /// `more`: Further names that it may have; one that ends in a dot stands for all that begin so.
-    package init(_ text: String, knowing more: [String] = []) throws(Flaw) {
+    package init(_ text: String, knowing more: [String] = []) throws(ValidationError) {
         let (places, rest) = Self.split(text)
         for place in places {
             append(text: place.before)
             try append(place.written.filter { $0 != " " }, more)
         }
         guard rest.firstRange(of: "{{") == nil else {
-            throw Flaw(detail: "{{ has no }} behind it; write {{open}} where two braces are meant")
+            throw ValidationError(detail: "{{ has no }} behind it; write {{open}} where two braces are meant")
         }
         append(text: rest)
     }
@@ -82,7 +82,7 @@ package struct TaskTemplate: Hashable, Sendable {
         if !text.isEmpty { pieces.append(.text(String(text))) }
     }
 
-    private mutating func append(_ name: String, _ more: [String]) throws(Flaw) {
+    private mutating func append(_ name: String, _ more: [String]) throws(ValidationError) {
         // The forms of a channel belong to no run, and take only the names that they always took.
         let isOfTask = more.isEmpty || more.contains(MessageTask.rowPrefix)
         let facts = RunVariable.allCases.lazy.filter { isOfTask || !$0.isNewInMessages }.map(
@@ -103,7 +103,7 @@ package struct TaskTemplate: Hashable, Sendable {
             let known = (Array(facts) + more).map { "{{\($0)\($0.hasSuffix(".") ? "NAME" : "")}}" }
                 .joined(separator: ", ")
             let shown = String(name.unicodeScalars.prefix(40))
-            throw Flaw(
+            throw ValidationError(
                 detail: "{{\(shown)}} stands for nothing; write one of \(known), "
                     + "{{secret.NAME}}, or {{open}} for two braces"
             )
@@ -146,7 +146,7 @@ package struct TaskTemplate: Hashable, Sendable {
         with values: [String: String],
         limit: Int = TaskTemplate.byteLimit,
         escape: (String) -> String = { $0 }
-    ) throws(Flaw) -> String {
+    ) throws(ValidationError) -> String {
         var text = ""
         for piece in pieces {
             let name: String
@@ -161,7 +161,7 @@ package struct TaskTemplate: Hashable, Sendable {
                 let why =
                     Self.bare(name).hasPrefix(InputName.resultPrefix)
                     ? "for this instant: that job has to print it with ::set" : "on this node"
-                throw Flaw(detail: "{{\(name)}} has no value \(why)")
+                throw ValidationError(detail: "{{\(name)}} has no value \(why)")
             }
             text += escape(value)
             guard text.utf8.count <= limit else { throw .exceeding(limit) }

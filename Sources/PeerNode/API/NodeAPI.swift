@@ -101,7 +101,7 @@ struct NodeAPI: Sendable {
         _ request: APIRequest<CallbackPath, Nothing, CallbackRequest>
     ) async throws(Problem) -> Reply<Nothing> {
         let outcome: CallbackOutcome
-        do throws(CallbackOutcome.Flaw) {
+        do throws(CallbackOutcome.ValidationError) {
             outcome = try CallbackOutcome(body: request.call.request.body)
         } catch {
             throw Refusals.nodes.callbackMalformed(.relaying(error.detail))

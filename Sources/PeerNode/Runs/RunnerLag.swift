@@ -25,9 +25,9 @@ enum RunnerLag: Equatable, Sendable {
 
     /// What `rota doctor` says of `node`.
     func finding(at node: NodeName, refusesRuns: Bool) -> Finding {
-        let mend = Reasons.checks.drain(node)
+        let fix = Reasons.checks.drain(node)
         let path: String? = if case .otherRule(let path) = self { path } else { nil }
         let lag = Reasons.checks.runnerLags(path, refusesRuns)
-        return refusesRuns ? .fail(.runner, lag, mend: mend) : .warn(.runner, lag, mend: mend)
+        return refusesRuns ? .fail(.runner, lag, fix: fix) : .warn(.runner, lag, fix: fix)
     }
 }

@@ -17,7 +17,7 @@ package struct AddressRule: Equatable, Sendable {
     }
 
     /// Why a text is no rule, with what to write instead.
-    package struct Flaw: Error, Equatable, Sendable, CustomStringConvertible {
+    package struct ValidationError: Error, Equatable, Sendable, CustomStringConvertible {
         package let description: String
     }
 
@@ -37,7 +37,7 @@ package struct AddressRule: Equatable, Sendable {
     /// Reads `deny 10.0.0.0/8, allow 10.1.2.3`: verbs and networks, with commas between them.
     ///
     /// A network without a verb takes the one before it; `all` is every address.
-    package init(_ text: String) throws(Flaw) {
+    package init(_ text: String) throws(ValidationError) {
         var entries: [Entry] = []
         var verb: Verb?
         for part in text.split(whereSeparator: { $0 == "," || $0.isNewline }) {
@@ -48,10 +48,10 @@ package struct AddressRule: Equatable, Sendable {
                 words.removeFirst()
             }
             guard let verb else {
-                throw Flaw(description: "\"\(part)\" has no verb; write deny or allow before it")
+                throw ValidationError(description: "\"\(part)\" has no verb; write deny or allow before it")
             }
             guard !words.isEmpty else {
-                throw Flaw(description: "\(verb.rawValue) says nothing; write a network behind it")
+                throw ValidationError(description: "\(verb.rawValue) says nothing; write a network behind it")
             }
             for word in words {
                 for network in try Self.networks(word) {
@@ -62,11 +62,11 @@ package struct AddressRule: Equatable, Sendable {
         self.entries = entries
     }
 
-    private static func networks(_ word: Substring) throws(Flaw) -> [Network] {
+    private static func networks(_ word: Substring) throws(ValidationError) -> [Network] {
         let texts = word == "all" ? ["0.0.0.0/0", "::/0"] : [String(word)]
         let networks = texts.compactMap(Network.init)
         guard networks.count == texts.count else {
-            throw Flaw(
+            throw ValidationError(
                 description: "\"\(word)\" is no network; write one such as 10.0.0.0/8, fd00::/8, "
                     + "a single address, or all"
             )

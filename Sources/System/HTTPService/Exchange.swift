@@ -44,8 +44,8 @@ final class Exchange: Sendable {
 
     /// The headers are there; `version` is the first line's.
     func begin(_ version: String) -> MHD_Result {
-        if let flaw = RequestFraming.flaw(in: head.headers, version: version) {
-            return send(.ambiguous(flaw))
+        if let validationError = RequestFraming.validationError(in: head.headers, version: version) {
+            return send(.ambiguous(validationError))
         }
         guard connection.headerSize <= service.settings.maximumHeader else {
             return send(.headerTooLarge(limit: service.settings.maximumHeader))
@@ -247,8 +247,8 @@ extension HTTPResponse {
     }
 
     /// Ends the connection: nobody knows where the next request would begin.
-    fileprivate static func ambiguous(_ flaw: String) -> Self {
-        var answer = problem(400, "bad-request", "The request cannot be read", flaw)
+    fileprivate static func ambiguous(_ validationError: String) -> Self {
+        var answer = problem(400, "bad-request", "The request cannot be read", validationError)
         answer.headers.append((name: "Connection", value: "close"))
         return answer
     }

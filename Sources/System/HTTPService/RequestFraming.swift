@@ -5,7 +5,7 @@ enum RequestFraming {
     /// What is wrong with a request's beginning, and what to send instead; `nil` if nothing is.
     ///
     /// - SeeAlso: RFC 9112, sections 3.2, 6.1 and 6.3; RFC 9110, section 8.6.
-    static func flaw(
+    static func validationError(
         in headers: [(name: String, value: String)],
         version: String
     ) -> String? {

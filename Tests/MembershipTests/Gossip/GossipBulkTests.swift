@@ -152,7 +152,7 @@ private final class BulkYard: Sendable {
         await stop([full, fresh])
     }
 
-    @Test func `a flipped bit is found beside another member and mended from the store`()
+    @Test func `a flipped bit is found beside another member and fixed from the store`()
         async throws
     {
         let history = many(3_000)
@@ -180,7 +180,7 @@ private final class BulkYard: Sendable {
         await stop([sound, hurt])
     }
 
-    @Test func `upkeep mends by itself, from a member if the store is away`() async throws {
+    @Test func `upkeep fixes by itself, from a member if the store is away`() async throws {
         let history = many(2_000)
         for name in ["sound", "hurt"] { try await yard.fill(name, history) }
         do {
@@ -195,10 +195,10 @@ private final class BulkYard: Sendable {
             $0.upkeep.scrubPause = .milliseconds(50)
         }
         let key = history.records[699].key
-        let isMended = await eventually {
+        let isFixed = await eventually {
             (try? await hurt.replica.record(key))?.body == history.records[699].body
         }
-        #expect(isMended)
+        #expect(isFixed)
         #expect(await hurt.replica.position() == history.head)
         await stop([sound, hurt])
     }

@@ -16,7 +16,7 @@ private struct Keyed {
     let name: NodeName
     let driver: GossipDriver
     let replica: Replica
-    let keeper: KeyKeeper
+    let manager: KeyManager
     let keys: GossipKeys
 
     var ids: [UInt8] { keys.ring.entries.map(\.id.rawValue) }
@@ -59,8 +59,8 @@ private final class KeyYard {
         let replica = try Replica(ReplicaSettings(path: "\(folder)/list.db"))
         let log = DaemonLog(name: name, lowest: .error)
         let driver = try GossipDriver(settings: settings, list: replica, log: log) { _ in }
-        let keeper = KeyKeeper(
-            place: KeyKeeper.Place(
+        let manager = KeyManager(
+            place: KeyManager.Place(
                 name: NodeName(name),
                 folder: folder,
                 identity: try KeyFiles.identity(in: folder)
@@ -76,13 +76,13 @@ private final class KeyYard {
             Task { await driver.listAdvanced(to: position) }
         }
         _ = await StoreTailer(store: store, list: replica).catchUp()
-        if looks { await keeper.look() }
+        if looks { await manager.look() }
         await driver.start()
         let keyed = Keyed(
             name: NodeName(name),
             driver: driver,
             replica: replica,
-            keeper: keeper,
+            manager: manager,
             keys: keys
         )
         members[name] = keyed
@@ -97,7 +97,7 @@ private final class KeyYard {
 
     /// What the list's news would make every member do.
     func lookAll() async {
-        for name in members.keys.sorted() { await members[name]?.keeper.look() }
+        for name in members.keys.sorted() { await members[name]?.manager.look() }
     }
 
     func stopAll() async {
@@ -126,7 +126,7 @@ private final class KeyYard {
 @Suite(.tags(.integration), .serialized)
 struct `Changing keys` {
     private func added(_ master: Keyed) async throws -> KeyID {
-        let ring = try await master.keeper.change { ring throws(KeyRingError) in
+        let ring = try await master.manager.change { ring throws(KeyRingError) in
             try ring.adding(.random(), at: SystemClock.wall, by: "li").ring
         }
         return try #require(ring.entries.last?.id)
@@ -137,7 +137,7 @@ struct `Changing keys` {
         let master = try await yard.start("m", .master)
         let old = master.keys.ring
         let id = try await added(master)
-        _ = try await master.keeper.change { ring throws(KeyRingError) in try ring.using(id) }
+        _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
         let kinds = ManifestKind.allCases.filter(\.hasSealedValues)
         var values: [ObjectKey: Value] = [:]
         for (kind, number) in kinds.flatMap({ kind in (0..<120).map { (kind, $0) } }) {
@@ -149,11 +149,11 @@ struct `Changing keys` {
             let sealed = SealedValues.seal(["v": value], for: key, by: old.vault)
             let body = Array(#"{"sealed":"\#(sealed)","spec":{}}"#.utf8)
             let change = ObjectEdit.Change.put(body: body, gate: nil)
-            return ObjectEdit(key: key, expecting: .absent, uid: KeyKeeper.newUID(), change: change)
+            return ObjectEdit(key: key, expecting: .absent, uid: KeyManager.newUID(), change: change)
         }
         let written = try await yard.store.commit(edits, id: RequestID("r"), author: "li")
 
-        let ring = try await master.keeper.change { ring throws(KeyRingError) in
+        let ring = try await master.manager.change { ring throws(KeyRingError) in
             try ring.removing(old.used)
         }
         for (key, value) in values {
@@ -175,11 +175,11 @@ struct `Changing keys` {
 
         func tellOne(by writer: Keyed) async throws {
             let key = ObjectKey(tenant: "default", kind: .pool, name: "one")
-            try await writer.keeper.commit([
+            try await writer.manager.commit([
                 ObjectEdit(
                     key: key,
                     expecting: .any,
-                    uid: KeyKeeper.newUID(),
+                    uid: KeyManager.newUID(),
                     change: .put(body: Array("{}".utf8), gate: nil)
                 )
             ])
@@ -194,14 +194,14 @@ struct `Changing keys` {
             #expect(await yard.eachIsCurrent())
             // In between, some have the new key and some have not.
             for name in names {
-                await yard.members[name]?.keeper.look()
+                await yard.members[name]?.manager.look()
                 try await tellOne(by: yard.running[round % 4])
             }
-            _ = try await master.keeper.change { ring throws(KeyRingError) in try ring.using(id) }
+            _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
             #expect(await yard.eachIsCurrent())
             // Now some seal with the new key and some with the old one.
             for name in names {
-                await yard.members[name]?.keeper.look()
+                await yard.members[name]?.manager.look()
                 try await tellOne(by: yard.running[(round + 1) % 4])
             }
             let seen = await eventually {
@@ -211,7 +211,7 @@ struct `Changing keys` {
                 }
             }
             #expect(seen, "each has heard each under key \(id)")
-            _ = try await master.keeper.change { ring throws(KeyRingError) in
+            _ = try await master.manager.change { ring throws(KeyRingError) in
                 try ring.removing(old)
             }
             #expect(await yard.eachIsCurrent())
@@ -236,7 +236,7 @@ struct `Changing keys` {
         for _ in 0..<2 {
             let old = master.keys.ring.used
             let id = try await added(master)
-            _ = try await master.keeper.change { ring throws(KeyRingError) in
+            _ = try await master.manager.change { ring throws(KeyRingError) in
                 try ring.using(id).removing(old)
             }
             await yard.lookAll()
@@ -260,7 +260,7 @@ struct `Changing keys` {
         let yard = try KeyYard()
         let master = try await yard.start("m", .master)
         let id = try await added(master)
-        _ = try await master.keeper.change { ring throws(KeyRingError) in
+        _ = try await master.manager.change { ring throws(KeyRingError) in
             try ring.using(id).removing(.first)
         }
         // It does not look into the store: only gossip, under a key that is gone.
@@ -269,9 +269,9 @@ struct `Changing keys` {
         #expect(await eventually { late.driver.counters.unknownKeys > 0 })
         #expect(late.alive == ["late"] && master.alive == ["m"])
         // It registers, a master seals the ring to it, and it is one of them.
-        await late.keeper.look()
-        await master.keeper.look()
-        await late.keeper.look()
+        await late.manager.look()
+        await master.manager.look()
+        await late.manager.look()
         #expect(late.ids == [2])
         #expect(await eventually { late.alive == ["late", "m"] })
         await yard.stopAll()
@@ -287,15 +287,15 @@ struct `Changing keys` {
         // It was not there when the ring was sealed, and comes with the first key only.
         let late = try await yard.start("late")
         #expect(late.ids == [1])
-        await master.keeper.look()
-        await late.keeper.look()
+        await master.manager.look()
+        await late.manager.look()
         #expect(late.ids == [1, 2])
 
         await yard.stop("a")
-        _ = try await master.keeper.change { ring throws(KeyRingError) in
+        _ = try await master.manager.change { ring throws(KeyRingError) in
             try ring.using(KeyID(2))
         }
-        let ring = try await master.keeper.add(
+        let ring = try await master.manager.add(
             .random(),
             forgetting: [NodeName("a")],
             at: SystemClock.wall,
@@ -316,12 +316,12 @@ struct `Changing keys` {
         let master = try await yard.start("m", .master)
         try await yard.start("a")
         _ = try await added(master)
-        await yard.members["a"]?.keeper.look()
+        await yard.members["a"]?.manager.look()
         #expect(yard.members["a"]?.ids == [1, 2])
         await yard.stop("a")
         // Key 2 waits, and the one that is gone for good has it.
         func forget() async throws -> KeyRing {
-            try await master.keeper.add(
+            try await master.manager.add(
                 .random(),
                 forgetting: [NodeName("a")],
                 at: SystemClock.wall,
@@ -403,22 +403,22 @@ struct `Changing keys` {
         let master = try await yard.start("m", .master)
         let id = try await added(master)
         let record = try #require(await yard.store.object(SealedRing.key))
-        _ = try await master.keeper.change { ring throws(KeyRingError) in try ring.using(id) }
+        _ = try await master.manager.change { ring throws(KeyRingError) in try ring.using(id) }
         _ = try await yard.store.commit(
             [
                 ObjectEdit(
                     key: SealedRing.key,
                     expecting: .any,
-                    uid: KeyKeeper.newUID(),
+                    uid: KeyManager.newUID(),
                     change: .put(body: record.body, gate: nil)
                 )
             ],
             id: RequestID("restore"),
             author: "backup"
         )
-        await master.keeper.look()
+        await master.manager.look()
         #expect(master.keys.ring.used == id)
-        let ring = try await master.keeper.change { ring throws(KeyRingError) in
+        let ring = try await master.manager.change { ring throws(KeyRingError) in
             try ring.removing(.first)
         }
         #expect(ring.entries.map(\.id) == [id])

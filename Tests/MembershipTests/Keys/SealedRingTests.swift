@@ -28,11 +28,11 @@ import Vocabulary
             {"cluster":"c","keys":[{"id":256},{"id":1},3],"letters":{"n1":{"box":"AQI="}},\#
             "more":1,"sealed":"AwQ=","use":1,"version":7}
             """#
-        let mended = #"""
+        let fixed = #"""
             {"cluster":"c","keys":[{"added":0,"by":"","fingerprint":"","id":1}],"letters":{},\#
             "sealed":"AwQ=","use":1,"version":7}
             """#
-        #expect(String(decoding: try ring(odd).body, as: UTF8.self) == mended)
+        #expect(String(decoding: try ring(odd).body, as: UTF8.self) == fixed)
         for name in ["cluster", "sealed", "use", "version"] {
             #expect(throws: KeyRingError.self) { try ring(odd.replacing(name, with: "other")) }
         }

@@ -204,17 +204,17 @@ import Vocabulary
     }
 
     @Test(arguments: [("webhook", 399), ("pagerduty", 399), ("pagerduty", 500)])
-    func `does not displace the end before it, which was refused`(type: String, mended: Int) {
+    func `does not displace the end before it, which was refused`(type: String, fixed: Int) {
         let fixture = NotifierFixture(channels: ["hook": type], policy: ["when": "failed"])
         fixture.answer = { [unowned fixture] message, _ in
-            Attempt(message.isBadNews || fixture.second > mended ? .sent : .refused, "")
+            Attempt(message.isBadNews || fixture.second > fixed ? .sent : .refused, "")
         }
         for state in [RunState.failed, .succeeded, .failed] {
             fixture.end(state)
             fixture.pass(seconds: 200)
         }
         fixture.pass(seconds: 300)
-        let order = mended < 400 ? [true, false, true] : [true, true, false]
+        let order = fixed < 400 ? [true, false, true] : [true, true, false]
         #expect(fixture.arrived.map(\.message.isBadNews) == order)
     }
 

@@ -35,7 +35,7 @@ extension ObjectNoun {
             for key in [Manifest.Key.set, .pause, .renamedFrom] where manifest[key] != nil {
                 session.warn("\(key.rawValue) is left out; rota apply -f \(path.plain) takes it.")
             }
-            var beside = BroughtFiles(beside: path, in: session.world)
+            var beside = AttachedFiles(beside: path, in: session.world)
             let written = try beside.filling(manifest[.spec] ?? .null)
             let patch = try SpecPatch(of: self).make(
                 session.invocation.words(edits),

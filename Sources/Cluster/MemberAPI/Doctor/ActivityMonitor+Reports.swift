@@ -31,7 +31,7 @@ extension Finding {
         return groups.map { isLoop, error, names in
             let sentence = isLoop ? Reasons.checks.loopFails : Reasons.checks.storeCallFails
             let reason = sentence(names.joined(separator: ", "), error)
-            return .fail(.background, reason, mend: "journalctl -u 'rota-*'")
+            return .fail(.background, reason, fix: "journalctl -u 'rota-*'")
         }
     }
 }

@@ -1,4 +1,4 @@
-// What the checks of a cluster find wrong, and what mends it.
+// What the checks of a cluster find wrong, and what fixes it.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let checks = CheckReasons()
 }
 
-/// The warnings and failures of `rota doctor`, and their mends where those are more than a command.
+/// The warnings and failures of `rota doctor`, and their fixes where those are more than a command.
 package final class CheckReasons: Catalogue {
     package let noSelfCheck = Sentence<Int>(
         "check-no-self-check",

@@ -27,62 +27,62 @@ extension Finding {
             : .warn(
                 .clock,
                 Reasons.checks.noTimeService(),
-                mend: "apt install systemd-timesyncd"
+                fix: "apt install systemd-timesyncd"
             )
     }
 
     /// Warns of a `release`, such as `2024b`, from before last year.
     package static func zoneData(_ release: String, lacking zone: String?, at now: Instant) -> Self
     {
-        let mend = "apt update && apt install tzdata"
-        if let zone { return .fail(.tzdata, Reasons.checks.zoneMissing(zone), mend: mend) }
+        let fix = "apt update && apt install tzdata"
+        if let zone { return .fail(.tzdata, Reasons.checks.zoneMissing(zone), fix: fix) }
         guard let year = Int(release.prefix(4)), let present = Int(now.description.prefix(4)),
             year < present - 1
         else { return .ok(.tzdata, "time zone data \(release)") }
-        return .warn(.tzdata, Reasons.checks.zonesOld(release), mend: mend)
+        return .warn(.tzdata, Reasons.checks.zonesOld(release), fix: fix)
     }
 
     /// Fails where output is no longer kept; warns below both a tenth and 5 GiB.
     package static func disk(_ folder: String, free: Int64, of total: Int64) -> Self {
         let room = free >= 10 << 30 ? "\(free >> 30) GiB" : "\(free >> 20) MiB"
-        let mend = Reasons.checks.makeRoom(folder.shellQuoted)
+        let fix = Reasons.checks.makeRoom(folder.shellQuoted)
         if DiskRoom.isScarce(free: free, of: total) {
-            return .fail(.disk, Reasons.checks.diskScarce(room, folder), mend: mend)
+            return .fail(.disk, Reasons.checks.diskScarce(room, folder), fix: fix)
         }
         return free < min(total / 10, 5 << 30)
-            ? .warn(.disk, Reasons.checks.diskScarce(room, folder), mend: mend)
+            ? .warn(.disk, Reasons.checks.diskScarce(room, folder), fix: fix)
             : .ok(.disk, room + " free")
     }
 
-    /// The certificate of a member that has `keeper`, and the authority behind it.
-    package static func certificates(_ keeper: CertificateKeeper?, at now: Instant) -> [Self] {
-        guard let keeper else {
+    /// The certificate of a member that has `manager`, and the authority behind it.
+    package static func certificates(_ manager: CertificateManager?, at now: Instant) -> [Self] {
+        guard let manager else {
             return [
                 .warn(
                     .certificate,
                     Reasons.checks.plainHTTP(),
-                    mend: Reasons.checks.makeAuthority()
+                    fix: Reasons.checks.makeAuthority()
                 )
             ]
         }
-        let mend =
-            keeper.settings.ownFiles.map { Reasons.checks.replaceCertificate($0.certificate) }
+        let fix =
+            manager.settings.ownFiles.map { Reasons.checks.replaceCertificate($0.certificate) }
             ?? Reasons.checks.startIssuer()
-        guard let own = keeper.certificate else {
-            return [.fail(.certificate, Reasons.checks.noCertificate(), mend: mend)]
+        guard let own = manager.certificate else {
+            return [.fail(.certificate, Reasons.checks.noCertificate(), fix: fix)]
         }
         // Issued ones are renewed with two thirds left; others' tools act later.
-        let margin = keeper.settings.ownFiles == nil ? own.life / 2 : min(day * 14, own.life / 4)
-        let authorities = keeper.trusted.filter(own.isIssued).map {
+        let margin = manager.settings.ownFiles == nil ? own.life / 2 : min(day * 14, own.life / 4)
+        let authorities = manager.trusted.filter(own.isIssued).map {
             validity(
                 of: $0,
                 called: "its authority",
                 margin: day * 180,
                 at: now,
-                mend: "rota-master authority generate FOLDER"
+                fix: "rota-master authority generate FOLDER"
             )
         }
-        return [validity(of: own, called: "its certificate", margin: margin, at: now, mend: mend)]
+        return [validity(of: own, called: "its certificate", margin: margin, at: now, fix: fix)]
             + authorities.filter { $0.status != .ok }
     }
 
@@ -91,14 +91,14 @@ extension Finding {
         called name: String,
         margin: Duration,
         at now: Instant,
-        mend: some FindingWords
+        fix: some FindingWords
     ) -> Self {
         let end = certificate.notAfter
         guard now < end else {
-            return .fail(.certificate, Reasons.checks.ranOut(name, end), mend: mend)
+            return .fail(.certificate, Reasons.checks.ranOut(name, end), fix: fix)
         }
         guard now.duration(to: end) >= margin else {
-            return .warn(.certificate, Reasons.checks.runsOut(name, end), mend: mend)
+            return .warn(.certificate, Reasons.checks.runsOut(name, end), fix: fix)
         }
         return .ok(.certificate, "\(name) holds until \(end.description.prefix(10))")
     }
@@ -112,7 +112,7 @@ extension Finding {
             return .fail(
                 .store,
                 Reasons.checks.storeFailed("\(error)"),
-                mend: Reasons.checks.seeStore()
+                fix: Reasons.checks.seeStore()
             )
         }
     }

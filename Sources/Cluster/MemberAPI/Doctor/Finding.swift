@@ -18,7 +18,7 @@ extension String: FindingWords {
     package var asReason: Reason { .relaying(self) }
 }
 
-/// What one check has found, and what mends it.
+/// What one check has found, and what fixes it.
 package struct Finding: Equatable, Sendable {
     package typealias Check = FindingView.Check
 
@@ -31,7 +31,7 @@ package struct Finding: Equatable, Sendable {
 
     package var detail: String { reason.text }
     /// What to type, on the member's host; empty if all is well.
-    package var mend: String { remedy.text }
+    package var fix: String { remedy.text }
 
     package static func ok(_ check: Check, _ detail: String) -> Self {
         Self(check: check, status: .ok, reason: detail.asReason, remedy: .relaying(""))
@@ -40,17 +40,17 @@ package struct Finding: Equatable, Sendable {
     package static func warn(
         _ check: Check,
         _ detail: some FindingWords,
-        mend: some FindingWords
+        fix: some FindingWords
     ) -> Self {
-        Self(check: check, status: .warn, reason: detail.asReason, remedy: mend.asReason)
+        Self(check: check, status: .warn, reason: detail.asReason, remedy: fix.asReason)
     }
 
     package static func fail(
         _ check: Check,
         _ detail: some FindingWords,
-        mend: some FindingWords
+        fix: some FindingWords
     ) -> Self {
-        Self(check: check, status: .fail, reason: detail.asReason, remedy: mend.asReason)
+        Self(check: check, status: .fail, reason: detail.asReason, remedy: fix.asReason)
     }
 
     package func about(_ member: NodeName) -> Self {
@@ -80,7 +80,7 @@ package struct Finding: Equatable, Sendable {
 
     /// The same, with advice that needs neither a package manager nor systemd.
     package var forImage: Self {
-        guard let tool = HostTool(rawValue: String(mend.prefix { $0 != " " })) else { return self }
+        guard let tool = HostTool(rawValue: String(fix.prefix { $0 != " " })) else { return self }
         let advice =
             switch tool {
             case .apt where check == .clock, .timedatectl: Reasons.checks.clockOfMachine()
@@ -93,9 +93,9 @@ package struct Finding: Equatable, Sendable {
     /// What holds up all messages fails, and what one tenant lacks is a warning.
     package static func of(_ trouble: NotifierTrouble) -> Self {
         guard let tenant = trouble.tenant else {
-            return .fail(.notifier, trouble.what, mend: trouble.hint)
+            return .fail(.notifier, trouble.what, fix: trouble.hint)
         }
-        return .warn(.notifier, Reasons.checks.ofTenant(tenant, trouble.what), mend: trouble.hint)
+        return .warn(.notifier, Reasons.checks.ofTenant(tenant, trouble.what), fix: trouble.hint)
     }
 }
 
@@ -108,7 +108,7 @@ extension [Finding] {
             view.check = Word(finding.check)
             view.status = Word(finding.status)
             view.detail = finding.detail
-            view.mend = finding.mend
+            view.fix = finding.fix
             if finding.status != .ok {
                 view.reason = finding.reason
                 view.remedy = finding.remedy

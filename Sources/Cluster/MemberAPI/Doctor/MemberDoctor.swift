@@ -145,7 +145,7 @@ package struct MemberDoctor: Sendable {
             return .warn(
                 .ports,
                 Reasons.checks.gossipSlow(peer.name),
-                mend: Reasons.checks.openAddress("\(peer.address)")
+                fix: Reasons.checks.openAddress("\(peer.address)")
             )
         }
         return faults.isEmpty ? [.ok(.ports, "it reaches the other members")] : faults
@@ -156,12 +156,12 @@ extension Finding {
     /// Only a warning while the members' `releases` differ: a newer one may have written them.
     package static func unreadableEntries(_ count: Int, releases: Set<String>) -> [Self] {
         guard count > 0 else { return [] }
-        let (detail, mend) = (
+        let (detail, fix) = (
             Reasons.checks.entriesUnreadable(count), Reasons.checks.replaceEntries()
         )
         return [
             releases.count > 1
-                ? .warn(.store, detail, mend: mend) : .fail(.store, detail, mend: mend)
+                ? .warn(.store, detail, fix: fix) : .fail(.store, detail, fix: fix)
         ]
     }
 
@@ -171,13 +171,13 @@ extension Finding {
             return .fail(
                 .ports,
                 Reasons.checks.unreached(name, "\(error)"),
-                mend: Reasons.checks.openPort(name)
+                fix: Reasons.checks.openPort(name)
             )
         }
         return .fail(
             .certificate,
             Reasons.checks.refused(name, "\(error)"),
-            mend: Reasons.checks.shareAuthority()
+            fix: Reasons.checks.shareAuthority()
         )
     }
 }

@@ -101,7 +101,7 @@ extension GossipDriver {
                     "buckets": "\(report.changedBuckets.count)",
                 ]
             )
-            if !report.damaged.isEmpty { await mend(report.damaged, of: list, isOurFault: true) }
+            if !report.damaged.isEmpty { await fix(report.damaged, of: list, isOurFault: true) }
             // Which rows they are shows beside another copy.
             if !report.changedBuckets.isEmpty { upkeep.nextAudit = SystemClock.monotonic }
         } catch {
@@ -111,7 +111,7 @@ extension GossipDriver {
 
     // The copy and another member's.
 
-    /// Compares our copy with a member's that stands where we do, and mends ours from the store.
+    /// Compares our copy with a member's that stands where we do, and fixes ours from the store.
     ///
     /// - Returns: How many of our rows the store did not agree with; `nil` if there was nothing to
     ///   compare.
@@ -120,14 +120,14 @@ extension GossipDriver {
             let peer = members.first(where: { $0.name == name }),
             let address = await addressCache.resolved(peer.address).first
         else { return nil }
-        var mended = 0
+        var fixed = 0
         for _ in 0..<Self.questionsPerAudit {
             let mine = await list.audit()
             do throws(AuditFault) {
                 guard
                     let buckets = try await differingBuckets(from: address, mine),
                     !buckets.isEmpty
-                else { return mended }
+                else { return fixed }
                 log.error(
                     "gossip.lists-differ",
                     [
@@ -137,16 +137,16 @@ extension GossipDriver {
                 )
                 let some = Array(buckets.prefix(Self.bucketsPerQuestion))
                 let keys = try await differingKeys(in: some, address, list, at: mine.position)
-                let count = await mend(keys, of: list, isOurFault: false)
-                mended += count ?? 0
+                let count = await fix(keys, of: list, isOurFault: false)
+                fixed += count ?? 0
                 // It is the other copy that is wrong; it finds out by itself.
-                guard let count, count > 0 else { return mended }
+                guard let count, count > 0 else { return fixed }
             } catch {
                 log.debug("gossip.audit-ended", ["member": name.text, "why": "\(error)"])
-                return mended > 0 ? mended : nil
+                return fixed > 0 ? fixed : nil
             }
         }
-        return mended
+        return fixed
     }
 
     private enum AuditFault: Error {
@@ -212,7 +212,7 @@ extension GossipDriver {
     ///
     /// - Returns: How many of our rows were others; `nil` if the store is away.
     @discardableResult
-    private func mend(
+    private func fix(
         _ keys: [ObjectKey],
         of list: any AuditedList,
         isOurFault: Bool
@@ -227,11 +227,11 @@ extension GossipDriver {
             return nil
         }
         do throws(ReplicaError) {
-            let mended = try await list.mend(truth)
-            guard !mended.isEmpty else { return 0 }
-            let rows = mended.map(\.description).joined(separator: " ")
+            let fixed = try await list.fix(truth)
+            guard !fixed.isEmpty else { return 0 }
+            let rows = fixed.map(\.description).joined(separator: " ")
             log.error("gossip.list-mended", ["rows": rows])
-            return mended.count
+            return fixed.count
         } catch {
             log.error("gossip.list-not-mended", ["why": "\(error)"])
             return nil

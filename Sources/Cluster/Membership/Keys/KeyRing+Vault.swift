@@ -10,7 +10,7 @@ extension KeyRing {
     package var vault: Vault { Vault(usedKey, others: entries.map(\.key)) }
 }
 
-extension KeyKeeper {
+extension KeyManager {
     /// What one commit seals anew, at most; a store bounds its commits, and not the list.
     private static let resealedObjects = 100
     private static let resealedBytes = 256 << 10

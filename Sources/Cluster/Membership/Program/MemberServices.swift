@@ -58,7 +58,7 @@ package struct MemberServices: Sendable {
     package let feed: ChangeFeed
     package let tailer: StoreTailer
     package let gossip: GossipDriver
-    package let keys: KeyKeeper
+    package let keys: KeyManager
 
     /// Opens folder, store, list, keys and gossip's sockets, in that order.
     ///
@@ -84,7 +84,7 @@ package struct MemberServices: Sendable {
         let feed = ChangeFeed(replica)
         let tailer = StoreTailer(store: store, list: replica, log: log)
         let keys = GossipKeys(try KeyFiles.ring(given: plan.member.keyRing, folder: folder))
-        // A member starts while the store is away; the key keeper asks again when it registers.
+        // A member starts while the store is away; the key manager asks again when it registers.
         let record = await ifSuccessful {
             try await store.object(MemberDocument.key(of: plan.member.name))
         }
@@ -105,8 +105,8 @@ package struct MemberServices: Sendable {
             feed: feed,
             tailer: tailer,
             gossip: gossip,
-            keys: KeyKeeper(
-                place: KeyKeeper.Place(
+            keys: KeyManager(
+                place: KeyManager.Place(
                     name: plan.member.name,
                     folder: folder,
                     identity: try KeyFiles.identity(in: folder)

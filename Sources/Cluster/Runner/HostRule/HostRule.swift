@@ -136,7 +136,7 @@ extension HostRule {
         }
         let words = interpreter(of: script, in: task.environment)
         let all = (programs ?? []).joined(separator: ", ")
-        try check(program: words.first ?? "", mend: "write one of \(all) in the script's #! line")
+        try check(program: words.first ?? "", fix: "write one of \(all) in the script's #! line")
         return words
     }
 
@@ -150,15 +150,15 @@ extension HostRule {
         }
         let allowed = (users ?? [own]).filter { !reservedUsers.contains($0) }
         guard !allowed.contains(user) else { return }
-        let mend =
+        let fix =
             users == nil || allowed.isEmpty
             ? "leave user out, or let the host's owner write `user \(user)` into its rule"
             : "write one of \(allowed.joined(separator: ", "))"
-        throw refusal("tasks as the user \(user)", mend)
+        throw refusal("tasks as the user \(user)", fix)
     }
 
-    /// `mend`: What to do about a refusal, where neither a shell nor `argv` would help.
-    func check(program: String, mend: String? = nil) throws(HostRefusal) {
+    /// `fix`: What to do about a refusal, where neither a shell nor `argv` would help.
+    func check(program: String, fix: String? = nil) throws(HostRefusal) {
         guard let programs else { return }
         let isAllowed =
             Self.isPlain(program)
@@ -169,7 +169,7 @@ extension HostRule {
         let all = programs.joined(separator: ", ")
         throw refusal(
             "the program \(program)",
-            mend ?? "write one of \(all), as argv if it is no shell"
+            fix ?? "write one of \(all), as argv if it is no shell"
         )
     }
 
@@ -198,7 +198,7 @@ extension HostRule {
     /// the list names would be a way around it: then only the host's own data sources are left.
     func refusal(ofConnection text: String) -> String? {
         let connection: ConnectionString
-        do throws(ConnectionString.Flaw) {
+        do throws(ConnectionString.ValidationError) {
             connection = try ConnectionString(text)
         } catch {
             return "connection: \(error.detail)"
@@ -211,8 +211,8 @@ extension HostRule {
                 return "\(refusal("this database", "write one of \(all), and a Uid at most"))"
             }
         } else if programs != nil || directories != nil, !connection.isSourceAlone {
-            let mend = "write a data source of /etc/odbc.ini, DSN=NAME, and a Uid at most"
-            return "\(refusal("a connection that names more than a data source", mend))"
+            let fix = "write a data source of /etc/odbc.ini, DSN=NAME, and a Uid at most"
+            return "\(refusal("a connection that names more than a data source", fix))"
         }
         return nil
     }
@@ -257,9 +257,9 @@ extension HostRule {
         }
     }
 
-    func refusal(_ what: String, _ mend: String) -> HostRefusal {
+    func refusal(_ what: String, _ fix: String) -> HostRefusal {
         let whose = origin.map { "this host's rule, \($0)," } ?? "this host, which has no rule,"
-        return HostRefusal(description: "\(whose) does not allow \(what): \(advice ?? mend)")
+        return HostRefusal(description: "\(whose) does not allow \(what): \(advice ?? fix)")
     }
 
     /// Whether a path says where it leads: `..` would lead out of any folder.

@@ -4,7 +4,7 @@ internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// What a keeper can do to a task; called on the keeper's loop only.
+/// What a manager can do to a task; called on the manager's loop only.
 protocol RunningTask: Sendable {
     /// The process that leads the run's session; `nil` for a task without one.
     var processID: Int32? { get }
@@ -42,7 +42,7 @@ extension ProcesslessTask {
     func release() {}
 }
 
-/// What a task does; sent on the keeper's loop, in order.
+/// What a task does; sent on the manager's loop, in order.
 enum TaskEvent: Sendable {
     case output(LogStream, [UInt8])
     case outputClosed

@@ -54,7 +54,7 @@ struct DoctorRoutes: Sendable {
     /// A read that has failed is a finding, and never counts as nothing found.
     private func askingStore(_ find: () async throws -> [Finding]) async -> [Finding] {
         do { return try await find() } catch {
-            return [.fail(.store, Reasons.checks.storeFailed("\(error)"), mend: Self.storeAdvice)]
+            return [.fail(.store, Reasons.checks.storeFailed("\(error)"), fix: Self.storeAdvice)]
         }
     }
 
@@ -74,7 +74,7 @@ struct DoctorRoutes: Sendable {
         var items = (FleetFindings.of(members, racing: racing) + stored).views(of: "")
         items += await askingStore {
             try await master.operations.restoreTrouble().map {
-                [.warn(.store, $0.reason, mend: $0.hint)]
+                [.warn(.store, $0.reason, fix: $0.hint)]
             } ?? []
         }.views(of: "")
         let replies = await asked
@@ -92,7 +92,7 @@ struct DoctorRoutes: Sendable {
                         .warn(
                             .versions,
                             Reasons.checks.noSelfCheck(answer.status),
-                            mend: FleetFindings.update
+                            fix: FleetFindings.update
                         )
                     )
                     break
@@ -123,7 +123,7 @@ struct DoctorRoutes: Sendable {
                 .warn(
                     .notifier,
                     Reasons.checks.policyOutdated($0),
-                    mend: "rota policy list --tenant \($0)"
+                    fix: "rota policy list --tenant \($0)"
                 )
             }
     }
@@ -131,7 +131,7 @@ struct DoctorRoutes: Sendable {
     private func store() async throws -> [Finding] {
         let findings =
             try await master.store.examine().map {
-                Finding.warn(.store, $0, mend: Self.storeAdvice)
+                Finding.warn(.store, $0, fix: Self.storeAdvice)
             } + storeDisk()
         let members = await master.listedMembers().filter(\.isPresent)
         let connections = try await master.store.connectionBudget().map {

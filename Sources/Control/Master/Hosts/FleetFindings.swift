@@ -15,13 +15,13 @@ enum FleetFindings {
     static func of(_ members: [Member], racing: [NodeName]) -> [Finding] {
         let present = members.filter(\.isPresent)
         var findings = [
-            agreement(.versions, on: "release", \.release, among: present, mend: update),
+            agreement(.versions, on: "release", \.release, among: present, fix: update),
             agreement(
                 .tzdata,
                 on: "time zone data",
                 \.zoneData,
                 among: present.aliveNodes,
-                mend: "apt update && apt install tzdata"
+                fix: "apt update && apt install tzdata"
             ),
         ].compactMap(\.self)
         if racing.isEmpty, present.aliveNodes.isEmpty {
@@ -29,7 +29,7 @@ enum FleetFindings {
                 .fail(
                     .members,
                     Reasons.checks.noNode(),
-                    mend: Reasons.checks.addNode()
+                    fix: Reasons.checks.addNode()
                 )
             )
         }
@@ -39,7 +39,7 @@ enum FleetFindings {
     /// The nodes that have a session, and that gossip does not know or takes for stopped.
     static func unheard(_ racing: [NodeName], among members: [Member]) -> [Finding] {
         racing.filter { name in !members.contains { $0.name == name && $0.state != .left } }.map {
-            .fail(.ports, Reasons.checks.gossipUnheard($0), mend: Reasons.checks.openGossip())
+            .fail(.ports, Reasons.checks.gossipUnheard($0), fix: Reasons.checks.openGossip())
                 .about($0)
         }
     }
@@ -49,7 +49,7 @@ enum FleetFindings {
         on what: String,
         _ value: (Member) -> String,
         among members: [Member],
-        mend: some FindingWords
+        fix: some FindingWords
     ) -> Finding? {
         let groups = Dictionary(grouping: members, by: value).sorted { $0.key < $1.key }
         guard groups.count > 1 else {
@@ -62,22 +62,22 @@ enum FleetFindings {
                 members.count > 3 ? members.count - 3 : nil
             )
         }
-        return .warn(check, Reasons.checks.differs(what, parts), mend: mend)
+        return .warn(check, Reasons.checks.differs(what, parts), fix: fix)
     }
 
     /// One member, whose list is `lag` revisions behind; `nil`: it is of another history.
     static func of(_ member: Member, clockOffset: Duration?, lag: Int64?) -> [Finding] {
-        let mend = Reasons.checks.startOrRemove("\(member.role)", member.name)
+        let fix = Reasons.checks.startOrRemove("\(member.role)", member.name)
         switch member.state {
-        case .failed: return [.fail(.members, Reasons.checks.silent(), mend: mend)]
-        case .left: return [.warn(.members, Reasons.checks.stopped(), mend: mend)]
+        case .failed: return [.fail(.members, Reasons.checks.silent(), fix: fix)]
+        case .left: return [.warn(.members, Reasons.checks.stopped(), fix: fix)]
         case .alive, .suspect: break
         }
         let zones = member.missingZones.map {
             Finding.fail(
                 .tzdata,
                 Reasons.checks.lacksZone(ZonePackage.reason(lacking: $0)),
-                mend: "apt update && apt install tzdata"
+                fix: "apt update && apt install tzdata"
             )
         }
         return [.ok(.members, "it runs"), replica(of: member, lag: lag)] + zones
@@ -85,14 +85,14 @@ enum FleetFindings {
     }
 
     private static func replica(of member: Member, lag: Int64?) -> Finding {
-        let mend = "rota doctor --local"
+        let fix = "rota doctor --local"
         if member.flags[.stale] {
-            return .fail(.replica, Reasons.checks.listStale(), mend: mend)
+            return .fail(.replica, Reasons.checks.listStale(), fix: fix)
         }
         if member.isHearsay { return .ok(.replica, "it has not told of its list yet") }
-        guard let lag else { return .warn(.replica, Reasons.checks.listForeign(), mend: mend) }
+        guard let lag else { return .warn(.replica, Reasons.checks.listForeign(), fix: fix) }
         return lag > MemberSnapshot.lagLimit
-            ? .warn(.replica, Reasons.checks.listBehind(Int(lag)), mend: mend)
+            ? .warn(.replica, Reasons.checks.listBehind(Int(lag)), fix: fix)
             : .ok(.replica, "its list is up to date")
     }
 
@@ -102,9 +102,9 @@ enum FleetFindings {
         }
         let milliseconds = Int(offset.magnitude.milliseconds)
         let detail = Reasons.troubles.clockSkewed(milliseconds, offset < .zero, true)
-        let mend = "timedatectl set-ntp true"
+        let fix = "timedatectl set-ntp true"
         return offset.magnitude > MemberSnapshot.clockLimit
-            ? .fail(.clock, detail, mend: mend) : .warn(.clock, detail, mend: mend)
+            ? .fail(.clock, detail, fix: fix) : .warn(.clock, detail, fix: fix)
     }
 }
 
@@ -124,7 +124,7 @@ extension FleetFindings {
         return .warn(
             .store,
             Reasons.store.fewConnections(needed, available),
-            mend: "raise max_connections or the CONNECTION LIMIT, use PgBouncer, "
+            fix: "raise max_connections or the CONNECTION LIMIT, use PgBouncer, "
                 + "or add connections=1 to the store's URL"
         )
     }

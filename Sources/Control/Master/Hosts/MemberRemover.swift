@@ -151,7 +151,7 @@ struct MemberRemover: Sendable {
     }
 
     private func changeKeys(
-        _ change: (KeyKeeper) async throws(KeyChangeError) -> KeyRing
+        _ change: (KeyManager) async throws(KeyChangeError) -> KeyRing
     ) async throws(Problem) -> KeyRing {
         do {
             return try await change(master.keys)

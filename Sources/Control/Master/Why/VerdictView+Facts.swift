@@ -18,7 +18,7 @@ extension VerdictView {
         setting = report.setting
         lines = report.lines
         codedLines = report.findings
-        mends = report.remedies.map(\.text)
+        fixes = report.remedies.map(\.text)
         remedies = report.remedies
         runs = facts.runs.map { run in
             let isLost =

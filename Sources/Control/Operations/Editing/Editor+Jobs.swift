@@ -70,9 +70,9 @@ extension Editor {
         try holdBack("{{json.…}}", from: fleet.lacking(.jsonNames), whoCannot: "fill", in: steps) {
             $0.hasJSONNames
         }
-        let outdated = fleet.lacking(.broughtFiles)
+        let outdated = fleet.lacking(.attachedFiles)
         try holdBack("a script or files", from: outdated, whoCannot: "read", in: steps) {
-            !$0.brought.isEmpty
+            !$0.attached.isEmpty
         }
         let older = fleet.lacking(.serialChains)
         try holdBack("serial", from: older, whoCannot: "read", in: steps, isUsed: \.flow.isSerial)

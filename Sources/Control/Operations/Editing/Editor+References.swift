@@ -50,16 +50,16 @@ extension Editor {
                 continue
             }
             if reference.kind == .channel, let spec = JSON.parseIfValid(body)?["spec"],
-                let flaw = reference.flawOfRecipients(byChannel: spec)
+                let validationError = reference.errorInRecipients(byChannel: spec)
             {
                 throw Problem(
                     .fieldInvalid,
-                    Reasons.faults.oneFault(Reasons.faults.atField(title, .relaying(flaw)))
+                    Reasons.faults.oneFault(Reasons.faults.atField(title, .relaying(validationError)))
                 )
             }
         }
         guard !missing.isEmpty else { return }
-        // What a race has left without its secret or channel can still be paused and mended.
+        // What a race has left without its secret or channel can still be paused and fixed.
         let known = Reference.all(in: former?.body ?? [], of: user).map(\.title)
         guard let first = missing.first(where: { !known.contains($0.title) }) else { return }
         let kind = first.kind.rawValue

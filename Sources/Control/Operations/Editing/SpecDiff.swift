@@ -15,12 +15,12 @@ enum SpecDiff {
     ///
     /// No line has the UUID of a ping: they go into the audit log, histories and the logs of CI.
     static func lines(from old: Value, to new: Value) -> [String] {
-        let shown = { BroughtDiff.rest(of: PingUUID.hidden(inSpec: $0)) }
+        let shown = { AttachedDiff.rest(of: PingUUID.hidden(inSpec: $0)) }
         var lines = compare(shown(old), shown(new), path: "")
         if let former = PingUUID.text(in: old), let next = PingUUID.text(in: new), former != next {
             lines.append("ping.uuid: another one")
         }
-        return lines.sorted() + BroughtDiff(from: old, to: new).lines
+        return lines.sorted() + AttachedDiff(from: old, to: new).lines
     }
 
     private static func compare(_ old: Value?, _ new: Value?, path: String) -> [String] {

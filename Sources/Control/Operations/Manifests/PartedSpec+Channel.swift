@@ -55,12 +55,12 @@ extension PartedSpec {
         if url?.storedName != nil, let name = hidden.keys.min() ?? missing.first {
             throw Self.refusal(of: name, Refusals.messages.sealBesideStoredURL(), at: pointer)
         }
-        if let flaw = Channel(written.with(hidden))?.flawOfHost {
+        if let validationError = Channel(written.with(hidden))?.errorInHost {
             // One that stays as it is must not keep the rest of an export out.
             guard spec == body["spec"], !isChanged else {
-                throw Self.refusal(of: flaw.field, .relaying(flaw.detail), at: pointer)
+                throw Self.refusal(of: validationError.field, .relaying(validationError.detail), at: pointer)
             }
-            warnings = [Reasons.faults.atField(flaw.field, .relaying(flaw.detail))]
+            warnings = [Reasons.faults.atField(validationError.field, .relaying(validationError.detail))]
         }
         if !hidden.isEmpty {
             sealed = SealedValues.seal(hidden, for: key, by: vault)

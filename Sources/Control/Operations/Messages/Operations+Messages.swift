@@ -31,7 +31,7 @@ extension Operations {
         let rules = try await messageRules(caller)
         let mailing: Mailing
         var made: [Message]
-        do throws(TaskTemplate.Flaw) {
+        do throws(TaskTemplate.ValidationError) {
             mailing = try Mailing(task, in: caller.tenant, rules: rules)
             made = try mailing.messages(
                 from: caller.name,
@@ -43,8 +43,8 @@ extension Operations {
             )
         } catch { throw Refusals.messages.nothingSent(error.detail) }
         for index in made.indices {
-            if let flaw = mailing.channel.flaw(ofRecipient: made[index].address.recipient) {
-                throw .field("to", .relaying(flaw))
+            if let validationError = mailing.channel.validationError(ofRecipient: made[index].address.recipient) {
+                throw .field("to", .relaying(validationError))
             }
             made[index].isTest = isTest
         }
@@ -79,8 +79,8 @@ extension Operations {
         if former.alert != nil, [.pagerduty, .alertmanager].contains(channel.type) {
             throw Refusals.messages.alertNotRepeatable(name)
         }
-        if let flaw = channel.flaw(ofRecipient: former.address.recipient) {
-            throw Refusals.messages.nothingSent(flaw)
+        if let validationError = channel.validationError(ofRecipient: former.address.recipient) {
+            throw Refusals.messages.nothingSent(validationError)
         }
         let copy = former.repeated(
             by: caller.name,

@@ -75,7 +75,7 @@ package struct BackfillProgress: Equatable, Sendable {
         }
     }
 
-    /// The earliest run that has gone wrong and was not mended by a later attempt.
+    /// The earliest run that has gone wrong and was not fixed by a later attempt.
     private static func failure(among runs: [RunRecord]) -> RunRecord? {
         runs.sorted { $0.id < $1.id }.first { run in
             !run.state.wentWell

@@ -24,13 +24,13 @@ extension Operations {
             guard !settings.isEmpty else { continue }
             let edits = steps.compactMap(\.edit).filter { $0.key.kind == .job }
             let edited = Set(edits.map(\.key.name))
-            let brought = edits.first { edit in
+            let attached = edits.first { edit in
                 edit.job.map { policy.coversTimers(of: edit.key.name, $0.spec) } == true
             }
             let stored = try await firstJobs(in: tenant) {
                 !edited.contains($0) && policy.coversTimers(of: $0, $1)
             }
-            guard let job = brought?.key ?? stored.jobs.first?.record.key else { continue }
+            guard let job = attached?.key ?? stored.jobs.first?.record.key else { continue }
             steps[index].warnings.append(Reasons.warnings.policyMissesTimers(settings, job.name))
         }
     }

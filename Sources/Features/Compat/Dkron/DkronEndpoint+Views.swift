@@ -16,7 +16,7 @@ internal import Vocabulary
 extension DkronEndpoint {
     static func isShown(_ spec: JobSpec) -> Bool {
         switch spec.task {
-        case .shell(let task): task.brought.isEmpty
+        case .shell(let task): task.attached.isEmpty
         case .http: true
         case .container, .pod, .sql, .approval, .message, .worker, .executor, .ping: false
         }

@@ -193,7 +193,7 @@ struct ServiceCommands {
                 continue
             }
             let name = String(rest.dropFirst(2).prefix { $0 != "}" })
-            guard ShellTask.flaw(ofVariable: name) == nil, rest.starts(with: "${\(name)}") else {
+            guard ShellTask.validationError(ofVariable: name) == nil, rest.starts(with: "${\(name)}") else {
                 return nil
             }
             done += (literal.isEmpty ? "" : literal.shellQuoted) + "\"${\(name)}\""

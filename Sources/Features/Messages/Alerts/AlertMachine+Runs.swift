@@ -6,7 +6,7 @@ package import Vocabulary
 /// The end of a run, with all that its meaning depends on.
 package struct RunEnd: Sendable {
     package let run: RunRecord
-    package let sequel: RunSequel
+    package let consequence: RunConsequence
     /// `nil` if the job is gone, or was not looked up for an end that is of no interest.
     package let job: JobSpec?
     /// Which of the job's several schedules has called for it.
@@ -14,9 +14,9 @@ package struct RunEnd: Sendable {
     /// Whether the deadline of a drain has killed it, which nobody has asked of this very run.
     package var isDrained = false
 
-    package init(_ run: RunRecord, _ sequel: RunSequel, job: JobSpec?, schedule: Int? = nil) {
+    package init(_ run: RunRecord, _ consequence: RunConsequence, job: JobSpec?, schedule: Int? = nil) {
         self.run = run
-        self.sequel = sequel
+        self.consequence = consequence
         self.job = job
         self.schedule = schedule
     }
@@ -28,7 +28,7 @@ package struct RunEnd: Sendable {
 
     /// Whether its whole instant is over, and has gone well.
     var isSuccess: Bool {
-        switch sequel {
+        switch consequence {
         case .over(let state): state.wentWell
         case .attempt, .parts: false
         case .untold: run.state.wentWell
@@ -38,7 +38,7 @@ package struct RunEnd: Sendable {
     /// Whether it has gone wrong, and no other attempt follows.
     var isFailure: Bool {
         guard RunState.troubles.contains(run.state) else { return false }
-        return switch sequel {
+        return switch consequence {
         case .over, .parts: true
         case .attempt: false
         case .untold: !seemsRetried
@@ -46,7 +46,7 @@ package struct RunEnd: Sendable {
     }
 
     /// Whether its whole instant is over, and was killed.
-    var isKill: Bool { sequel == .over(.killed) || sequel == .untold && run.state == .killed }
+    var isKill: Bool { consequence == .over(.killed) || consequence == .untold && run.state == .killed }
 
     /// Only where a member of 0.2.0 has not said; after a failure and a loss it may be one early.
     private var seemsRetried: Bool {
@@ -60,8 +60,8 @@ package struct RunEnd: Sendable {
     /// Its key among an incident's failures.
     fileprivate var lane: String { schedule.map { "\($0)" } ?? "" }
 
-    /// Whether it shows that the failure in `lane` is mended; other schedules have other inputs.
-    fileprivate func mends(_ lane: String, fence: Int) -> Bool {
+    /// Whether it shows that the failure in `lane` is fixed; other schedules have other inputs.
+    fileprivate func fixes(_ lane: String, fence: Int) -> Bool {
         guard run.fence.rawValue > fence else { return false }
         guard let other = Int(lane), let inputs = job?.flow.scheduleParameters,
             Set(inputs).count > 1
@@ -133,8 +133,8 @@ extension AlertMachine {
             recover(run.topic(.notStarted), at: end.time)
         }
         let isReplaced = run.state == .killed && run.kill?.author == KillOrder.replacer
-        let count = isReplaced && end.sequel != .parts ? (replaced[run.name] ?? 0) + 1 : nil
-        if end.sequel != .parts { replaced[run.name] = count }
+        let count = isReplaced && end.consequence != .parts ? (replaced[run.name] ?? 0) + 1 : nil
+        if end.consequence != .parts { replaced[run.name] = count }
         if let count, count >= Self.replacementLimit {
             fail(end, reason: Reasons.incidents.alwaysReplaced(count).text)
         } else if end.isDrained {
@@ -185,13 +185,13 @@ extension AlertMachine {
                 continue
             }
             // A member of 0.2.0 does not say how the other parts stand.
-            if end.sequel == .untold, let part = incident[.shard],
+            if end.consequence == .untold, let part = incident[.shard],
                 part != run.key.shard.description,
                 part.hasSuffix("/\(run.key.shard.count)")
             {
                 continue
             }
-            let left = incident.failures.filter { !end.mends($0.key, fence: $0.value) }
+            let left = incident.failures.filter { !end.fixes($0.key, fence: $0.value) }
             if left != incident.failures { change(topic) { $0.failures = left } }
             if left.isEmpty { recover(topic, at: end.time) }
         }
@@ -226,7 +226,7 @@ extension AlertMachine {
             incident.facts = again.facts
             incident.cause = again.cause
             incident.failures.merge(again.failures) { $1 }
-            // Nobody has got it, and no level is left; the channel may have been mended since.
+            // Nobody has got it, and no level is left; the channel may have been fixed since.
             guard incident.listeners.isEmpty, incident.untold.isEmpty else { return }
             incident.isFull = false
             for policy in policies

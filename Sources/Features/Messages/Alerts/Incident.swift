@@ -9,7 +9,7 @@ package struct Incident: Equatable, Sendable {
     package enum Ending: String, CaseIterable, Sendable {
         /// What was wrong is well again.
         case recovered
-        /// Its run or its start is over, without anything having been mended.
+        /// Its run or its start is over, without anything having been fixed.
         case ended
         /// Its job was paused, and so is due no more.
         case paused

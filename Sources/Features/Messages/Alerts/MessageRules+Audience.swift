@@ -26,7 +26,7 @@ extension MessageRules {
     private func recipients(of level: Policy.Level, owner: String, in tenant: String) -> [String] {
         let channel = channel(level.channel, in: tenant)
         let owners = owner.split(separator: ",").map { String($0.trimmed) }
-            .filter { channel?.flaw(ofRecipient: $0) == nil }
+            .filter { channel?.validationError(ofRecipient: $0) == nil }
             // Only the host's own mailer knows names without a domain.
             .filter { channel?.type != .mail || $0.contains("@") }
         let wanted = level.recipients.flatMap { $0 == "{{owner}}" ? owners : [$0] }

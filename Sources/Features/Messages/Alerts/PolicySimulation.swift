@@ -22,7 +22,7 @@ package struct PolicySimulation {
     ) {
         alerts.rules = rules.sinceEver
         runCount = runs.count
-        let sequels = RunSequel.of(runs)
+        let consequences = RunConsequence.of(runs)
         var rest = runs.compactMap { run in run.finishedAt.map { (end: $0, run: run) } }.sorted {
             $0.end < $1.end
         }[...]
@@ -33,7 +33,7 @@ package struct PolicySimulation {
             let open = alerts.open.count
             if let next = rest.first, next.end <= now {
                 let run = rest.removeFirst().run
-                alerts.ended(RunEnd(run, sequels[run.id] ?? .untold, job: jobs[run.key.job]))
+                alerts.ended(RunEnd(run, consequences[run.id] ?? .untold, job: jobs[run.key.job]))
             }
             if open != alerts.open.count || alerts.noticeCount > 0 || now >= look {
                 tell(at: now, offset)
@@ -74,10 +74,10 @@ package struct PolicySimulation {
     }
 }
 
-extension RunSequel {
+extension RunConsequence {
     /// What has followed each of `runs` that have ended, as far as they show it among themselves.
     package static func of(_ runs: [RunRecord]) -> [RunID: Self] {
-        var sequels: [RunID: Self] = [:]
+        var consequences: [RunID: Self] = [:]
         let instants = Dictionary(grouping: runs) {
             RunKey(job: $0.key.job, instant: $0.key.instant)
         }
@@ -85,13 +85,13 @@ extension RunSequel {
             let lasts = Dictionary(grouping: attempts, by: \.key.shard).values.compactMap { part in
                 part.max { $0.key.attempt < $1.key.attempt }
             }
-            for run in attempts { sequels[run.id] = .attempt }
-            for run in lasts { sequels[run.id] = .parts }
+            for run in attempts { consequences[run.id] = .attempt }
+            for run in lasts { consequences[run.id] = .parts }
             guard lasts.allSatisfy({ !$0.state.isOpen }),
                 let last = lasts.max(by: { $0.finishedAt ?? .epoch < $1.finishedAt ?? .epoch })
             else { continue }
-            sequels[last.id] = .over(lasts.first { !$0.state.wentWell }?.state ?? last.state)
+            consequences[last.id] = .over(lasts.first { !$0.state.wentWell }?.state ?? last.state)
         }
-        return sequels
+        return consequences
     }
 }

@@ -9,7 +9,7 @@ extension Channel {
     package static let fieldBytes = 64 << 10
 
     /// Reads `url`, `body`, a header or a variable of a channel.
-    package static func parse(_ text: String) throws(TaskTemplate.Flaw) -> TaskTemplate {
+    package static func parse(_ text: String) throws(TaskTemplate.ValidationError) -> TaskTemplate {
         try TaskTemplate(
             text,
             knowing: ["title", "text", "to", "id", "secret", "receipt", "field."]
@@ -46,11 +46,11 @@ extension Channel {
     }
 
     func generic(_ message: Message) -> ChannelRequest {
-        if let flaw = flawOfHost {
-            return ChannelRequest(url: "", refusal: "\(flaw.field): \(flaw.detail)")
+        if let validationError = errorInHost {
+            return ChannelRequest(url: "", refusal: "\(validationError.field): \(validationError.detail)")
         }
         let request = filledRequest(message)
-        do throws(TaskTemplate.Flaw) {
+        do throws(TaskTemplate.ValidationError) {
             // A field that the message lacks is empty.
             try ifValid { try Self.parse(url) }?.checkSegments(of: request.url) { _ in true }
             return request

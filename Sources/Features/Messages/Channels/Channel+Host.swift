@@ -8,7 +8,7 @@ extension Channel {
     ///
     /// That is so if a value of the message stands in the scheme, host or port of `url`, or in the
     /// header `Host`. It holds without `secret` too: the rest of `url` is sealed as one.
-    package var flawOfHost: (field: String, detail: String)? {
+    package var errorInHost: (field: String, detail: String)? {
         guard type == .http else { return nil }
         let detail =
             "a message would choose the host that gets this channel's secret; "

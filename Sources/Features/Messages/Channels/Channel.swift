@@ -76,7 +76,7 @@ package struct Channel: Equatable, Sendable {
     }
 
     /// Why nothing can be sent to `recipient`.
-    package func flaw(ofRecipient recipient: String) -> String? {
+    package func validationError(ofRecipient recipient: String) -> String? {
         guard !recipient.isEmpty else {
             return type.needsRecipient
                 ? "there is no recipient; write to, here or in the channel" : nil

@@ -22,8 +22,8 @@ extension ChannelSpec {
         if channel.type == .mail, members.has(\.user) != members.has(\.secret) {
             members.fault(\.user, Reasons.messages.userWithoutSecret())
         }
-        for flaw in spec.recipients.compactMap(channel.flaw) {
-            members.fault(\.recipients, .relaying(flaw))
+        for validationError in spec.recipients.compactMap(channel.validationError) {
+            members.fault(\.recipients, .relaying(validationError))
         }
     }
 

@@ -17,7 +17,7 @@ package struct Mailing {
     /// The most entries of one `to`.
     package static let recipientLimit = 50
 
-    static let tooLong = TaskTemplate.Flaw(
+    static let tooLong = TaskTemplate.ValidationError(
         detail: "a message has more than \(SizeText.format(byteLimit)); send fewer rows, or a link"
     )
 
@@ -31,7 +31,7 @@ package struct Mailing {
         _ task: MessageTask,
         in tenant: String,
         rules: MessageRules
-    ) throws(TaskTemplate.Flaw) {
+    ) throws(TaskTemplate.ValidationError) {
         guard let channel = rules.channel(task.channel, in: tenant) else {
             throw .init(detail: "there is no channel \(task.channel.plain); see rota channel list")
         }
@@ -62,7 +62,7 @@ package struct Mailing {
         table: [[String]],
         limit: Int = Mailing.runBytes,
         at now: Instant
-    ) throws(TaskTemplate.Flaw) -> [Message] {
+    ) throws(TaskTemplate.ValidationError) -> [Message] {
         let header = (table.first ?? []).map { MessageTask.rowPrefix + $0 }
         let inText = template.names.filter { $0.hasPrefix(MessageTask.rowPrefix) }
         let columns = try namedColumns(of: table.first ?? [])
@@ -76,7 +76,7 @@ package struct Mailing {
             guard let rows = groups.removeValue(forKey: cells) else { continue }
             var values = values.merging(zip(columns.map { header[$0] }, cells)) { $1 }
             values["rows"] = "\(rows.count)"
-            func fill(_ text: String) throws(TaskTemplate.Flaw) -> String {
+            func fill(_ text: String) throws(TaskTemplate.ValidationError) -> String {
                 try filler.fill(text, with: values)
             }
             var document = try template.document(values)
@@ -115,7 +115,7 @@ package struct Mailing {
     }
 
     /// The places in `header` of the columns that the task names.
-    private func namedColumns(of header: [String]) throws(TaskTemplate.Flaw) -> [Int] {
+    private func namedColumns(of header: [String]) throws(TaskTemplate.ValidationError) -> [Int] {
         let names = header.map { MessageTask.rowPrefix + $0 }
         let named = Set(
             template.names
@@ -131,14 +131,14 @@ package struct Mailing {
         return names.indices.filter { named.contains(names[$0]) }
     }
 
-    private static func tooMuch(_ limit: Int) -> TaskTemplate.Flaw {
+    private static func tooMuch(_ limit: Int) -> TaskTemplate.ValidationError {
         .init(
             detail: "for all recipients, the messages come to more than \(SizeText.format(limit)); "
                 + "write to fewer, or send a link"
         )
     }
 
-    private static func distinct(_ messages: [Message]) throws(TaskTemplate.Flaw) -> [Message] {
+    private static func distinct(_ messages: [Message]) throws(TaskTemplate.ValidationError) -> [Message] {
         var (kept, documents): ([Message], [String: MessageDocument]) = ([], [:])
         for message in messages {
             switch documents.updateValue(message.document, forKey: message.id) {

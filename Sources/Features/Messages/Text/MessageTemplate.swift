@@ -23,7 +23,7 @@ package struct MessageTemplate: Sendable {
     }
 
     /// Reads one text of a template.
-    package static func parse(_ text: String) throws(TaskTemplate.Flaw) -> TaskTemplate {
+    package static func parse(_ text: String) throws(TaskTemplate.ValidationError) -> TaskTemplate {
         try TaskTemplate(text, knowing: alertNames + MessageTask.names)
     }
 
@@ -41,9 +41,9 @@ package struct MessageTemplate: Sendable {
     package func document(
         _ values: [String: String],
         limit: Int = Mailing.byteLimit
-    ) throws(TaskTemplate.Flaw) -> MessageDocument {
+    ) throws(TaskTemplate.ValidationError) -> MessageDocument {
         var filler = TextFiller(limit: limit, excess: Mailing.tooLong)
-        func fill(_ text: String) throws(TaskTemplate.Flaw) -> String {
+        func fill(_ text: String) throws(TaskTemplate.ValidationError) -> String {
             try filler.fill(text, with: values)
         }
         var document = MessageDocument(

@@ -5,10 +5,10 @@ internal import Vocabulary
 /// Fills templates until they have a number of bytes together.
 struct TextFiller {
     private var budget: ByteBudget
-    private let excess: TaskTemplate.Flaw
+    private let excess: TaskTemplate.ValidationError
 
     /// `excess`: What is thrown beyond `limit`.
-    init(limit: Int, excess: TaskTemplate.Flaw) {
+    init(limit: Int, excess: TaskTemplate.ValidationError) {
         budget = ByteBudget(limit)
         self.excess = excess
     }
@@ -18,10 +18,10 @@ struct TextFiller {
         _ text: String,
         with values: [String: String],
         escape: (String) -> String = { $0 }
-    ) throws(TaskTemplate.Flaw) -> String {
+    ) throws(TaskTemplate.ValidationError) -> String {
         let room = budget.remaining
         let filled: String
-        do throws(TaskTemplate.Flaw) {
+        do throws(TaskTemplate.ValidationError) {
             filled = try MessageTemplate.parse(text).filled(
                 with: values,
                 limit: room,
@@ -35,7 +35,7 @@ struct TextFiller {
     }
 
     /// Counts what was made in another way.
-    mutating func spend(_ bytes: Int) throws(TaskTemplate.Flaw) {
+    mutating func spend(_ bytes: Int) throws(TaskTemplate.ValidationError) {
         guard budget.spend(bytes) else { throw excess }
     }
 }

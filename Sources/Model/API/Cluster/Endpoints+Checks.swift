@@ -11,7 +11,7 @@ extension Endpoints {
     )
 }
 
-/// What one check has found, and what mends it.
+/// What one check has found, and what fixes it.
 package struct FindingView: Payload {
     /// What is checked.
     package enum Check: String, Worded {
@@ -31,7 +31,7 @@ package struct FindingView: Payload {
     package var check = Word<Check>(text: "")
     package var status = Word<Status>(text: "")
     package var detail = ""
-    package var mend = ""
+    package var fix = ""
     package var reason: Reason?
     package var remedy: Reason?
 
@@ -44,7 +44,7 @@ package struct FindingView: Payload {
         .always("detail", \.detail, "What was found.", as: "its clock is 340 ms behind"),
         .always(
             "mend",
-            \.mend,
+            \.fix,
             "What to type on the member's host; empty if all is well.",
             as: "timedatectl set-ntp true"
         ),

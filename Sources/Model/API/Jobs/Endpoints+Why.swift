@@ -36,7 +36,7 @@ package struct VerdictView: Payload {
     package var setting: String?
     package var lines: [String] = []
     package var codedLines: [Line] = []
-    package var mends: [String] = []
+    package var fixes: [String] = []
     package var remedies: [Remedy] = []
     package var runs: [RunView] = []
     package var skip: Skip?
@@ -58,7 +58,7 @@ package struct VerdictView: Payload {
             .always("late_ms", \.lateMilliseconds, "How late its run has started.", as: 12),
             .always("setting", \.setting, "The field of the job that decided.", as: "overlap"),
             .always("text", \.lines, "All of it for people, line by line.", as: ["It ran."]),
-            .always("mend", \.mends, "Commands that may help.", as: ["rota job run report"]),
+            .always("mend", \.fixes, "Commands that may help.", as: ["rota job run report"]),
             .standard(
                 "text_coded",
                 \.codedLines,

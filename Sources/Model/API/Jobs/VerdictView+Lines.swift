@@ -52,7 +52,7 @@ extension VerdictView {
             self.effect = effect
         }
 
-        /// As `mend` has it.
+        /// As `fix` has it.
         package var text: String { command + (effect.map { ": \($0)" } ?? "") }
 
         package static let table = FieldTable<Self>([

@@ -7,7 +7,7 @@ package struct JobGraph: Sendable {
     package typealias Member = (uid: UID, job: Job)
 
     /// Why jobs are no graph, and at which of them that shows.
-    struct Flaw: Error {
+    struct ValidationError: Error {
         let job: String
         let problem: Problem
     }
@@ -27,7 +27,7 @@ package struct JobGraph: Sendable {
         do { try self.init(checking: members) } catch { throw error.problem }
     }
 
-    init(checking members: [String: Member]) throws(Flaw) {
+    init(checking members: [String: Member]) throws(ValidationError) {
         self.members = members
         for name in members.keys { self.members[name]?.job.links = JobLinks() }
         for name in members.keys.sorted() { try visit(name, from: []) }
@@ -35,7 +35,7 @@ package struct JobGraph: Sendable {
         where chain.count > Self.limit { throw Self.tooLong(first) }
     }
 
-    private mutating func visit(_ name: String, from path: [String]) throws(Flaw) {
+    private mutating func visit(_ name: String, from path: [String]) throws(ValidationError) {
         guard firsts[name] == nil, let (uid, job) = members[name] else { return }
         if let start = path.firstIndex(of: name) {
             throw Self.fault(
@@ -76,20 +76,20 @@ package struct JobGraph: Sendable {
         return [name] + way(from: next)
     }
 
-    private static func tooLong(_ name: String) -> Flaw {
+    private static func tooLong(_ name: String) -> ValidationError {
         fault(
             of: name,
             Refusals.manifests.chainTooLong(name, limit)
         )
     }
 
-    private static func fault(of job: String, _ refusal: Problem) -> Flaw {
+    private static func fault(of job: String, _ refusal: Problem) -> ValidationError {
         let problem = Problem(
             .fieldInvalid,
             Reasons.faults.oneFault(refusal.reason),
             hint: refusal.hint
         ).at("#/spec/after", refusal.reason)
-        return Flaw(job: job, problem: problem)
+        return ValidationError(job: job, problem: problem)
     }
 
     /// The jobs that run after `first` in its chain if every run succeeds, in order.

@@ -103,8 +103,8 @@ extension Format<[String: JobParameter]> {
             if members.count > limit { place.fault(Reasons.jobs.tooManyParameters(limit)) }
             var parameters: [String: JobParameter] = [:]
             for (name, member) in members.prefix(limit) {
-                if let flaw = ShellTask.flaw(ofVariable: name) {
-                    place[name].fault(.relaying(flaw))
+                if let validationError = ShellTask.validationError(ofVariable: name) {
+                    place[name].fault(.relaying(validationError))
                 }
                 let written = member == .null ? nil : parameter.read(member, place[name])
                 parameters[name] = written ?? JobParameter()

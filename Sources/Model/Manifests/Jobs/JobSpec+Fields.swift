@@ -342,6 +342,6 @@ extension JobSpec: Document {
     }
 
     private static func checkMailboxes(_ addresses: [String], at place: Place) {
-        for flaw in addresses.compactMap(Channel.sendmail.flaw) { place.fault(.relaying(flaw)) }
+        for validationError in addresses.compactMap(Channel.sendmail.validationError) { place.fault(.relaying(validationError)) }
     }
 }

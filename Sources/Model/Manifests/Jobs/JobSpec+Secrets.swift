@@ -15,7 +15,7 @@ extension Format<[String: SecretReference]> {
             },
             count: Limits.secrets
         ) { name, _ in
-            if let flaw = ShellTask.flaw(ofVariable: name) { return flaw }
+            if let validationError = ShellTask.validationError(ofVariable: name) { return validationError }
             guard environment[name] != nil else { return nil }
             return "the environment sets \(name) as well; write one of the two"
         }

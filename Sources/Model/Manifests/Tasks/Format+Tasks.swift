@@ -7,7 +7,7 @@ extension Place {
     /// Tells what is wrong with `text` as a template.
     @discardableResult
     func checkTemplate(_ text: String) -> TaskTemplate? {
-        do throws(TaskTemplate.Flaw) {
+        do throws(TaskTemplate.ValidationError) {
             return try TaskTemplate(text)
         } catch {
             fault(.relaying(error.detail))

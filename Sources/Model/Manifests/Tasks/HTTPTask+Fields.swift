@@ -25,7 +25,7 @@ extension HTTPTask: Document {
             .map(
                 of: .looseText(bytes: Limits.headerBytes),
                 count: Limits.headers,
-                flaw: headerFlaw
+                validationError: headerError
             ),
             help: "The request's headers; their values are templates.",
             example: ["X-Source": "rota"]
@@ -115,7 +115,7 @@ extension HTTPTask: Document {
     ]
 
     /// - SeeAlso: RFC 9110, section 5.
-    private static func headerFlaw(_ name: String, _ text: String) -> String? {
+    private static func headerError(_ name: String, _ text: String) -> String? {
         let isToken = name.utf8.allSatisfy {
             "!#$%&'*+-.^_`|~".utf8.contains($0)
                 || Character(Unicode.Scalar($0)).isASCIILetterOrDigit
@@ -131,7 +131,7 @@ extension HTTPTask: Document {
         guard isLine else {
             return "a header cannot contain control characters; remove them"
         }
-        do throws(TaskTemplate.Flaw) {
+        do throws(TaskTemplate.ValidationError) {
             _ = try TaskTemplate(text)
             return nil
         } catch {
@@ -140,7 +140,7 @@ extension HTTPTask: Document {
     }
 
     private static func checkPattern(_ text: String, at place: Place) {
-        do throws(BytePattern.Flaw) {
+        do throws(BytePattern.ValidationError) {
             _ = try BytePattern(text)
         } catch {
             place.fault(.relaying(error.detail))

@@ -14,7 +14,7 @@ extension ProgramTask where Self: Document {
                 of: .looseText(bytes: ShellTask.Limits.variableBytes),
                 count: ShellTask.Limits.variables
             ) { name, _ in
-                ShellTask.flaw(ofVariable: name)
+                ShellTask.validationError(ofVariable: name)
             },
             help: "Its variables, besides those that begin with `ROTA_`.",
             example: ["LEVEL": "3"]

@@ -102,7 +102,7 @@ extension SQLTask: Document {
 
     private static func checkConnection(_ connection: String, at place: Place) {
         place.checkTemplate(connection)
-        do throws(ConnectionString.Flaw) {
+        do throws(ConnectionString.ValidationError) {
             _ = try ConnectionString(template: connection)
         } catch {
             place.fault(.relaying(error.detail))

@@ -58,7 +58,7 @@ extension ShellTask: Document {
                 """,
             example: ["conf/app.ini": "level = 3\n"]
         )
-        .checked { task, members in task.checkBroughtSize(at: members.place(of: \.files)) },
+        .checked { task, members in task.checkAttachedSize(at: members.place(of: \.files)) },
         Field(
             "shell",
             \.shell,

@@ -12,8 +12,8 @@ extension Format<TaskFile> {
             $0.text
         }
         .refined { script, place in
-            let flaw = script.flawAsScript
-            return place.demand(flaw == nil, .relaying(flaw ?? ""))
+            let validationError = script.errorAsScript
+            return place.demand(validationError == nil, .relaying(validationError ?? ""))
         }
     }
 }
@@ -22,7 +22,7 @@ extension Format<[TaskFile]> {
     /// Texts by their paths within one folder.
     static var files: Self {
         Format<[String: String]>.map(of: .fileText, count: TaskFile.Limits.count) { name, _ in
-            TaskFile.flaw(ofName: name)
+            TaskFile.validationError(ofName: name)
         }
         .checked { texts, place in
             for name in texts.keys.sorted() {
@@ -46,7 +46,7 @@ extension Format<String> {
 
 extension ShellTask {
     /// Tells if its script, its files and their names are too much together.
-    func checkBroughtSize(at place: Place) {
+    func checkAttachedSize(at place: Place) {
         let bytes = files.reduce(script?.text.utf8.count ?? 0) {
             $0 + $1.name.utf8.count + $1.text.utf8.count
         }
@@ -59,7 +59,7 @@ extension ShellTask {
 
 extension TaskFile {
     /// Why it could not be started, or `nil`.
-    fileprivate var flawAsScript: String? {
+    fileprivate var errorAsScript: String? {
         guard text.unicodeScalars.first != "\u{FEFF}" else {
             return "a byte order mark stands before its #!; save it as UTF-8 without one"
         }

@@ -4,7 +4,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Owns podman's processes; called on the keeper's loop only.
+/// Owns podman's processes; called on the manager's loop only.
 ///
 /// They live in a cgroup beside those of runs. So no kill hits the process that records a
 /// container's exit, or the one that all containers of a user share. A note in the data folder

@@ -28,20 +28,20 @@ package struct CallbackOutcome: Equatable, Sendable {
     }
 
     /// Why a body says nothing, with what to write instead.
-    package struct Flaw: Error, Equatable, Sendable {
+    package struct ValidationError: Error, Equatable, Sendable {
         package let detail: String
     }
 
     /// Reads a body that a stranger has sent.
-    package init(body: [UInt8]) throws(Flaw) {
+    package init(body: [UInt8]) throws(ValidationError) {
         let value: Value
         do throws(DocumentError) {
             value = try JSON.parse(body, limit: Self.byteLimit)
         } catch {
-            throw Flaw(detail: error.description)
+            throw ValidationError(detail: error.description)
         }
         guard let state = value["state"]?.string, ["succeeded", "failed"].contains(state) else {
-            throw Flaw(
+            throw ValidationError(
                 detail: #"write {"state": "succeeded"}, or "failed" with a "message""#
             )
         }

@@ -78,7 +78,7 @@ final class HTTPRun: RunningTask {
             loop.call { self.finish(.failed(why)) }
             return
         }
-        do throws(TaskTemplate.Flaw) {
+        do throws(TaskTemplate.ValidationError) {
             let plan = try HTTPPlan(
                 task,
                 for: order,
@@ -107,7 +107,7 @@ final class HTTPRun: RunningTask {
         if signal == .terminate, let plan {
             endElsewhere(plan, location)
         }
-        // Not from within the call: the keeper is in the middle of its actions.
+        // Not from within the call: the manager is in the middle of its actions.
         if signal == .kill { loop.call { self.finish(.failed("the request was given up")) } }
     }
 

@@ -48,7 +48,7 @@ struct Mailer: Sendable {
         try SpawnError.forbidding { () throws(HostRefusal) in
             try host.rule.check(
                 program: program,
-                mend: "let the host's owner write `program \(program)` into it"
+                fix: "let the host's owner write `program \(program)` into it"
             )
         }
         let recipient = message.address.recipient

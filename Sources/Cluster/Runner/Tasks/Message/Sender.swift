@@ -23,8 +23,8 @@ struct Sender: Sendable {
     func send(_ delivery: Delivery) async -> Attempt {
         var delivery = delivery
         let message = delivery.message
-        if let flaw = delivery.channel.flaw(ofRecipient: message.address.recipient) {
-            return Attempt(.refused, flaw)
+        if let validationError = delivery.channel.validationError(ofRecipient: message.address.recipient) {
+            return Attempt(.refused, validationError)
         }
         var identity = HTTPIdentity()
         var sheet: [UInt8]?

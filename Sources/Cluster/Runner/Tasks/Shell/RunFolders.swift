@@ -5,7 +5,8 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Makes a folder for each run that brings files, and removes it; called on the keeper's loop only.
+/// Makes a folder for each run that brings files, and removes it; called on the manager's loop
+/// only.
 ///
 /// All lie in one folder of the runner's, the shelf, which others can pass and not list. A note in
 /// the data folder names each with its owner, so that the next life finds what this one leaves.

@@ -42,11 +42,11 @@ final class ShellRun: RunningTask {
         }
         var command = try host.command(for: task, of: order, secrets: secrets)
         var folder: RunFolders.Folder?
-        if !task.brought.isEmpty {
-            let made = try folders.make(with: task.brought, for: command.identity ?? .own)
+        if !task.attached.isEmpty {
+            let made = try folders.make(with: task.attached, for: command.identity ?? .own)
             folder = made
             command.environment[TaskVariables.folder] = made.path
-            if task.directory == nil, !written.brought.isEmpty { command.directory = made.path }
+            if task.directory == nil, !written.attached.isEmpty { command.directory = made.path }
             if written.script == nil, task.script != nil, task.isRunByShell {
                 // A pasted `#!/bin/bash -eu -o pipefail` ran before it was obeyed, and has to go
                 // on.

@@ -12,7 +12,7 @@ package import Vocabulary
 ///
 /// Keys travel by the store alone. What gossip brings only says that there is something new: who
 /// has an old key may speak there.
-package final class KeyKeeper: Sendable {
+package final class KeyManager: Sendable {
     /// What is this member's own.
     package struct Place: Sendable {
         package let name: NodeName

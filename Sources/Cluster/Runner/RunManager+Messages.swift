@@ -1,8 +1,8 @@
-// What a keeper does for messages.
+// What a manager does for messages.
 
 internal import Vocabulary
 
-extension RunKeeper {
+extension RunManager {
     var sender: Sender {
         let mailer = Mailer(host: host, loop: loop) { [weak self] process, isRunning in
             self?.assumeIsolated {

@@ -4,7 +4,7 @@ internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-extension RunKeeper {
+extension RunManager {
     /// How often runs are looked at during an outage, since the wall clock may be set.
     private static let outageCheckInterval = Duration.milliseconds(250)
 
@@ -32,11 +32,11 @@ extension RunKeeper {
 
     private func checkOutage(of watched: SessionTrust, at time: MonotonicInstant) {
         loop.call(at: time) { [weak self] in
-            self?.assumeIsolated { keeper in
-                guard keeper.trust == watched, !keeper.runs.isEmpty else { return }
-                keeper.endOverdueRuns(grace: watched.grace)
+            self?.assumeIsolated { manager in
+                guard manager.trust == watched, !manager.runs.isEmpty else { return }
+                manager.endOverdueRuns(grace: watched.grace)
                 let next = SystemClock.monotonic.advanced(by: Self.outageCheckInterval)
-                keeper.checkOutage(of: watched, at: next)
+                manager.checkOutage(of: watched, at: next)
             }
         }
     }

@@ -6,7 +6,7 @@ internal import Platform
 internal import Vocabulary
 internal import Workers
 
-extension RunKeeper {
+extension RunManager {
     func awaitWorker(for order: RunOrder, _ task: WorkerTask) throws(SpawnError) {
         _ = try order.filling(task.payload)
         runs[order.grant.run]?.lease = WorkerLease(

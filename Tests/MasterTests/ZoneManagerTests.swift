@@ -19,10 +19,10 @@ import Vocabulary
             // In this release Berlin has taken Tokyo's time.
             ZoneInfoFiles.bytes(named: isNew.withLock { $0 } ? "Asia/Tokyo" : name)
         }
-        var keeper = ZoneKeeper(zones)
+        var manager = ZoneManager(zones)
         let start = MonotonicInstant(sinceBoot: .seconds(10))
         func look(_ release: String, _ milliseconds: Int) -> Bool {
-            keeper.look(found: release, at: start.advanced(by: .milliseconds(milliseconds)))
+            manager.look(found: release, at: start.advanced(by: .milliseconds(milliseconds)))
         }
         #expect(try next(zones) == "2026-01-01T08:00:00Z")
         #expect(!look("2025a", 0))

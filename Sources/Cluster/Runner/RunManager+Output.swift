@@ -5,7 +5,7 @@ internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-extension RunKeeper {
+extension RunManager {
     /// How long a line may wait for company.
     static let flushDelay = Duration.milliseconds(50)
     /// How much output of all runs may wait in memory while the sink fails, and of each at least.

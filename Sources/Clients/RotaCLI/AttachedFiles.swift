@@ -8,7 +8,7 @@ internal import Vocabulary
 ///
 /// Whoever wrote the manifest may not be who applies it, and every reader of the job sees what it
 /// brings. So no path leads out of the manifest's folder, through a link, or to what is hidden.
-struct BroughtFiles {
+struct AttachedFiles {
     /// What lies below these is the system's, though a manifest may be read through them.
     private static let systemFolders = ["dev", "proc"]
 

@@ -4,7 +4,7 @@ internal import CronEval
 internal import Vocabulary
 
 /// Notices that another release of the time zone database was installed, and goes by it.
-struct ZoneKeeper {
+struct ZoneManager {
     /// How long a release has to be there: a package replaces one file after the other.
     private static let patience = Duration.seconds(3)
 

@@ -12,7 +12,7 @@ package import Vocabulary
 /// The owner's files are read again every ten seconds. A certificate of the cluster's authority is
 /// renewed, with a new key, after a third of its life, and kept in the data folder. Whatever fails
 /// meanwhile, the last good certificate stays.
-package final class CertificateKeeper: CertificateSource {
+package final class CertificateManager: CertificateSource {
     /// Has a master issue a certificate, in PEM.
     package typealias Issuer = @Sendable (CertificateRequest) async throws -> String
 

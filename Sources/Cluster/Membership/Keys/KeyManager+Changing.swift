@@ -15,7 +15,7 @@ package enum KeyChangeError: Error, Equatable, Sendable {
     case contended
 }
 
-extension KeyKeeper {
+extension KeyManager {
     private static let attemptLimit = 5
 
     /// Replaces the ring by what `change` makes of the store's, and seals it to every member.

@@ -15,7 +15,7 @@ internal import Workers
 ///
 /// Runs start only while the session that claimed them is trusted, and go on as the ``OutageRule``
 /// allows. No node has to be there to end them.
-package actor RunKeeper {
+package actor RunManager {
     /// A class, since a dictionary moves a value of this size out and back for every change.
     final class Active {
         var order: RunOrder
@@ -106,8 +106,8 @@ package actor RunKeeper {
     ///   - sink: Where output goes. A sink that fails costs output, never a run.
     ///   - http: Sends the requests of HTTP tasks.
     ///   - host: What tasks are allowed and given here.
-    ///   - dataFolder: The node's own folder; the keeper uses `runs` in it.
-    ///   - reapsStrays: Whether every child of this process that ends is the keeper's.
+    ///   - dataFolder: The node's own folder; the manager uses `runs` in it.
+    ///   - reapsStrays: Whether every child of this process that ends is the manager's.
     ///   - takeSnapshot: Says which processes there are; none is used for longer than a turn of the
     ///     loop.
     ///   - takeOrphanSnapshot: Finds what a previous life left.
@@ -452,7 +452,7 @@ package actor RunKeeper {
 
 // MARK: Waiting
 
-extension RunKeeper {
+extension RunManager {
     /// Looks at the processes once for all runs that ask in this turn of the loop.
     ///
     /// A snapshot takes the longer the more processes there are, and a burst of runs ends one by

@@ -5,7 +5,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// Compares what two specs bring, by their bytes.
-struct BroughtDiff {
+struct AttachedDiff {
     private typealias Line = ArraySlice<UInt8>
 
     /// So many changed lines are shown of one job, and so far ahead the same line is looked for.

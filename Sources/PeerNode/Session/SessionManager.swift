@@ -5,7 +5,7 @@ package import Platform
 package import Vocabulary
 
 /// Keeps this node's session, and ends those of the dead.
-package actor SessionKeeper {
+package actor SessionManager {
     /// What the rest of the node learns from here.
     package enum News: Sendable {
         case trusted(SessionID?, until: MonotonicInstant?)

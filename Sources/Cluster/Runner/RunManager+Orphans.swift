@@ -4,7 +4,7 @@ internal import Platform
 internal import Vocabulary
 internal import Workers
 
-extension RunKeeper {
+extension RunManager {
     /// Between TERM and KILL, and again until the kernel is given up on.
     private static let orphanGrace = Duration.seconds(2)
     private static let orphanPatience = Duration.seconds(10)

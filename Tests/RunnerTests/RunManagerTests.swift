@@ -1,4 +1,4 @@
-// Real shell tasks through the keeper: outcomes, output, ends, and nothing left behind.
+// Real shell tasks through the manager: outcomes, output, ends, and nothing left behind.
 
 import Foundation
 import LockLease
@@ -13,7 +13,7 @@ import Vocabulary
 @testable import RunnerFixtures
 
 @Suite(.reapsLeftovers, .tags(.integration), .serialized)
-struct RunKeeperTests {
+struct RunManagerTests {
     let world: RunFixture
 
     init() throws {
@@ -35,7 +35,7 @@ struct RunKeeperTests {
                 )
         )
         #expect(try await world.run(.shell("true")).state == .succeeded)
-        #expect(await world.keeper.active.isEmpty)
+        #expect(await world.manager.active.isEmpty)
         try await requireEventually { world.journal.isEmpty }
     }
 
@@ -47,7 +47,7 @@ struct RunKeeperTests {
         defer { withExtendedLifetime(folder) {} }
         let wait = "until [ -e \(folder.path("gate")) ]; do sleep 0.01; done"
         let both = RunOrder.shell("echo x >&2; \(wait); echo y; printf z >&2")
-        await world.keeper.start(both)
+        await world.manager.start(both)
         try await requireEventually {
             (try? await world.sink.read(both.grant.run, from: 0, limit: 100))?.end == 2
         }
@@ -58,12 +58,12 @@ struct RunKeeperTests {
 
     @Test func `output can be read while the task runs`() async throws {
         let order = RunOrder.shell("echo early; read x < /dev/zero; sleep 60")
-        await world.keeper.start(order)
+        await world.manager.start(order)
         try await requireEventually {
             let page = try? await world.sink.read(order.grant.run, from: 0, limit: 100)
             return page?.end == 6
         }
-        await world.keeper.kill(order.kill(grace: .zero))
+        await world.manager.kill(order.kill(grace: .zero))
         #expect(try await world.report(of: order).state == .killed)
     }
 
@@ -132,10 +132,10 @@ struct RunKeeperTests {
         let order = RunOrder.shell(
             "trap '' TERM; (sleep 63; sleep 64) & echo up; while :; do sleep 0.02; done"
         )
-        await world.keeper.start(order)
+        await world.manager.start(order)
         try await requireEventually { processes(of: order).count >= 3 }
-        await world.keeper.kill(order.kill())
-        await world.keeper.kill(order.kill(by: "bob"))
+        await world.manager.kill(order.kill())
+        await world.manager.kill(order.kill(by: "bob"))
         let report = try await world.report(of: order)
         #expect(processes(of: order).isEmpty)
         #expect(report.state == .killed)
@@ -146,7 +146,7 @@ struct RunKeeperTests {
 
     @Test func `a kill that comes before its run keeps it from starting`() async throws {
         let order = RunOrder.shell("echo started")
-        await world.keeper.kill(order.kill())
+        await world.manager.kill(order.kill())
         let report = try await world.run(order)
         #expect(report.state == .killed)
         #expect(try await world.log(of: order) == ["note killed by ann"])
@@ -154,11 +154,11 @@ struct RunKeeperTests {
 
     @Test func `a repeated order, or kills after the end, change nothing`() async throws {
         let order = RunOrder.shell("echo once")
-        await world.keeper.start(order)
-        await world.keeper.start(order)
+        await world.manager.start(order)
+        await world.manager.start(order)
         _ = try await world.report(of: order)
-        await world.keeper.start(order)
-        await world.keeper.kill(order.kill())
+        await world.manager.start(order)
+        await world.manager.kill(order.kill())
         _ = try await world.run(.shell("true"))
         #expect(world.reports.filter { $0.run == order.grant.run }.count == 1)
         #expect(try await world.log(of: order) == ["out once"])
@@ -186,7 +186,7 @@ struct RunKeeperTests {
     /// Starts a long task, and returns once it is at work.
     private func begunOrder() async throws -> RunOrder {
         let order = RunOrder.shell("echo up; exec sleep 66")
-        await world.keeper.start(order)
+        await world.manager.start(order)
         try await requireEventually {
             (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
@@ -195,19 +195,19 @@ struct RunKeeperTests {
 
     @Test func `a lost session ends every run as lost, and gives later ones back`() async throws {
         let orders = try await [begunOrder(), begunOrder(), begunOrder()]
-        await world.keeper.rely(on: nil)
+        await world.manager.rely(on: nil)
         for order in orders {
             #expect(try await world.report(of: order).state == .lost)
         }
         let late = try await world.run(.shell("true"))
         #expect(late.state == .returned)
-        await world.keeper.rely(on: .inAnHour)
+        await world.manager.rely(on: .inAnHour)
         #expect(try await world.run(.shell("true")).state == .succeeded)
     }
 
     @Test func `runs end by themselves once their session is trusted no longer`() async throws {
         let order = try await begunOrder()
-        await world.keeper.rely(on: .of(SessionID(7), for: .milliseconds(300)))
+        await world.manager.rely(on: .of(SessionID(7), for: .milliseconds(300)))
         let report = try await world.report(of: order)
         #expect(report.state == .lost)
         #expect(report.exit == .signal(15))
@@ -215,7 +215,7 @@ struct RunKeeperTests {
 
     @Test func `another session ends the runs of the one before`() async throws {
         let order = try await begunOrder()
-        await world.keeper.rely(on: .of(SessionID(8), for: .seconds(3_600)))
+        await world.manager.rely(on: .of(SessionID(8), for: .seconds(3_600)))
         #expect(try await world.report(of: order).state == .lost)
         #expect(try await world.run(.shell("true")).state == .returned)
     }
@@ -224,31 +224,31 @@ struct RunKeeperTests {
         let order = RunOrder.shell("trap '' TERM; echo up; while :; do sleep 0.02; done") { spec in
             spec.killGrace = .seconds(3_600)
         }
-        await world.keeper.start(order)
+        await world.manager.start(order)
         try await requireEventually {
             (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
         }
         let short = Duration.milliseconds(100)
-        await world.keeper.rely(on: .of(SessionID(7), for: short, grace: short))
+        await world.manager.rely(on: .of(SessionID(7), for: short, grace: short))
         #expect(try await world.report(of: order).exit == .signal(9))
     }
 
     @Test func `stopping waits for a run that ends within the grace period`() async throws {
         let short = RunOrder.shell("sleep 0.1; echo done")
-        await world.keeper.start(short)
-        await world.keeper.stopAll(grace: .forever)
+        await world.manager.start(short)
+        await world.manager.stopAll(grace: .forever)
         #expect(try await world.report(of: short).state == .succeeded)
         #expect(try await world.log(of: short) == ["out done"])
     }
 
     @Test func `stopping ends longer runs, and refuses new ones`() async throws {
         let long = try await begunOrder()
-        await world.keeper.stopAll(grace: .milliseconds(100))
+        await world.manager.stopAll(grace: .milliseconds(100))
         #expect(try await world.report(of: long).state == .lost)
         let late = try await world.run(.shell("true"))
         #expect(late.state == .returned)
         #expect(late.reason == "its node was stopped")
-        await world.keeper.stopAll(grace: .zero)
+        await world.manager.stopAll(grace: .zero)
     }
 
     @Test func `runs that end in one turn share one look at the processes`() async throws {
@@ -265,24 +265,24 @@ struct RunKeeperTests {
         let orders = (0..<20).map { _ in
             RunOrder.shell("trap '' TERM; echo up; while :; do sleep 0.05; done")
         }
-        for order in orders { await world.keeper.start(order) }
+        for order in orders { await world.manager.start(order) }
         for order in orders {
             try await requireEventually {
                 (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
             }
         }
         #expect(count.withLock(\.self) == 0)
-        await world.keeper.rely(on: nil)
+        await world.manager.rely(on: nil)
         // None of them hears TERM, so nobody has looked whether they are gone.
         #expect(count.withLock(\.self) == 1)
-        for order in orders { await world.keeper.kill(order.kill(grace: .zero)) }
+        for order in orders { await world.manager.kill(order.kill(grace: .zero)) }
         for order in orders { #expect(try await world.report(of: order).state == .lost) }
     }
 
     @Test func `a sink that fails costs output, not runs`() async throws {
         let world = try RunFixture(sink: BrokenSink())
         #expect(try await world.run(.shell("seq 1 100000; exit 4")).exit == .code(4))
-        await world.keeper.stopAll(grace: .zero)
+        await world.manager.stopAll(grace: .zero)
     }
 
     @Test func `hundreds of runs at once leave neither descriptors nor zombies`() async throws {
@@ -292,7 +292,7 @@ struct RunKeeperTests {
             _ = try await world.run(.shell("true"))
             let before = try Holdings.descriptors().count
             let orders = (0..<200).map { RunOrder.shell("echo \($0); exit \($0 % 3)") }
-            for order in orders { await world.keeper.start(order) }
+            for order in orders { await world.manager.start(order) }
             for (number, order) in orders.enumerated() {
                 let report = try await world.report(of: order)
                 try #require(report.exit == .code(Int32(number % 3)))

@@ -4,7 +4,7 @@ internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-extension RunKeeper {
+extension RunManager {
     /// `nil` for a run in a worker.
     func makeTask(
         _ order: RunOrder,

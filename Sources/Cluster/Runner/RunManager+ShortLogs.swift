@@ -4,7 +4,7 @@ internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-extension RunKeeper {
+extension RunManager {
     /// Between two commits, in which more logs gather; the first after a quiet time does not wait.
     private static let commitPause = Duration.milliseconds(3)
     private static let commitLimit = 256
