@@ -59,9 +59,9 @@ private func isRefused(_ opening: PacketSeal.Opening) -> Bool {
 }
 
 private func greet(_ bytes: [UInt8]) {
-    let length = StreamGreeting.length
+    let length = StreamHandshake.length
     for candidate in [bytes, [0x53, 0x67, 2, 0] + bytes, Array(bytes.prefix(length))] {
-        guard let greeting = StreamGreeting(candidate) else { continue }
+        guard let greeting = StreamHandshake(candidate) else { continue }
         check(greeting.bytes == candidate, "a greeting is read as another")
         check(greeting.clusterFingerprint.utf8.count == 16, "a short mark")
         _ = EphemeralKey().shared(with: greeting.ephemeral)

@@ -21,9 +21,9 @@ package enum StoreError: Error, Equatable, Sendable {
     /// The run under way that forbids another.
     case jobBusy(RunID)
     /// The store is behind what this member has seen of it.
-    case historyRegressed(seen: HistoryMark, found: HistoryMark)
+    case historyRegressed(seen: HistoryCheckpoint, found: HistoryCheckpoint)
     /// Another store than the one this member has worked with.
-    case anotherStore(seen: HistoryMark, found: HistoryMark)
+    case anotherStore(seen: HistoryCheckpoint, found: HistoryCheckpoint)
     /// More than the store takes at once; nothing was changed.
     case tooLarge(String)
     case full(String)

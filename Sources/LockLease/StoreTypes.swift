@@ -202,7 +202,7 @@ package struct ClaimItem: Equatable, Sendable {
     package let revision: Revision
     package let subject: Subject
     /// The calendars that its instants were worked out by; nothing for a trigger.
-    package let calendars: [CalendarMark]
+    package let calendars: [CalendarVersion]
     package var snapshot: ClaimContext?
     /// The claimant's clock, where it has skipped instants by it.
     ///
@@ -215,7 +215,7 @@ package struct ClaimItem: Equatable, Sendable {
         job: UID,
         revision: Revision,
         subject: Subject,
-        calendars: [CalendarMark] = []
+        calendars: [CalendarVersion] = []
     ) {
         self.job = job
         self.revision = revision
@@ -225,7 +225,7 @@ package struct ClaimItem: Equatable, Sendable {
 }
 
 /// One state of a calendar of the job's tenant.
-package struct CalendarMark: Hashable, Sendable {
+package struct CalendarVersion: Hashable, Sendable {
     package let name: String
     /// The digest of its body.
     package let digest: Digest

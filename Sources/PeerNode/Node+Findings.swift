@@ -48,7 +48,7 @@ extension NodeParts {
     }
 
     private func logStoreFindings() -> [Finding] {
-        let path = RunnerPlace.logFailureFile(in: settings.member.dataFolder)
+        let path = RunnerPaths.logFailureFile(in: settings.member.dataFolder)
         guard let bytes = ifAvailable({ try FileStore.read(path) }) else { return [] }
         let failure = Reasons.checks.logStoreFails(String(decoding: bytes, as: UTF8.self))
         return [.fail(.runner, failure, fix: "journalctl -u rota-runner -g failed")]
@@ -56,7 +56,7 @@ extension NodeParts {
 
     /// Tells for a day that `log-limit` has removed logs.
     private func logFindings() -> [Finding] {
-        let path = RunnerPlace.logLimitFile(in: settings.member.dataFolder)
+        let path = RunnerPaths.logLimitFile(in: settings.member.dataFolder)
         guard let text = ifAvailable({ try SavedText.oneLine(FileStore.read(path)) }),
             let time = Instant(rfc3339: text),
             time.duration(to: SystemClock.wall) < .seconds(86_400)
@@ -142,7 +142,7 @@ extension NodeParts {
         if let lag = await runner.lag {
             return lag.finding(at: settings.member.name, refusesRuns: await runner.refusesRuns)
         }
-        guard FileStore.exists(RunnerPlace.outdatedFile(in: settings.member.dataFolder)) else {
+        guard FileStore.exists(RunnerPaths.outdatedFile(in: settings.member.dataFolder)) else {
             return .ok(.runner, "its runner answers")
         }
         return .warn(
@@ -160,7 +160,7 @@ extension NodeParts {
         if Finding.isInImage {
             return .ok(.cgroups, "its container's limits hold for all runs together")
         }
-        guard let group = text(at: RunnerPlace.cgroupFile(in: settings.member.dataFolder)) else {
+        guard let group = text(at: RunnerPaths.cgroupFile(in: settings.member.dataFolder)) else {
             return .warn(.cgroups, Reasons.checks.noCgroups(), fix: fix)
         }
         guard text(at: group + "/cgroup.subtree_control")?.contains("memory") == true else {

@@ -151,17 +151,17 @@ extension NodeParts {
     func carryNews() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await loop.run { await watchTriggers() } }
-            group.addTask { await noteErrand.run { await noteSession($0) } }
-            group.addTask { await listErrand.run { _ = await tailer.catchUp() } }
+            group.addTask { await noteTask.run { await noteSession($0) } }
+            group.addTask { await listTask.run { _ = await tailer.catchUp() } }
             // Most of those who listen live on the loop.
             await loop.run { for await item in newsQueue { await carry(item) } }
             triggerWatch.end()
-            noteErrand.end()
-            listErrand.end()
+            noteTask.end()
+            listTask.end()
         }
     }
 
-    private func carry(_ news: NodeNews) async {
+    private func carry(_ news: NodeEvent) async {
         switch news {
         case .gossip(let news): await carry(news)
         case .apps:
@@ -187,7 +187,7 @@ extension NodeParts {
         }
     }
 
-    private func carry(_ news: Dispatcher.News) async {
+    private func carry(_ news: Dispatcher.Update) async {
         switch news {
         case .settle(let notes):
             await gossip.send(
@@ -204,7 +204,7 @@ extension NodeParts {
         case .triggered:
             triggerWatch.refresh()
             await gossip.send(.triggers, to: nil)
-        case .refresh: listErrand.options(())
+        case .refresh: listTask.options(())
         case .kill(let order): await runner.kill(order)
         case .successor(let run, let time): await runner.expectSuccessor(of: run, at: time)
         // It does not wait its turn among the news.
@@ -212,7 +212,7 @@ extension NodeParts {
         }
     }
 
-    private func carry(_ news: GossipNews) async {
+    private func carry(_ news: GossipUpdate) async {
         switch news {
         case .members(let members): await enter(members)
         case .signal(.kill(let order), from: _):
@@ -239,12 +239,12 @@ extension NodeParts {
         }
     }
 
-    private func carry(_ news: SessionManager.News) async {
+    private func carry(_ news: SessionManager.Update) async {
         switch news {
         case .trusted(let session, let until):
             await runner.rely(on: trust(in: session, until: until))
             await dispatcher.trusted(session, until: until)
-            if let session { noteErrand.options(session) }
+            if let session { noteTask.options(session) }
         case .renewal(let renewal):
             for order in renewal.kills { await runner.kill(order) }
         case .tookOver(let lost):

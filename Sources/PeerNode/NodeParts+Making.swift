@@ -26,7 +26,7 @@ extension NodeParts {
     ) async throws -> NodeParts {
         let address = server.address
         let loop = EventLoop(name: "rota-node")
-        let newsQueue = Mailbox<NodeNews>()
+        let newsQueue = Mailbox<NodeEvent>()
         let tenants = TenantWatch(settings.host)
         let plan = plan(settings, address: address, offering: tenants.offer)
         let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
@@ -88,7 +88,7 @@ extension NodeParts {
         _ runner: RunnerLink,
         _ spans: SpanExporter?,
         _ loop: EventLoop,
-        _ newsQueue: Mailbox<NodeNews>,
+        _ newsQueue: Mailbox<NodeEvent>,
         _ log: DaemonLog
     ) -> Completions {
         Completions(
@@ -111,7 +111,7 @@ extension NodeParts {
         _ address: String,
         _ tenants: TenantWatch,
         _ loop: EventLoop,
-        _ newsQueue: Mailbox<NodeNews>,
+        _ newsQueue: Mailbox<NodeEvent>,
         _ log: DaemonLog
     ) -> RunnerLink {
         var runner = RunnerSettings(
@@ -143,7 +143,7 @@ extension NodeParts {
         _ address: String,
         _ loop: EventLoop,
         _ store: any LeaseStore,
-        _ newsQueue: Mailbox<NodeNews>,
+        _ newsQueue: Mailbox<NodeEvent>,
         _ log: DaemonLog
     ) -> SessionManager {
         SessionManager(
@@ -163,19 +163,19 @@ extension NodeParts {
 
     /// Opens the logs for reading; the runner writes them, and is told here where, and of the host.
     private static func openLogs(_ settings: NodeSettings) throws -> any LogReader {
-        let folder = RunnerPlace.folder(in: settings.member.dataFolder)
+        let folder = RunnerPaths.folder(in: settings.member.dataFolder)
         try FileStore.makeFolder(folder, mode: 0o700)
         try FileStore.rewrite(
-            RunnerPlace.logStoreFile(in: settings.member.dataFolder),
+            RunnerPaths.logStoreFile(in: settings.member.dataFolder),
             with: Array((settings.logStore?.text ?? "").utf8),
             mode: 0o600
         )
         try FileStore.rewrite(
-            RunnerPlace.hostFile(in: settings.member.dataFolder),
+            RunnerPaths.hostFile(in: settings.member.dataFolder),
             with: settings.host.fileBytes
         )
         try FileStore.rewrite(
-            RunnerPlace.logStoreSourceFile(in: settings.member.dataFolder),
+            RunnerPaths.logStoreSourceFile(in: settings.member.dataFolder),
             with: Array((settings.logStorePath ?? "").utf8),
             mode: 0o600
         )
@@ -233,7 +233,7 @@ extension NodeParts {
         _ operations: Operations,
         _ loop: EventLoop,
         _ log: DaemonLog,
-        tell: @escaping @Sendable (Dispatcher.News) -> Void
+        tell: @escaping @Sendable (Dispatcher.Update) -> Void
     ) -> Dispatcher {
         let me = settings.member.name
         let scheduler = SchedulerMachine(

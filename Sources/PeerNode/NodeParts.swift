@@ -35,7 +35,7 @@ struct NodeParts: Sendable {
     let zones: ZoneCatalog
     let sessions: SessionManager
     let counters: RunCounters
-    let newsQueue: Mailbox<NodeNews>
+    let newsQueue: Mailbox<NodeEvent>
     let client: MemberClient
     let broker: WorkerBroker
     let operations: Operations
@@ -48,8 +48,8 @@ struct NodeParts: Sendable {
     let notifierWakeUp = NotifierWakeUp()
     let noted = SavedSession()
     let triggerWatch = TriggerWatch()
-    let noteErrand = Errand<SessionID>()
-    let listErrand = Errand<Void>()
+    let noteTask = CoalescingTask<SessionID>()
+    let listTask = CoalescingTask<Void>()
 
     var store: any LeaseStore { services.store }
     var monitor: ActivityMonitor { services.monitor }
@@ -114,11 +114,11 @@ final class RunCounters: Sendable {
 ///
 /// Gossip, runs and sessions are made before those who listen to them; the mailbox of this news is
 /// the one place where that knot is tied.
-enum NodeNews: Sendable {
-    case gossip(GossipNews)
-    case session(SessionManager.News)
-    case runner(RunnerLink.News)
-    case dispatcher(Dispatcher.News)
+enum NodeEvent: Sendable {
+    case gossip(GossipUpdate)
+    case session(SessionManager.Update)
+    case runner(RunnerLink.Update)
+    case dispatcher(Dispatcher.Update)
     /// Other apps have workers here now.
     case apps
     /// The store has failures for the notifier.

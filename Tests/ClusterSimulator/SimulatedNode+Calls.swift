@@ -25,7 +25,7 @@ extension SimulatedNode {
             guard isUp, self.life == life else { return }
             switch reply {
             case .identity(let identity):
-                then(admit(HistoryMark(identity), since: view, after: 0))
+                then(admit(HistoryCheckpoint(identity), since: view, after: 0))
             case .failed(let error):
                 if error.isOfReach { witness.doubt() }
                 then(error)
@@ -35,7 +35,7 @@ extension SimulatedNode {
     }
 
     private func admit(
-        _ mark: HistoryMark,
+        _ mark: HistoryCheckpoint,
         since view: HistoryWitness.View,
         after writes: Int64
     ) -> StoreError? {
@@ -80,7 +80,7 @@ extension SimulatedNode {
             let before = toldWrites.epoch == epoch ? toldWrites.writes : 0
             toldWrites = (epoch, max(before, renewal.writes))
             guard let seen = view.seen else { return reply }
-            let mark = HistoryMark(
+            let mark = HistoryCheckpoint(
                 storeID: seen.storeID,
                 revision: renewal.head.revision,
                 writes: renewal.writes

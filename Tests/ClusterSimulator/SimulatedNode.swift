@@ -22,7 +22,7 @@ final class SimulatedNode {
     struct Disk {
         var records: [ObjectKey: ObjectRecord] = [:]
         var position = Position.start
-        var seen: HistoryMark?
+        var seen: HistoryCheckpoint?
         /// Runs with a note that they are about to start or under way.
         var journal: Set<RunID> = []
     }

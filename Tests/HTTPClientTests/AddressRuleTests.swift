@@ -116,7 +116,7 @@ import Testing
             HTTPResponse(status: 200, body: .stream(flood))
         }
         let client = HTTPClient()
-        let valve = TransferValve()
+        let valve = TransferFlowControl()
         let received = Mutex(0)
         var call = HTTPCall(url: "http://127.0.0.1:\(server.port)/", proxy: .none)
         call.maximumResponse = 1 << 30

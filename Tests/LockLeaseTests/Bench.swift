@@ -142,7 +142,7 @@ final class Bench: Sendable {
                 },
                 skips: skips
             ),
-            calendars: calendars.map { CalendarMark(name: $0.key.name, digest: $0.digest) }
+            calendars: calendars.map { CalendarVersion(name: $0.key.name, digest: $0.digest) }
         )
     }
 

@@ -300,7 +300,7 @@ private struct Pair {
             )
             let subject = ClaimItem.Subject.instants(from: from, to: end, runs: runs, skips: [skip])
             let isRuled = Int.random(in: 0..<3, using: &random) == 0
-            let marks = calendars.map { CalendarMark(name: $0.key.name, digest: $0.digest) }
+            let marks = calendars.map { CalendarVersion(name: $0.key.name, digest: $0.digest) }
             items.append(
                 ClaimItem(
                     job: job.uid,

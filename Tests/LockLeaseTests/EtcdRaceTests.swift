@@ -61,7 +61,7 @@ import Vocabulary
                 runs: [planned],
                 skips: []
             ),
-            calendars: calendars.map { CalendarMark(name: $0.key.name, digest: $0.digest) }
+            calendars: calendars.map { CalendarVersion(name: $0.key.name, digest: $0.digest) }
         )
     }
 

@@ -212,14 +212,14 @@ import Vocabulary
 }
 
 @Suite struct `A mark of history` {
-    let mark = HistoryMark(
+    let mark = HistoryCheckpoint(
         storeID: "s",
         revision: Revision(epoch: 2, sequence: 9),
         writes: 50
     )
 
-    private func mark(_ epoch: UInt32, _ sequence: UInt64, _ writes: Int64) -> HistoryMark {
-        HistoryMark(
+    private func mark(_ epoch: UInt32, _ sequence: UInt64, _ writes: Int64) -> HistoryCheckpoint {
+        HistoryCheckpoint(
             storeID: "s",
             revision: Revision(epoch: epoch, sequence: sequence),
             writes: writes
@@ -241,10 +241,10 @@ import Vocabulary
     }
 
     @Test func `is read back from its text, and from nothing else`() {
-        #expect(HistoryMark("s 2.9 50\n") == mark)
+        #expect(HistoryCheckpoint("s 2.9 50\n") == mark)
         #expect(mark.description == "s 2.9 50")
         for text in ["", "s", "s 2 50", "s 2.9", "s 2.9 50 1", "s 2.9 many"] {
-            #expect(HistoryMark(text) == nil, "\(text)")
+            #expect(HistoryCheckpoint(text) == nil, "\(text)")
         }
     }
 }

@@ -156,7 +156,7 @@ import Vocabulary
             job: plain.job,
             revision: plain.revision,
             subject: plain.subject,
-            calendars: [CalendarMark(name: "c", digest: first.records[0].digest)]
+            calendars: [CalendarVersion(name: "c", digest: first.records[0].digest)]
         )
         async let outcome = bench.store.claim(session, id: RequestID("2"), items: [item])
         let isWaiting = Step(

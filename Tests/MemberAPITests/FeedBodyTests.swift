@@ -54,7 +54,7 @@ import Vocabulary
                 )
             ),
         ] {
-            var rhythm = FeedRhythm()
+            var rhythm = FeedIntervals()
             rhythm.comment = .milliseconds(5)
             rhythm.bookmark = pause
             let body = try await FeedBody.open(

@@ -19,7 +19,7 @@ import Vocabulary
 
     @Test func `people hear at 250 ms, the race is left beyond 500 and joined again at 400`() {
         var watch = ClockWatch()
-        func look(_ number: Int64?) -> ClockWatch.News? {
+        func look(_ number: Int64?) -> ClockWatch.Update? {
             watch.look(among: number.map { ms($0, $0) } ?? [])
         }
         #expect(look(nil) == nil && look(250) == nil)
@@ -35,7 +35,7 @@ import Vocabulary
     }
 
     @Test func `where no majority of the clocks agrees, the middle one is doubted as well`() {
-        func news(_ others: [Duration]) -> ClockWatch.News? {
+        func news(_ others: [Duration]) -> ClockWatch.Update? {
             var watch = ClockWatch()
             return watch.look(among: others)
         }

@@ -62,7 +62,7 @@ final class BigOrderTests: Sendable {
     @Test func `trust and kills wait behind one order at most, and tenants take turns`()
         async throws
     {
-        let runner = try ScriptedRunner(in: folder, on: loop, words: SpokenVersions(1...2))
+        let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...2))
         let parts = (0..<5).map { _ in order(of: "bank") }
         let innocent = order(of: "shop", bytes: 1)
         let link = await link(ordering: parts)
@@ -118,16 +118,16 @@ final class BigOrderTests: Sendable {
         let big = order(of: "bank")
         let trust = SessionTrust.of(big.session, for: .seconds(7_200))
         let requests: [RunnerRequest] = [
-            .hello(SpokenVersions(1...2), address: ""), .start(big),
+            .hello(ProtocolVersions(1...2), address: ""), .start(big),
             .callback(1, big.grant.run, token: "", CallbackOutcome(succeeded: true)),
             .rely(trust), .kill(open.kill(grace: .zero)),
         ]
         let node = LineChannel(try Socket.connected(to: "door", in: folder + "/runner"), on: loop)
-        let news = Mutex<[RunnerNews?]>([])
+        let news = Mutex<[RunnerEvent?]>([])
         loop.call {
             node.start { event in
                 guard case .line(let line) = event else { return }
-                news.withLock { $0.append(RunnerNews(line: line)) }
+                news.withLock { $0.append(RunnerEvent(line: line)) }
             }
             for request in requests { node.send(request.line) }
         }

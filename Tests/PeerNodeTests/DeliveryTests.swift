@@ -53,7 +53,7 @@ final class `A delivery to the runner`: Sendable {
         let runner = try ScriptedRunner(
             in: folder.path("data"),
             on: loop,
-            words: SpokenVersions(1...2)
+            words: ProtocolVersions(1...2)
         )
         let link = link(patience: .milliseconds(20))
         await link.open()

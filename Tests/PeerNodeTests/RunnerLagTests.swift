@@ -48,7 +48,7 @@ final class RunnerLagTests: Sendable {
 
     @Test(arguments: [RunnerLag.olderRelease, .otherRule(path: RunnerHost.standardRulePath), nil])
     func `a runner that would not keep tenants apart gets no run`(lag: RunnerLag?) async throws {
-        let words = lag == .olderRelease ? SpokenVersions(1...2) : runnerWords
+        let words = lag == .olderRelease ? ProtocolVersions(1...2) : runnerProtocolVersions
         let runner = try await RunnerFixture(folder: folder, words: words)
         let link = await link { if lag != nil { $0.ruleFile = "/etc/rota/teams.rule" } }
         #expect(await link.lag == lag)
@@ -67,16 +67,16 @@ final class RunnerLagTests: Sendable {
         await runner.end()
     }
 
-    @Test(arguments: [SpokenVersions(1...3), runnerWords])
+    @Test(arguments: [ProtocolVersions(1...3), runnerProtocolVersions])
     func `a run says so if its runner is too old to obey a first line`(
-        words: SpokenVersions
+        words: ProtocolVersions
     ) async throws {
         let runner = try await RunnerFixture(folder: folder, words: words)
         let link = await link { _ in }
         await link.start(.shell("#!/bin/bash\ntrue"))
         try await requireEventually { reports.withLock(\.count) == 1 }
         let result = reports.withLock { $0[0].results["rota_interpreter"] }
-        #expect((result == nil) == (words == runnerWords))
+        #expect((result == nil) == (words == runnerProtocolVersions))
         await link.close()
         await runner.end()
     }
@@ -84,7 +84,7 @@ final class RunnerLagTests: Sendable {
     @Test func `an idle runner of an older release is replaced, and orders wait for the next`()
         async throws
     {
-        let runner = try ScriptedRunner(in: folder, on: loop, words: SpokenVersions(1...2))
+        let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...2))
         hasTenantLines.withLock { $0 = true }
         let link = await link { $0.replacesOlderRelease = true }
         let order = RunOrder.shell("id")
@@ -98,7 +98,7 @@ final class RunnerLagTests: Sendable {
     }
 
     @Test func `a kill and a mail that come between two runners are not lost`() async throws {
-        let runner = try ScriptedRunner(in: folder, on: loop, words: SpokenVersions(1...2))
+        let runner = try ScriptedRunner(in: folder, on: loop, words: ProtocolVersions(1...2))
         let link = await link { $0.replacesOlderRelease = true }
         let order = RunOrder.shell("id")
         await link.start(order)
@@ -121,7 +121,7 @@ final class RunnerLagTests: Sendable {
     }
 
     @Test func `a busy one stays until the store has the end of its last run`() async throws {
-        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
         let order = RunOrder.shell("sleep 60")
         await runner.world.manager.start(order)
         let link = await link { $0.replacesOlderRelease = true }

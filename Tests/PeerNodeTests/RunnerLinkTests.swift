@@ -18,7 +18,7 @@ import Vocabulary
 final class RunnerLinkTests: Sendable {
     let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
     let loop = EventLoop(name: "node")
-    let told = Mutex<[RunnerLink.News]>([])
+    let told = Mutex<[RunnerLink.Update]>([])
 
     deinit {
         loop.stop()
@@ -58,7 +58,7 @@ final class RunnerLinkTests: Sendable {
     }
 
     @Test func `a runner of a later release serves a node of this one`() async throws {
-        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...7))
+        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...7))
         let link = await link()
         await link.start(RunOrder.shell("exit 3"))
         try await requireEventually { !reports.isEmpty }
@@ -69,7 +69,7 @@ final class RunnerLinkTests: Sendable {
     @Test func `a runner of release 0.2.0 is not given a template that it cannot fill`()
         async throws
     {
-        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
         let link = await link()
         var task = ShellTask(command: "exit 3")
         task.environment["NOTE"] = "{{json.parameters.note}}"
@@ -82,7 +82,7 @@ final class RunnerLinkTests: Sendable {
     }
 
     @Test func `a runner of release 0.2.0 is given no job that it could not read`() async throws {
-        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
         let link = await link()
         await link.start(.order(.container(ContainerTask(image: .placeholder))))
         await link.start(.shell("true") { $0.flow.cooldown = .seconds(5) })
@@ -92,7 +92,7 @@ final class RunnerLinkTests: Sendable {
     }
 
     @Test func `a runner of release 0.2.0 is not given a script`() async throws {
-        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
         let link = await link()
         await link.start(.order(.shell(ShellTask(script: "#!/bin/sh\n"))))
         try await requireEventually { !reports.isEmpty }
@@ -103,7 +103,7 @@ final class RunnerLinkTests: Sendable {
     @Test func `a runner of release 0.2.0 is given nothing that names a stored secret`()
         async throws
     {
-        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
+        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(1...2))
         let link = await link()
         await link.start(
             .order(.shell(ShellTask(command: "true"))) { $0.secrets["A"] = .stored("a") }
@@ -137,7 +137,7 @@ final class RunnerLinkTests: Sendable {
     @Test func `a runner that has unlearnt the node's words keeps its runs to itself`()
         async throws
     {
-        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(6...7))
+        let runner = try await RunnerFixture(folder: folder, words: ProtocolVersions(6...7))
         let link = RunnerLink(
             loop: loop,
             dataFolder: folder,
@@ -327,12 +327,12 @@ final class RunnerLinkTests: Sendable {
 final class RunnerFixture: Sendable {
     let world: RunFixture
     private let relay: ReportRelay
-    private let words: SpokenVersions
+    private let words: ProtocolVersions
     private let service: RunnerService?
 
     init(
         folder: String,
-        words: SpokenVersions = runnerWords,
+        words: ProtocolVersions = runnerProtocolVersions,
         service: RunnerService? = nil
     ) async throws {
         self.service = service
@@ -413,8 +413,8 @@ final class MuteRunner: Sendable {
         switch request {
         case .hello:
             let channel = channel.withLock(\.self)
-            channel?.send(RunnerNews.hello(runnerWords).line)
-            channel?.send(RunnerNews.ready.line)
+            channel?.send(RunnerEvent.hello(runnerProtocolVersions).line)
+            channel?.send(RunnerEvent.ready.line)
             if leavesAtOnce { hangUp() }
         case .callback: heard.withLock { $0 = true }
         case _: break

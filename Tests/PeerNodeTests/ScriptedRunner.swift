@@ -9,7 +9,7 @@ final class ScriptedRunner: Sendable {
     private struct State {
         var channel: LineChannel?
         var heard: [RunnerRequest] = []
-        var words: SpokenVersions
+        var words: ProtocolVersions
         var answersNextQuestion = false
     }
 
@@ -27,13 +27,13 @@ final class ScriptedRunner: Sendable {
         heard.compactMap { if case .callback(let number, _, _, _) = $0 { number } else { nil } }
     }
 
-    init(in folder: String, on loop: EventLoop, words: SpokenVersions = runnerWords) throws {
+    init(in folder: String, on loop: EventLoop, words: ProtocolVersions = runnerProtocolVersions) throws {
         self.loop = loop
         state = Mutex(State(words: words))
-        try FileStore.makeFolder(RunnerPlace.folder(in: folder))
+        try FileStore.makeFolder(RunnerPaths.folder(in: folder))
         let listener = try Socket.listener(
-            in: RunnerPlace.folder(in: folder),
-            called: RunnerPlace.socket
+            in: RunnerPaths.folder(in: folder),
+            called: RunnerPaths.socket
         )
         loop.watch(listener.descriptor) { [self] in
             guard let socket = listener.accept() else { return }
@@ -47,7 +47,7 @@ final class ScriptedRunner: Sendable {
         }
     }
 
-    func say(_ news: RunnerNews) {
+    func say(_ news: RunnerEvent) {
         loop.call { [self] in state.withLock(\.channel)?.send(news.line) }
     }
 
@@ -58,7 +58,7 @@ final class ScriptedRunner: Sendable {
 
     /// The next node meets a runner of this release.
     func upgrade() {
-        state.withLock { $0.words = runnerWords }
+        state.withLock { $0.words = runnerProtocolVersions }
     }
 
     private func take(_ request: RunnerRequest) {

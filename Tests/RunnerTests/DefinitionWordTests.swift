@@ -9,7 +9,7 @@ import Testing
             ("UPDATE a SET b='CREATE'", nil), ("CALL close_day(?)", nil), ("", nil),
             ("created", nil),
         ] as [(String, String?)] {
-            #expect(DefinitionWords.first(in: text) == word, "\(text)")
+            #expect(DDLKeywords.first(in: text) == word, "\(text)")
         }
     }
 }

@@ -86,9 +86,9 @@ import Vocabulary
         let kept = try RunJournal(dataFolder: folder).entries.map(\.order?.secrets)
         #expect(kept == [OpenedSecrets()])
         #expect(!("\(order)" + String(reflecting: order)).contains("zebra"))
-        let told = RunnerNews.known(order).line
+        let told = RunnerEvent.known(order).line
         order.secrets = OpenedSecrets()
-        #expect(told == RunnerNews.known(order).line)
+        #expect(told == RunnerEvent.known(order).line)
     }
 
     @Test func `a record that was cut short hides no other`() throws {
@@ -149,9 +149,9 @@ import Vocabulary
     func `a session is resumed only beside a complete journal`(_ text: String?, isKept: Bool) throws
     {
         try FileStore.makeFolder(folder, mode: 0o700)
-        try FileStore.rewrite(RunnerPlace.sessionFile(in: folder), with: [])
+        try FileStore.rewrite(RunnerPaths.sessionFile(in: folder), with: [])
         if let text { try FileStore.rewrite(folder + "/runs.journal", with: Array(text.utf8)) }
         _ = try RunJournal(dataFolder: folder)
-        #expect(FileStore.exists(RunnerPlace.sessionFile(in: folder)) == isKept)
+        #expect(FileStore.exists(RunnerPaths.sessionFile(in: folder)) == isKept)
     }
 }

@@ -53,10 +53,10 @@ import Vocabulary
         #expect(try needs(of: line) { RunnerRequest(line: JSON.bytes($0)) != nil } == names)
     }
 
-    private func pin(news: RunnerNews, _ line: String, needs names: String) throws {
+    private func pin(news: RunnerEvent, _ line: String, needs names: String) throws {
         #expect(text(news.line) == line)
-        #expect(RunnerNews(line: Array(line.utf8)) == news)
-        #expect(try needs(of: line) { RunnerNews(line: JSON.bytes($0)) != nil } == names)
+        #expect(RunnerEvent(line: Array(line.utf8)) == news)
+        #expect(try needs(of: line) { RunnerEvent(line: JSON.bytes($0)) != nil } == names)
     }
 
     @Test func `of an order has its secrets beside it, not in it`() throws {
@@ -102,7 +102,7 @@ import Vocabulary
 
     @Test func `of a request of version 1 needs all that it has`() throws {
         let hello = #"{"address":"h:1","newest":3,"version":1,"word":"hello"}"#
-        try pin(.hello(SpokenVersions(1...3), address: "h:1"), hello, needs: "word")
+        try pin(.hello(ProtocolVersions(1...3), address: "h:1"), hello, needs: "word")
         try pin(.hold(path: "/x"), #"{"path":"/x","word":"hold"}"#, needs: "path word")
         try pin(.rely(nil), #"{"word":"distrust"}"#, needs: "word")
         let until = MonotonicInstant(sinceBoot: .nanoseconds(7))
@@ -154,7 +154,7 @@ import Vocabulary
 
     @Test func `of news is as it was`() throws {
         let hello = #"{"newest":3,"version":1,"word":"hello"}"#
-        try pin(news: .hello(SpokenVersions(1...3)), hello, needs: "word")
+        try pin(news: .hello(ProtocolVersions(1...3)), hello, needs: "word")
         try pin(news: .rule(path: "/x"), #"{"path":"/x","word":"rule"}"#, needs: "word")
         try pin(news: .ready, #"{"word":"ready"}"#, needs: "word")
         try pin(news: .stopped, #"{"word":"stopped"}"#, needs: "word")
@@ -172,8 +172,8 @@ import Vocabulary
         let odd = #"""
             {"run":"R","table":[["a",1],2],"values":{"a":"b","c":1},"word":"messages"}
             """#
-        #expect(RunnerNews(line: Array(odd.utf8)) == .messages(order))
-        #expect(RunnerNews(line: Array(#"{"word":"distrust"}"#.utf8)) == nil)
+        #expect(RunnerEvent(line: Array(odd.utf8)) == .messages(order))
+        #expect(RunnerEvent(line: Array(#"{"word":"distrust"}"#.utf8)) == nil)
     }
 
     @Test func `to the process of a statement has every field`() throws {

@@ -16,7 +16,7 @@ import Vocabulary
             spec.retries.limit = 2
         }
         let requests: [RunnerRequest] = [
-            .hello(SpokenVersions(1...3), address: "h:1"), .hold(path: "/x y"), .rely(nil),
+            .hello(ProtocolVersions(1...3), address: "h:1"), .hold(path: "/x y"), .rely(nil),
             .start(order),
             .rely(
                 SessionTrust(
@@ -31,7 +31,7 @@ import Vocabulary
             .prune(LogRetention(age: .seconds(5), runsPerJob: 3, totalBytes: 9, now: .epoch)),
         ]
         for request in requests { #expect(RunnerRequest(line: request.line) == request) }
-        var news: [RunnerNews] = [.hello(SpokenVersions(1...3)), .known(order), .ready, .stopped]
+        var news: [RunnerEvent] = [.hello(ProtocolVersions(1...3)), .known(order), .ready, .stopped]
         news.append(.callback(3, isKnown: true))
         for exit in [nil, ExitStatus.code(3), .signal(9), .httpStatus(503)] {
             news.append(
@@ -40,19 +40,19 @@ import Vocabulary
                 )
             )
         }
-        for item in news { #expect(RunnerNews(line: item.line) == item) }
+        for item in news { #expect(RunnerEvent(line: item.line) == item) }
     }
 
     /// Its node and its runner each want the other to be of version 1, and know no other member.
     @Test func `are understood by release 0.1.0, and it by us`() throws {
-        let greeting = RunnerRequest.hello(runnerWords, address: "h:1")
+        let greeting = RunnerRequest.hello(runnerProtocolVersions, address: "h:1")
         #expect(try JSON.parse(greeting.line)["version"]?.integer == 1)
-        #expect(try JSON.parse(RunnerNews.hello(runnerWords).line)["version"]?.integer == 1)
-        let old = SpokenVersions(1...1)
+        #expect(try JSON.parse(RunnerEvent.hello(runnerProtocolVersions).line)["version"]?.integer == 1)
+        let old = ProtocolVersions(1...1)
         let node = Array(#"{"address":"h:1","version":1,"word":"hello"}"#.utf8)
         #expect(RunnerRequest(line: node) == .hello(old, address: "h:1"))
-        #expect(RunnerNews(line: Array(#"{"version":1,"word":"hello"}"#.utf8)) == .hello(old))
-        #expect(runnerWords.common(with: old) == 1)
+        #expect(RunnerEvent(line: Array(#"{"version":1,"word":"hello"}"#.utf8)) == .hello(old))
+        #expect(runnerProtocolVersions.common(with: old) == 1)
     }
 
     @Test(
@@ -65,8 +65,8 @@ import Vocabulary
         _ theirs: ClosedRange<Int64>,
         _ common: Int64?
     ) {
-        #expect(SpokenVersions(ours).common(with: SpokenVersions(theirs)) == common)
-        #expect(SpokenVersions(theirs).common(with: SpokenVersions(ours)) == common)
+        #expect(ProtocolVersions(ours).common(with: ProtocolVersions(theirs)) == common)
+        #expect(ProtocolVersions(theirs).common(with: ProtocolVersions(ours)) == common)
     }
 
     @Test func `are refused if they are no words of ours`() {
@@ -75,7 +75,7 @@ import Vocabulary
         ]
         for text in texts {
             #expect(RunnerRequest(line: Array(text.utf8)) == nil)
-            #expect(RunnerNews(line: Array(text.utf8)) == nil)
+            #expect(RunnerEvent(line: Array(text.utf8)) == nil)
         }
     }
 }

@@ -52,7 +52,7 @@ import Vocabulary
             #expect(node.at(10, .deadlineReached).hasPrefix("claim c1: job 1→10 +10"))
             let digest = Digest(high: 3, low: 0)
             #expect(
-                node.items(of: "c1").map(\.calendars) == [[CalendarMark(name: "c", digest: digest)]]
+                node.items(of: "c1").map(\.calendars) == [[CalendarVersion(name: "c", digest: digest)]]
             )
         }
     }
@@ -135,7 +135,7 @@ import Vocabulary
         #expect(node.at(10, .deadlineReached).hasPrefix("claim c1: job 1→10 +10"))
         #expect(
             node.items(of: "c1").map(\.calendars)
-                == [[CalendarMark(name: "c", digest: restored.digest)]]
+                == [[CalendarVersion(name: "c", digest: restored.digest)]]
         )
         // What the list said before is nothing new, and interrupts no claim.
         #expect(node.at(10.01, .loadCalendars([restored])) == "wake 11.010")

@@ -45,7 +45,7 @@ struct RaceAgent {
     }
 
     func run() async throws {
-        let (news, queue) = AsyncStream.makeStream(of: GossipNews.self)
+        let (news, queue) = AsyncStream.makeStream(of: GossipUpdate.self)
         let gossip = try GossipDriver(
             settings: settings,
             list: replica,
@@ -86,7 +86,7 @@ struct RaceAgent {
         )
     }
 
-    private func carry(_ news: GossipNews) {
+    private func carry(_ news: GossipUpdate) {
         guard case .members(let members) = news else { return }
         let alive = members.count { $0.state == .alive }
         let failed = members.filter { $0.state == .failed }.map(\.name.text)

@@ -19,14 +19,14 @@ struct AttemptSearch {
     let attempt: Int
 
     /// Looks among the runs alone, which is cheaper and cannot rule the attempt out.
-    func amongRuns(_ asking: inout PatientAsking) async throws(Failure) -> Finding {
+    func amongRuns(_ asking: inout RetryingPoller) async throws(Failure) -> Finding {
         try await runs(&asking).flatMap(firstRun) ?? .unknown
     }
 
     /// Looks among runs and starts.
     ///
     /// - Throws: `notFound` if the job is deleted, or the master is too old to list starts.
-    func everywhere(_ asking: inout PatientAsking) async throws(Failure) -> Finding {
+    func everywhere(_ asking: inout RetryingPoller) async throws(Failure) -> Finding {
         // A start becomes a run between two looks: who has seen neither looks once more.
         for _ in 1...2 {
             guard let runs = try await runs(&asking) else { return .unknown }
@@ -40,7 +40,7 @@ struct AttemptSearch {
         return .nothing
     }
 
-    private func runs(_ asking: inout PatientAsking) async throws(Failure) -> RunListing? {
+    private func runs(_ asking: inout RetryingPoller) async throws(Failure) -> RunListing? {
         let query = RunFilterQuery { $0.instant = instant }
         return try await asking.get(Endpoints.runsOfJob(job, query: query))?.content
     }

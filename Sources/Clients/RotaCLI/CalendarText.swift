@@ -41,7 +41,7 @@ struct YearPage {
 
     let year: Int
     let days: DaySet
-    let paint: Paint
+    let styler: Styler
 
     /// All dates of the year that are in.
     var dates: [CivilDate] {
@@ -73,14 +73,14 @@ struct YearPage {
         let title = Self.months[month - 1]
         let heading = "Mo Tu We Th Fr Sa Su"
         var lines = [
-            (paint.apply(.bold, title), title.count), (paint.apply(.dim, heading), heading.count),
+            (styler.apply(.bold, title), title.count), (styler.apply(.dim, heading), heading.count),
         ]
         guard let first = CivilDate(year: year, month: month, day: 1) else { return lines }
         var place = (first.weekday + 6) % 7
         var line = String(repeating: "   ", count: place)
         for day in 1...31 {
             guard let date = CivilDate(year: year, month: month, day: day) else { break }
-            line += days.contains(date) ? (day < 10 ? " " : "") + "\(day)" : paint.apply(.dim, " ·")
+            line += days.contains(date) ? (day < 10 ? " " : "") + "\(day)" : styler.apply(.dim, " ·")
             place += 1
             if place == 7 {
                 lines.append((line, Self.monthWidth))

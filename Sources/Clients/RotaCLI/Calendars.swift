@@ -13,7 +13,7 @@ enum Calendars {
         let page = YearPage(
             year: session.invocation.number("year") ?? session.today.year,
             days: try calendar.spec.days(),
-            paint: session.settings.paint
+            styler: session.settings.styler
         )
         let shown = calendar.value.with([
             "year": .of(page.year), "days": .of(page.dates.map(\.description)),
@@ -80,7 +80,7 @@ enum Calendars {
         ])
         for period in spec.entries(\.periods) { facts.add("period", period) }
         ObjectNoun.addCommonFacts(of: Written(reading: calendar.value), to: &facts, session)
-        return facts.text(paint: session.settings.paint)
+        return facts.text(styler: session.settings.styler)
     }
 
     /// `mon tue wed thu fri, 3 included, 7 excluded, 1 period`.

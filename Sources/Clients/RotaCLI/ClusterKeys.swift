@@ -30,7 +30,7 @@ enum ClusterKeys {
 
     private static func row(_ key: KeyView, _ session: Session) -> [Cell] {
         let held = key.holders.count
-        let style: Paint.Style? =
+        let style: Styler.Style? =
             switch key.head.state.known {
             case .used: .good
             case .waiting: .warning

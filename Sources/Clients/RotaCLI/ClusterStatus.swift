@@ -27,10 +27,10 @@ enum ClusterStatus {
         let breadth: MemberTable.Breadth = session.settings.format == .wide ? .whole : .brief
         session.print(MemberTable(breadth, clocks: true).table(members))
         if !troubles.isEmpty {
-            session.print("\n" + session.settings.paint.apply(.bold, "NEEDS YOU") + "\n")
+            session.print("\n" + session.settings.styler.apply(.bold, "NEEDS YOU") + "\n")
             let width = troubles.map { $0.name.displayWidth }.max() ?? 0
             let lines = troubles.map { trouble in
-                "  " + session.settings.paint.apply(.warning, "!") + " "
+                "  " + session.settings.styler.apply(.warning, "!") + " "
                     + trouble.name.filled(to: width) + "  \(trouble.words)\n"
             }
             session.print(lines.joined())
@@ -73,6 +73,6 @@ enum ClusterStatus {
         ]
         let verdict = troubles == 0 ? "all are well" : troubles.counted("trouble")
         return facts.joined(separator: " · ").plain + " · "
-            + session.settings.paint.apply(troubles == 0 ? .good : .warning, verdict) + "\n"
+            + session.settings.styler.apply(troubles == 0 ? .good : .warning, verdict) + "\n"
     }
 }

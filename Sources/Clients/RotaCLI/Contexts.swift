@@ -134,7 +134,7 @@ enum Contexts {
     private static func known(_ session: Session, in file: ContextFile) throws(Failure) -> String {
         let name = session.invocation.argument("NAME") ?? ""
         guard file.contexts[name] == nil else { return name }
-        guard name == DevMark.contextName, session.world.devCluster() != nil else {
+        guard name == DevContextFile.contextName, session.world.devCluster() != nil else {
             throw Noun.context.missing(name)
         }
         throw Failure(

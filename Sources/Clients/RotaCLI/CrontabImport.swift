@@ -153,7 +153,7 @@ enum CrontabImport {
             let text = session.settings.format.text(ofAll: plan.manifests, as: OutputFormat.title)
             return session.print(text ?? "")
         }
-        session.print(plan.text(paint: session.settings.paint) + plan.remarks)
+        session.print(plan.text(styler: session.settings.styler) + plan.remarks)
         session.notePreviews(ofPlanned: plan.manifests)
         let jobs = plan.manifests.count
         session.print("\(jobs.counted("job")) to add, \(plan.refusedInWords).\n")
@@ -166,7 +166,7 @@ enum CrontabImport {
         guard session.settings.format.isForPeople, session.settings.verbosity != .quiet else {
             return session.world.terminal.write(Array(plan.refusals.utf8), to: .errors)
         }
-        session.print(plan.text(paint: session.settings.paint) + plan.remarks)
+        session.print(plan.text(styler: session.settings.styler) + plan.remarks)
     }
 
     private static func confirm(

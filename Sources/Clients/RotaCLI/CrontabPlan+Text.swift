@@ -7,7 +7,7 @@ internal import Vocabulary
 
 extension CrontabPlan {
     /// Each line whole, as it has to be checked, and below it what becomes of it.
-    func text(paint: Paint) -> String {
+    func text(styler: Styler) -> String {
         let width = lines.map { "\($0.number)".count }.max() ?? 1
         return lines.map { line in
             let number = "\(line.number)"
@@ -18,12 +18,12 @@ extension CrontabPlan {
             let start = "line \(lead)\(number)  \(source)\n\(margin)"
             switch line.outcome {
             case .noted(let note):
-                return start + paint.apply(.dim, "→ \(note.plain)") + "\n"
+                return start + styler.apply(.dim, "→ \(note.plain)") + "\n"
             case .refused(let reason):
-                return start + paint.apply(.bad, "✕") + " \(reason.plain)\n"
+                return start + styler.apply(.bad, "✕") + " \(reason.plain)\n"
             case .job(let name, let words, let notes):
                 let more = notes.map { "\(margin)  note: \($0.plain)\n" }.joined()
-                return start + paint.apply(.good, "→") + " job \(name)  \(words.plain)\n" + more
+                return start + styler.apply(.good, "→") + " job \(name)  \(words.plain)\n" + more
             }
         }.joined()
     }

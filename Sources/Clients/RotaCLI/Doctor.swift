@@ -68,10 +68,10 @@ enum Doctor {
                 let isBrief = status == .ok && names.count > 3 && settings.format != .wide
                 let who = isBrief ? "\(names.count) members" : names.joined(separator: ", ")
                 let head =
-                    settings.paint.apply(status.style, status.word.filled(to: 6))
+                    settings.styler.apply(status.style, status.word.filled(to: 6))
                     + words[0].filled(to: 13)
                 lines.append(
-                    head + words[1] + (who.isEmpty ? "" : settings.paint.apply(.dim, " (\(who))"))
+                    head + words[1] + (who.isEmpty ? "" : settings.styler.apply(.dim, " (\(who))"))
                 )
                 if !words[2].isEmpty { lines.append("".filled(to: 19) + "Try: " + words[2]) }
             }
@@ -82,7 +82,7 @@ enum Doctor {
 }
 
 extension FindingView.Status {
-    fileprivate var style: Paint.Style {
+    fileprivate var style: Styler.Style {
         switch self {
         case .ok: .good
         case .warn: .warning

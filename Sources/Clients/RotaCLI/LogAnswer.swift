@@ -8,7 +8,7 @@ internal import Vocabulary
 struct LogAnswer: Sendable {
     private(set) var parts: [(entry: LogEntry, bytes: ArraySlice<UInt8>)] = []
     /// `nil` if the answer was cut.
-    private(set) var foot: LogFoot?
+    private(set) var foot: LogTrailer?
     private let size: Int
 
     /// Whether most of it is what the run printed, rather than words about that.
@@ -24,14 +24,14 @@ struct LogAnswer: Sendable {
             let size = if case .stretch(let size) = entry { size } else { 0 }
             guard (0...body.count - start).contains(size) else { return }
             if let entry { parts.append((entry, body[start..<start + size])) }
-            if case .end(let closing) = entry { foot = LogFoot(closing) }
+            if case .end(let closing) = entry { foot = LogTrailer(closing) }
             place = start + size
         }
     }
 }
 
 /// Where to read on, and where the log ends.
-struct LogFoot: Sendable {
+struct LogTrailer: Sendable {
     let next: Int64
     let end: Int64
 

@@ -35,7 +35,7 @@ final class LogWriter: Sendable {
         /// How many of them were of a stream that is printed.
         var shown = 0
         var hasEnded = false
-        var foot: LogFoot?
+        var foot: LogTrailer?
         var hasToldMissing = false
         var hasPrinted = false
         /// The last line that was printed has no newline yet.
@@ -93,7 +93,7 @@ final class LogWriter: Sendable {
 
     var count: Int { state.withLock { $0.count } }
     var hasEnded: Bool { state.withLock { $0.hasEnded } }
-    var foot: LogFoot? { state.withLock { $0.foot } }
+    var foot: LogTrailer? { state.withLock { $0.foot } }
 
     /// Where to read on; the line there was printed and is passed over.
     var resumeOffset: Int64 {
@@ -211,7 +211,7 @@ final class LogWriter: Sendable {
 
     private func note(_ closing: LogEndView, in state: inout State) {
         if closing.end == .reached(true) { state.hasEnded = true }
-        if let foot = LogFoot(closing) { state.foot = foot }
+        if let foot = LogTrailer(closing) { state.foot = foot }
         note(missing: closing.missing, in: &state)
     }
 
@@ -251,7 +251,7 @@ final class LogWriter: Sendable {
     /// The bytes as the task printed them, into a file or a pipe; to people a line for each.
     private func printed(_ line: LogLineView, _ state: inout State) -> [UInt8] {
         let settings = session.settings
-        let paint = form == .errors ? settings.errorPaint : settings.paint
+        let styler = form == .errors ? settings.errorPaint : settings.styler
         var bytes = Array(line.text.utf8)
         if !isSeen, let printed = line.base64.map({ Array($0.utf8) }) {
             bytes = Base64Codec.bytes(printed[...]) ?? bytes
@@ -262,11 +262,11 @@ final class LogWriter: Sendable {
                 defer { state.isLineOpen = false }
                 return state.isLineOpen ? [0x0A] : []
             }
-            bytes = Array(paint.apply(.dim, "-- \(line.text)").utf8)
+            bytes = Array(styler.apply(.dim, "-- \(line.text)").utf8)
         }
         let hasTime = session.invocation.flag("timestamps")
         if hasTime, let at = line.time {
-            bytes = Array((paint.apply(.dim, session.times.iso(at)) + " ").utf8) + bytes
+            bytes = Array((styler.apply(.dim, session.times.iso(at)) + " ").utf8) + bytes
         }
         state.isLineOpen = line.isOpen && !isSeen && !hasTime
         return state.isLineOpen ? bytes : bytes + [0x0A]

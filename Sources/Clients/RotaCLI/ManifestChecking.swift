@@ -107,7 +107,7 @@ struct ManifestChecking {
         if findings.isEmpty {
             session.report("\(count) without a fault", revision: nil, object: value, as: titles)
         } else {
-            let sign = session.settings.paint.apply(.bad, "✕")
+            let sign = session.settings.styler.apply(.bad, "✕")
             session.print(findings.map { "\(sign) \($0.line)\n" }.joined())
             session.note("\(findings.count.counted("fault")); \(count) read.")
         }

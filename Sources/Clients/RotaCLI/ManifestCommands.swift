@@ -34,7 +34,7 @@ enum ManifestCommands {
         let plan = try await dryRun(items, pruning: query, session)
         if session.invocation.flag("plan") { return show(plan, session) }
         if session.settings.format.isForPeople {
-            session.print(plan.content.text(session.settings.paint))
+            session.print(plan.content.text(session.settings.styler))
         }
         plan.content.noteWarnings(session)
         let count = plan.content.changed.count
@@ -108,7 +108,7 @@ enum ManifestCommands {
         let changed = plan.content.changed
         session.print(
             session.settings.format.text(of: plan.value, as: changed)
-                ?? plan.content.text(session.settings.paint)
+                ?? plan.content.text(session.settings.styler)
         )
         plan.content.noteWarnings(session)
         session.notePreviews(in: plan.content)
@@ -151,17 +151,17 @@ extension AppliedView {
     }
 
     /// `+ job/a`, `~ job/b  timeout 10m → 20m`, `- job/c`, `= 41 unchanged`.
-    fileprivate func text(_ paint: Paint) -> String {
+    fileprivate func text(_ styler: Styler) -> String {
         let width = results.map(\.title.count).max() ?? 0
         var text = ""
         for result in results {
             let sign: String
             switch result.action.known {
-            case .create?: sign = paint.apply(.good, "+")
-            case .update?: sign = paint.apply(.warning, "~")
-            case .delete?: sign = paint.apply(.bad, "-")
+            case .create?: sign = styler.apply(.good, "+")
+            case .update?: sign = styler.apply(.warning, "~")
+            case .delete?: sign = styler.apply(.bad, "-")
             case .unchanged?: continue
-            case nil: sign = paint.apply(.warning, "?")
+            case nil: sign = styler.apply(.warning, "?")
             }
             var line = "  \(sign) \(result.title.plain)"
             if let first = result.diff.first, !first.isEmpty {

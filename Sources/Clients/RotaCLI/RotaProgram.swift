@@ -63,7 +63,7 @@ package enum RotaProgram {
         case _:
             break
         }
-        let paint = Paint(
+        let styler = Styler(
             option: invocation.text(GlobalOption.color),
             world: world,
             stream: .errors
@@ -93,7 +93,7 @@ package enum RotaProgram {
         } catch {
             let words =
                 error.isUsage
-                ? usage(error, of: path) : error.text(paint: paint, verbosity: verbosity)
+                ? usage(error, of: path) : error.text(styler: styler, verbosity: verbosity)
             let text = error.document(in: OutputFormat(invocation)) ?? words
             world.terminal.write(Array(text.utf8), to: .errors)
             return error.code

@@ -200,7 +200,7 @@ enum RunReading {
         }
         var facts = FactSheet()
         for (label, value) in lines where value != "-" { facts.add(label, value) }
-        return facts.text(paint: session.settings.paint)
+        return facts.text(styler: session.settings.styler)
     }
 }
 

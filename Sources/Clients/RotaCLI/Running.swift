@@ -205,7 +205,7 @@ enum Running {
             throw Failure(.failed, "The master did not say which run it will be")
         }
         let search = AttemptSearch(job: job, instant: instant, attempt: start.attempt)
-        var asking = PatientAsking(session, deadline)
+        var asking = RetryingPoller(session, deadline)
         var looks = 0
         var told = ""
         while true {
@@ -247,7 +247,7 @@ enum Running {
         guard !run.wentWell, run.successor == nil else { return run.successor }
         let number = run.attempt
         let search = AttemptSearch(job: run.job, instant: run.instant, attempt: number + 1)
-        var asking = PatientAsking(session, deadline)
+        var asking = RetryingPoller(session, deadline)
         var hasTold = false
         while true {
             let finding: AttemptSearch.Finding
@@ -278,7 +278,7 @@ enum Running {
         _ deadline: Deadline,
         _ session: Session
     ) async throws(Failure) -> Written<RunView> {
-        var asking = PatientAsking(session, deadline)
+        var asking = RetryingPoller(session, deadline)
         var looks = 0
         while true {
             if let run = try await asking.get(Endpoints.run(id)), run.state != .open {

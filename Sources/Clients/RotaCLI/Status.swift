@@ -18,7 +18,7 @@ enum Status {
         }
         session.print(headline(cluster.content, session))
         if !cluster.attention.isEmpty {
-            session.print("\n" + session.settings.paint.apply(.bold, "NEEDS YOU") + "\n")
+            session.print("\n" + session.settings.styler.apply(.bold, "NEEDS YOU") + "\n")
             let lines = await lastLines(in: cluster.content, session)
             session.print(attentionText(cluster.content, lines, session))
         }
@@ -50,9 +50,9 @@ enum Status {
             "revision \(cluster.revision)", "\(cluster.running) running",
         ]
         let sound = cluster.aliveNodes == cluster.allNodes && isWell && hasTenant
-        return settings.paint.apply(.bold, place.joined(separator: " @ ").plain) + "    "
+        return settings.styler.apply(.bold, place.joined(separator: " @ ").plain) + "    "
             + facts.joined(separator: " · ").plain + " · "
-            + settings.paint.apply(sound ? .good : .warning, needs) + "\n"
+            + settings.styler.apply(sound ? .good : .warning, needs) + "\n"
     }
 
     private static func needing(_ count: Int) -> String {
@@ -78,7 +78,7 @@ enum Status {
         _ lastLines: [RunID: String],
         _ session: Session
     ) -> String {
-        let paint = session.settings.paint
+        let styler = session.settings.styler
         let names = cluster.attention.map { item in
             let tenant = cluster.tenant == "*" ? item.tenant.map { $0 + ": " } : nil
             return ((tenant ?? "") + item.job).plain
@@ -90,10 +90,10 @@ enum Status {
                 cluster.tenant == "*" ? item.tenant : session.invocation.text(GlobalOption.tenant)
             let hint = item.hint.plain.inTenant(other)
             let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.plain)\n" } ?? "\n"
-            return "  " + (item.silence == nil ? paint.apply(.warning, "!") : "–") + " "
+            return "  " + (item.silence == nil ? styler.apply(.warning, "!") : "–") + " "
                 + name.filled(to: width) + "  " + session.times.localized(item.what.plain)
                 + (marks.isEmpty ? "" : " (\(marks))")
-                + (hint.isEmpty ? "" : "    \(paint.apply(.dim, hint))") + end
+                + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + end
         }.joined()
     }
 

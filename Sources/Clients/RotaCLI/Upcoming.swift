@@ -66,7 +66,7 @@ enum Upcoming {
     static func printFirst(_ session: Session) async throws(Failure) {
         let starts = try await soonest(UpcomingQuery { $0.limit = 5 }, session).items
         guard !starts.isEmpty else { return }
-        session.print("\n" + session.settings.paint.apply(.bold, "NEXT") + "\n")
+        session.print("\n" + session.settings.styler.apply(.bold, "NEXT") + "\n")
         let jobWidth = starts.map(\.job.plain.displayWidth).max() ?? 0
         let timeWidth = starts.map { absolute($0.instant, session).displayWidth }.max() ?? 0
         for start in starts {

@@ -37,7 +37,7 @@ struct Patience {
 }
 
 /// Asks again and again, across a master that is away for a while.
-struct PatientAsking {
+struct RetryingPoller {
     private let session: Session
     private let deadline: Deadline
     /// By path, so that a question which is answered does not hide one that never is.

@@ -31,7 +31,7 @@ final class ReplicaFile {
     }
 
     /// With what the log has beyond `meta`.
-    private init(_ sound: SoundFile, _ connection: Connection) {
+    private init(_ sound: VerifiedFile, _ connection: Connection) {
         self.connection = connection
         meta = sound.meta
         sums = sound.sums
@@ -110,7 +110,7 @@ final class ReplicaFile {
 
     private enum Contents {
         case empty
-        case sound(SoundFile)
+        case sound(VerifiedFile)
         case damaged
         case foreign
     }
@@ -135,7 +135,7 @@ final class ReplicaFile {
         let end = try connection.lastLogged()
         guard let end, end.number >= meta.nextLogged else {
             guard (end?.position ?? meta.floor) == meta.position else { return .damaged }
-            return .sound(SoundFile(meta: meta, sums: try connection.bucketSums()))
+            return .sound(VerifiedFile(meta: meta, sums: try connection.bucketSums()))
         }
         // The process ended before the objects were written; the log has all that they need.
         let ahead = try connection.batches(meta.nextLogged..<end.number + 1, after: meta.position)
@@ -143,7 +143,7 @@ final class ReplicaFile {
             return .damaged
         }
         return .sound(
-            SoundFile(
+            VerifiedFile(
                 meta: meta,
                 sums: try connection.bucketSums(),
                 ahead: ahead,
@@ -253,7 +253,7 @@ final class ReplicaFile {
 }
 
 /// What was found in a file that is whole.
-private struct SoundFile {
+private struct VerifiedFile {
     var meta: ReplicaMeta
     var sums: BucketSums
     /// What the log has beyond `meta`.

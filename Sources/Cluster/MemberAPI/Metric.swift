@@ -36,7 +36,7 @@ package enum Metric: String, CaseIterable, Sendable {
     package enum Kind: String, Sendable { case gauge, counter }
 
     /// Which members tell a metric.
-    package enum Teller: Sendable { case every, node, master }
+    package enum Reporter: Sendable { case every, node, master }
 
     /// By Prometheus's rule for names, a counter's ends in `_total`.
     package var kind: Kind { rawValue.hasSuffix("_total") ? .counter : .gauge }
@@ -95,7 +95,7 @@ package enum Metric: String, CaseIterable, Sendable {
         }
     }
 
-    package var teller: Teller {
+    package var teller: Reporter {
         switch self {
         case .buildInfo, .revision, .members, .storeUp, .failures: .every
         case .troubles, .timers, .timerDelay, .requests: .master

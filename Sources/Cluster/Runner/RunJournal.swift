@@ -72,7 +72,7 @@ package final class RunJournal {
         let path = dataFolder + "/runs.journal"
         // A node that resumes its session gives back the runs that the journal does not name. So
         // it must not resume one of which the journal may have lost a run.
-        let session = RunnerPlace.sessionFile(in: dataFolder)
+        let session = RunnerPaths.sessionFile(in: dataFolder)
         if !FileStore.exists(path) { try FileStore.remove(session) }
         notes = try LineJournal(path: path)
         entries = Self.entries(in: try notes.lines())

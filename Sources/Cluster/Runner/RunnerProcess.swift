@@ -19,14 +19,14 @@ package enum RunnerProcess {
     /// - Throws: ``SystemError`` or the log store's error, if its folder cannot be used.
     package static func run(_ settings: RunnerSettings, log: DaemonLog) async throws -> Int32 {
         try FileStore.makeFolder(settings.doorFolder, mode: 0o700)
-        let lock = try FileLock(path: RunnerPlace.lock(in: settings.dataFolder))
+        let lock = try FileLock(path: RunnerPaths.lock(in: settings.dataFolder))
         guard try lock.tryLock() else { return 0 }
         defer { lock.unlock() }
         try FileStore.rewrite(
-            RunnerPlace.processFile(in: settings.dataFolder),
+            RunnerPaths.processFile(in: settings.dataFolder),
             with: Array("\(Machine.processID)\n".utf8)
         )
-        try FileStore.remove(RunnerPlace.outdatedFile(in: settings.dataFolder))
+        try FileStore.remove(RunnerPaths.outdatedFile(in: settings.dataFolder))
         let stopping = StopSignals()
         let loop = EventLoop(name: "rota-runner")
         defer { loop.stop() }
@@ -96,11 +96,11 @@ package enum RunnerProcess {
             )
             host.cgroups = cgroups
             try FileStore.rewrite(
-                RunnerPlace.cgroupFile(in: settings.dataFolder),
+                RunnerPaths.cgroupFile(in: settings.dataFolder),
                 with: Array("\(cgroups.path)\n".utf8)
             )
         } catch {
-            FileStore.discard(RunnerPlace.cgroupFile(in: settings.dataFolder))
+            FileStore.discard(RunnerPaths.cgroupFile(in: settings.dataFolder))
             log.info("runner.no-cgroups", ["error": "\(error)"])
         }
         return host

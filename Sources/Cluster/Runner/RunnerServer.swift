@@ -58,11 +58,11 @@ package actor RunnerServer {
         manager.assumeIsolated {
             $0.handMessages = { [weak self] order in
                 self?.assumeIsolated {
-                    if $0.hasGreeted { $0.node?.send(RunnerNews.messages(order).line) }
+                    if $0.hasGreeted { $0.node?.send(RunnerEvent.messages(order).line) }
                 }
             }
         }
-        let listener = try Socket.listener(in: settings.doorFolder, called: RunnerPlace.socket)
+        let listener = try Socket.listener(in: settings.doorFolder, called: RunnerPaths.socket)
         self.listener = listener
         loop.watch(listener.descriptor) { [weak self] in self?.assumeIsolated { $0.accept() } }
         lookAroundLater()
@@ -94,7 +94,7 @@ package actor RunnerServer {
 
     /// Passes a report on, if a node listens; it is asked for again by the next one.
     func tell(_ report: RunReport) {
-        if hasGreeted { node?.gather(RunnerNews.report(report).line) }
+        if hasGreeted { node?.gather(RunnerEvent.report(report).line) }
         // This process may die together with its node, and the run would then be done again.
         if manager?.assumeIsolated({ $0.isRepeatedIfLost(report.run) }) == true {
             holdForUnrecordedEnds()
@@ -173,12 +173,12 @@ package actor RunnerServer {
             let isKnown = manager.assumeIsolated {
                 $0.callback(run, token: token, outcome: outcome)
             }
-            node?.send(RunnerNews.callback(number, isKnown: isKnown).line)
+            node?.send(RunnerEvent.callback(number, isKnown: isKnown).line)
         case .deliver(let number, let delivery):
             // Only the node that has asked knows the number.
             Task { [node] in
                 let attempt = await manager.sender.send(delivery)
-                if node === self.node { node?.send(RunnerNews.tried(number, attempt).line) }
+                if node === self.node { node?.send(RunnerEvent.tried(number, attempt).line) }
             }
         case .settled(let run, let outcome): manager.assumeIsolated { $0.settle(run, outcome) }
         case .work(let number, let value):
@@ -188,7 +188,7 @@ package actor RunnerServer {
             }
             let answer = manager.assumeIsolated { $0.hear(report) }
             prolongHold()
-            node?.send(RunnerNews.worked(number, answer.value).line)
+            node?.send(RunnerEvent.worked(number, answer.value).line)
         case .giveBack(let run): manager.assumeIsolated { $0.giveBack(run) }
         case .handOver(let run): manager.assumeIsolated { $0.handle(.handOver, for: run) }
         case .successor(let run, let time):
@@ -198,9 +198,9 @@ package actor RunnerServer {
         }
     }
 
-    private func greet(_ spoken: SpokenVersions, _ manager: RunManager) {
+    private func greet(_ spoken: ProtocolVersions, _ manager: RunManager) {
         guard let node else { return }
-        node.send(RunnerNews.hello(settings.words).line)
+        node.send(RunnerEvent.hello(settings.words).line)
         guard settings.words.common(with: spoken) != nil else {
             log.error("runner.other-version", ["node": "\(spoken)", "runner": "\(settings.words)"])
             // Whom it does not understand cannot keep it here.
@@ -210,17 +210,17 @@ package actor RunnerServer {
         }
         hasGreeted = true
         if min(spoken.newest, settings.words.newest) >= 3 {
-            node.send(RunnerNews.rule(path: settings.host.ruleFile).line)
+            node.send(RunnerEvent.rule(path: settings.host.ruleFile).line)
         }
         let (active, reported) = manager.assumeIsolated { ($0.activeOrders, $0.reported) }
-        for order in active { node.send(RunnerNews.known(order).line) }
+        for order in active { node.send(RunnerEvent.known(order).line) }
         for (order, report) in reported {
-            node.send(RunnerNews.known(order).line)
-            node.send(RunnerNews.report(report).line)
+            node.send(RunnerEvent.known(order).line)
+            node.send(RunnerEvent.report(report).line)
         }
-        node.send(RunnerNews.ready.line)
+        node.send(RunnerEvent.ready.line)
         for order in manager.assumeIsolated({ $0.messageOrders }) {
-            node.send(RunnerNews.messages(order).line)
+            node.send(RunnerEvent.messages(order).line)
         }
     }
 
@@ -279,7 +279,7 @@ package actor RunnerServer {
             if pruned.count > 0 { log.info("logs.pruned", ["logs": "\(pruned.count)"]) }
             guard pruned.overLimit > 0 else { return }
             log.warning("logs.over-limit", ["removed": "\(pruned.overLimit)"])
-            let path = RunnerPlace.logLimitFile(in: settings.dataFolder)
+            let path = RunnerPaths.logLimitFile(in: settings.dataFolder)
             try FileStore.rewrite(path, with: Array("\(policy.now)".utf8))
         } catch {
             newTenants.merge(policy.tenants) { $1 }
@@ -293,7 +293,7 @@ package actor RunnerServer {
         Task {
             await manager.stopAll(grace: grace)
             hasStopped = true
-            node?.send(RunnerNews.stopped.line)
+            node?.send(RunnerEvent.stopped.line)
             if node == nil { leave() }
         }
     }
@@ -310,7 +310,7 @@ package actor RunnerServer {
         isOutdated = true
         log.info("runner.outdated")
         do {
-            try FileStore.rewrite(RunnerPlace.outdatedFile(in: settings.dataFolder), with: [])
+            try FileStore.rewrite(RunnerPaths.outdatedFile(in: settings.dataFolder), with: [])
         } catch {
             log.warning("runner.outdated-not-noted", ["error": "\(error)"])
         }

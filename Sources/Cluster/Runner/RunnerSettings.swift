@@ -13,7 +13,7 @@ package struct RunnerSettings: Sendable {
     package var patience = Duration.seconds(30)
     package var host = RunnerHost()
     /// The versions of its words with the node that it speaks.
-    package var words = runnerWords
+    package var words = runnerProtocolVersions
     /// `nil`: its node has started it.
     package var service: RunnerService?
 
@@ -26,7 +26,7 @@ package struct RunnerSettings: Sendable {
     var logStore: LogStoreURL {
         get throws(LogError) {
             if let service { return service.logStore ?? .local(in: dataFolder) }
-            let path = RunnerPlace.logStoreFile(in: dataFolder)
+            let path = RunnerPaths.logStoreFile(in: dataFolder)
             let bytes: [UInt8]?
             do { bytes = try FileStore.readIfPresent(path) } catch {
                 throw .unavailable("\(error)")
@@ -41,11 +41,11 @@ package struct RunnerSettings: Sendable {
         let text = try logStore.text
         if let service { return FileSetting(text, path: service.logStorePath) }
         // Nodes of older releases write no such file.
-        let source = try FileStore.readIfPresent(RunnerPlace.logStoreSourceFile(in: dataFolder))
+        let source = try FileStore.readIfPresent(RunnerPaths.logStoreSourceFile(in: dataFolder))
         let path = String(decoding: source ?? [], as: UTF8.self)
         return FileSetting(
             text,
-            path: path.isEmpty ? RunnerPlace.logStoreFile(in: dataFolder) : path
+            path: path.isEmpty ? RunnerPaths.logStoreFile(in: dataFolder) : path
         )
     }
 
@@ -54,13 +54,13 @@ package struct RunnerSettings: Sendable {
         get throws(SystemError) {
             if let service { return service.isOutdated() }
             // Nodes of older releases write no such file.
-            let wanted = try FileStore.readIfPresent(RunnerPlace.hostFile(in: dataFolder))
+            let wanted = try FileStore.readIfPresent(RunnerPaths.hostFile(in: dataFolder))
             return wanted.map { $0 != host.fileBytes } ?? false
         }
     }
 
     /// Where it is found, and what says that it is there.
-    var doorFolder: String { RunnerPlace.folder(in: dataFolder) }
+    var doorFolder: String { RunnerPaths.folder(in: dataFolder) }
 }
 
 /// What is different about a runner that systemd starts, in a unit of its own.
@@ -118,7 +118,7 @@ package struct RunnerHost: Equatable, Sendable {
         return words
     }
 
-    /// What a node writes into ``RunnerPlace/hostFile(in:)``.
+    /// What a node writes into ``RunnerPaths/hostFile(in:)``.
     package var fileBytes: [UInt8] { arguments.flatMap { Array($0.utf8) + [0] } }
 
     /// The rule as its file has it now.
@@ -141,7 +141,7 @@ package struct RunnerHost: Equatable, Sendable {
 }
 
 /// Where a node and its runner meet.
-package enum RunnerPlace {
+package enum RunnerPaths {
     package static let socket = "door"
 
     package static func folder(in dataFolder: String) -> String { dataFolder + "/runner" }

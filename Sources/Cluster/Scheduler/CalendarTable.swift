@@ -55,9 +55,9 @@ struct CalendarTable: Sendable {
     }
 
     /// The states that a claim by `use` goes by; calendars that are not there are left out.
-    func marks(of use: CalendarUse?, in tenant: String) -> [CalendarMark] {
+    func marks(of use: CalendarUse?, in tenant: String) -> [CalendarVersion] {
         (use?.names ?? []).compactMap { name in
-            self[name, in: tenant].map { CalendarMark(name: name, digest: $0.digest) }
+            self[name, in: tenant].map { CalendarVersion(name: name, digest: $0.digest) }
         }
     }
 

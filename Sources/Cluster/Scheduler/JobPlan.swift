@@ -64,7 +64,7 @@ struct JobPlan: Sendable {
     var uncertainThrough: Instant?
     var worker: WorkerNeed?
     /// The calendars that its instants are worked out by; a claim names them.
-    var calendars: [CalendarMark]
+    var calendars: [CalendarVersion]
     /// How many jobs have it.
     var users = 0
 

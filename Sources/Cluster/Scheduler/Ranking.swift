@@ -12,7 +12,7 @@ struct Ranking: Sendable {
         let route: RoutePolicy
     }
 
-    private struct Shelf: Sendable {
+    private struct Cache: Sendable {
         let key: Key
         var users: Int
         /// As of `membership`; empty before the first question, and where this node is not in it.
@@ -33,14 +33,14 @@ struct Ranking: Sendable {
     /// Counts the changes of `candidates`, loads included.
     private var membership = 1
     private var indexes: [Key: Audience]
-    private var shelves: [Shelf?]
+    private var shelves: [Cache?]
     private var vacant: [Audience] = []
 
     init(me: NodeName) {
         self.me = me
         let key = Key(terms: .anybody, route: .spread)
         indexes = [key: Self.everybody]
-        shelves = [Shelf(key: key, users: 1)]
+        shelves = [Cache(key: key, users: 1)]
     }
 
     /// Takes over the members; answers whether anything but loads and clocks changed.
@@ -84,19 +84,19 @@ struct Ranking: Sendable {
             shelves[index]?.users += 1
             return index
         }
-        let shelf = Shelf(key: key, users: 1)
+        let cache = Cache(key: key, users: 1)
         let index = vacant.popLast() ?? shelves.count
-        if index == shelves.count { shelves.append(shelf) } else { shelves[index] = shelf }
+        if index == shelves.count { shelves.append(cache) } else { shelves[index] = cache }
         indexes[key] = index
         return index
     }
 
     mutating func release(_ audience: Audience) {
-        guard var shelf = shelves[audience] else { return }
-        shelf.users -= 1
-        shelves[audience] = shelf.users > 0 ? shelf : nil
-        if shelf.users == 0 {
-            indexes[shelf.key] = nil
+        guard var cache = shelves[audience] else { return }
+        cache.users -= 1
+        shelves[audience] = cache.users > 0 ? cache : nil
+        if cache.users == 0 {
+            indexes[cache.key] = nil
             vacant.append(audience)
         }
     }
@@ -165,22 +165,22 @@ struct Ranking: Sendable {
     }
 
     private mutating func freshen(_ audience: Audience) {
-        guard var shelf = shelves[audience], shelf.membership != membership else { return }
-        refresh(&shelf)
-        shelves[audience] = shelf
+        guard var cache = shelves[audience], cache.membership != membership else { return }
+        refresh(&cache)
+        shelves[audience] = cache
     }
 
-    private func refresh(_ shelf: inout Shelf) {
-        shelf.membership = membership
-        shelf.eligible = Eligibility(of: shelf.key.terms, among: candidates).eligible
-        shelf.isForAll = false
-        if shelf.key.route == .spread, shelf.key.terms.isWithoutSelector, let all = shelves[0] {
+    private func refresh(_ cache: inout Cache) {
+        cache.membership = membership
+        cache.eligible = Eligibility(of: cache.key.terms, among: candidates).eligible
+        cache.isForAll = false
+        if cache.key.route == .spread, cache.key.terms.isWithoutSelector, let all = shelves[0] {
             let plain = Eligibility(of: all.key.terms, among: candidates).eligible
-            shelf.isForAll = shelf.eligible.map(\.name) == plain.map(\.name)
+            cache.isForAll = cache.eligible.map(\.name) == plain.map(\.name)
         }
-        let isIn = shelf.eligible.contains { $0.name == me }
-        shelf.ranks = isIn ? Array(repeating: Self.unknown, count: VirtualShard.count) : []
-        if !isIn { shelf.eligible = [] }
+        let isIn = cache.eligible.contains { $0.name == me }
+        cache.ranks = isIn ? Array(repeating: Self.unknown, count: VirtualShard.count) : []
+        if !isIn { cache.eligible = [] }
     }
 }
 

@@ -41,7 +41,7 @@ struct ScheduleLibrary: Sendable {
         }
     }
 
-    private struct Shelf {
+    private struct Cache {
         let key: Key
         let rule: CalendarRule?
         /// What tells jobs apart; `nil`: nothing, and the one schedule is compiled.
@@ -81,7 +81,7 @@ struct ScheduleLibrary: Sendable {
         let shift: CalendarShift?
     }
 
-    private struct RuleShelf {
+    private struct RuleCache {
         let rule: CalendarRule
         /// How many schedules are made with it.
         var users: Int
@@ -92,9 +92,9 @@ struct ScheduleLibrary: Sendable {
 
     let zones: ZoneCatalog
     private var indexes: [Key: Index] = [:]
-    private var shelves: [Shelf?] = []
+    private var shelves: [Cache?] = []
     /// A rule is large, and few rules are in use: all schedules of one share its days.
-    private var ruleShelves: [RuleKey: RuleShelf] = [:]
+    private var ruleShelves: [RuleKey: RuleCache] = [:]
     private var vacant: [Index] = []
 
     init(zones: ZoneCatalog) {
@@ -104,12 +104,12 @@ struct ScheduleLibrary: Sendable {
     /// Compiles everything anew, by what the zones say now; what cannot be read any more stays.
     mutating func renew() {
         for index in shelves.indices {
-            guard var shelf = shelves[index],
-                let schedule = ifValid({ try compile(shelf.key, shelf.rule, seed: "") })
+            guard var cache = shelves[index],
+                let schedule = ifValid({ try compile(cache.key, cache.rule, seed: "") })
             else { continue }
-            shelf.places = Array(repeating: -1, count: shelf.places.count)
-            shelf.compiled = shelf.dials == nil ? [Compiled(schedule)] : []
-            shelves[index] = shelf
+            cache.places = Array(repeating: -1, count: cache.places.count)
+            cache.compiled = cache.dials == nil ? [Compiled(schedule)] : []
+            shelves[index] = cache
         }
     }
 
@@ -147,17 +147,17 @@ struct ScheduleLibrary: Sendable {
         let rule = calendar.map { ruleShelves[$0.key]?.rule ?? $0.rule() }
         // Whether it can be read does not depend on the seed.
         let schedule = try compile(key, rule, seed: "")
-        var shelf = Shelf(key: key, rule: rule, dials: try SpreadDials(of: text))
-        if let count = shelf.dials?.count, count <= Self.settingLimit {
-            shelf.places = Array(repeating: -1, count: Int(count))
-        } else if shelf.dials == nil {
-            shelf.compiled = [Compiled(schedule)]
+        var cache = Cache(key: key, rule: rule, dials: try SpreadDials(of: text))
+        if let count = cache.dials?.count, count <= Self.settingLimit {
+            cache.places = Array(repeating: -1, count: Int(count))
+        } else if cache.dials == nil {
+            cache.compiled = [Compiled(schedule)]
         }
         if let use = key.calendar, let rule {
-            ruleShelves[use, default: RuleShelf(rule: rule, users: 0)].users += 1
+            ruleShelves[use, default: RuleCache(rule: rule, users: 0)].users += 1
         }
         let index = vacant.popLast() ?? shelves.count
-        if index == shelves.count { shelves.append(shelf) } else { shelves[index] = shelf }
+        if index == shelves.count { shelves.append(cache) } else { shelves[index] = cache }
         indexes[key] = index
         return index
     }
@@ -179,30 +179,30 @@ struct ScheduleLibrary: Sendable {
 
     mutating func release(_ index: Index) {
         shelves[index]?.users -= 1
-        guard let shelf = shelves[index], shelf.users <= 0 else { return }
+        guard let cache = shelves[index], cache.users <= 0 else { return }
         shelves[index] = nil
-        indexes[shelf.key] = nil
+        indexes[cache.key] = nil
         vacant.append(index)
-        if let use = shelf.key.calendar { releaseRule(use) }
+        if let use = cache.key.calendar { releaseRule(use) }
     }
 
     private mutating func releaseRule(_ key: RuleKey) {
-        guard var shelf = ruleShelves[key] else { return }
-        shelf.users -= 1
-        ruleShelves[key] = shelf.users > 0 ? shelf : nil
+        guard var cache = ruleShelves[key] else { return }
+        cache.users -= 1
+        ruleShelves[key] = cache.users > 0 ? cache : nil
     }
 
     // MARK: Asking
 
     /// The schedule as the job of `seed` has it; `nil` if nobody has a share of it.
     func schedule(_ index: Index, for seed: JobSeed) -> Schedule? {
-        guard let shelf = shelves[index] else { return nil }
+        guard let cache = shelves[index] else { return nil }
         let schedule =
-            shelf.place(for: seed).map { shelf.compiled[$0].schedule }
-            ?? ifValid { try compile(shelf.key, shelf.rule, seed: seed.text) }
-        guard shelf.key.hasJitter else { return schedule }
-        return schedule?.delayed(upTo: shelf.key.jitter, seed: seed.text)
-            .following(shelf.key.jitterChanges, seed: seed.text, in: zones)
+            cache.place(for: seed).map { cache.compiled[$0].schedule }
+            ?? ifValid { try compile(cache.key, cache.rule, seed: seed.text) }
+        guard cache.key.hasJitter else { return schedule }
+        return schedule?.delayed(upTo: cache.key.jitter, seed: seed.text)
+            .following(cache.key.jitterChanges, seed: seed.text, in: zones)
     }
 
     /// When the job of `seed` is next due after `instant`.
@@ -232,9 +232,9 @@ struct ScheduleLibrary: Sendable {
     }
 
     func spreading(of index: Index) -> Spreading {
-        guard let shelf = shelves[index], !shelf.key.hasJitter else { return .other }
-        if shelf.dials == nil { return .none }
-        return shelf.places.isEmpty ? .other : .hash
+        guard let cache = shelves[index], !cache.key.hasJitter else { return .other }
+        if cache.dials == nil { return .none }
+        return cache.places.isEmpty ? .other : .hash
     }
 
     /// For ``Spreading/hash``: a number below ``settings(of:)``, the same for jobs that are always
@@ -248,8 +248,8 @@ struct ScheduleLibrary: Sendable {
     /// Where the schedule of a job is, after it has been compiled if it is worth keeping.
     private mutating func place(_ index: Index, for seed: JobSeed) -> Int? {
         if let place = shelves[index]?.place(for: seed) { return place }
-        guard let shelf = shelves[index], !shelf.places.isEmpty,
-            let schedule = ifValid({ try compile(shelf.key, shelf.rule, seed: seed.text) })
+        guard let cache = shelves[index], !cache.places.isEmpty,
+            let schedule = ifValid({ try compile(cache.key, cache.rule, seed: seed.text) })
         else { return nil }
         return shelves[index]?.keep(schedule, for: seed)
     }

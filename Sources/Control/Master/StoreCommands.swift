@@ -94,7 +94,7 @@ enum StoreCommands {
             let open = try await store.sessions().map(\.openRuns).reduce(0, +)
             print(
                 """
-                The store \(identity.id) is at \(HistoryMark(identity).progress).
+                The store \(identity.id) is at \(HistoryCheckpoint(identity).progress).
                 Accepting it ends every session and the \(open) runs under way, forgets what waits,
                 and skips what was due until now. Do it with --yes
                 """
@@ -102,7 +102,7 @@ enum StoreCommands {
             return 1
         }
         let accepted = try await store.acceptHistory()
-        print("Accepted at \(HistoryMark(accepted).progress). Members go on by themselves")
+        print("Accepted at \(HistoryCheckpoint(accepted).progress). Members go on by themselves")
         return 0
     }
 

@@ -12,12 +12,12 @@ package final class HistoryWitness: Sendable {
     /// What was known when a question was sent: answers may overtake each other, so each is
     /// compared with that.
     package struct View: Equatable, Sendable {
-        package let seen: HistoryMark?
+        package let seen: HistoryCheckpoint?
         fileprivate let looks: Int
     }
 
     private struct State {
-        var seen: HistoryMark?
+        var seen: HistoryCheckpoint?
         /// How often the store has been looked at.
         var looks = 0
         var refusal: StoreError?
@@ -26,7 +26,7 @@ package final class HistoryWitness: Sendable {
         /// The latest requests that the store has counted or may have, and those before them.
         private var sent: (newer: Set<RequestID>, older: Set<RequestID>) = ([], [])
 
-        init(seen: HistoryMark?) { self.seen = seen }
+        init(seen: HistoryCheckpoint?) { self.seen = seen }
 
         /// Returns whether this is the first sending of `request`.
         mutating func remember(_ request: RequestID) -> Bool {
@@ -49,12 +49,12 @@ package final class HistoryWitness: Sendable {
         do throws(SystemError) {
             if let path { bytes = try FileStore.readIfPresent(path) }
         } catch { log?.error("history.unreadable", ["error": "\(error)"]) }
-        let seen = bytes.flatMap { HistoryMark(String(decoding: $0, as: UTF8.self)) }
+        let seen = bytes.flatMap { HistoryCheckpoint(String(decoding: $0, as: UTF8.self)) }
         state = Mutex(State(seen: seen))
     }
 
     /// A witness whose past is known; it remembers in memory only.
-    package init(seen: HistoryMark?) {
+    package init(seen: HistoryCheckpoint?) {
         log = nil
         path = nil
         state = Mutex(State(seen: seen))
@@ -85,7 +85,7 @@ package final class HistoryWitness: Sendable {
         state.withLock { state in
             guard let seen = state.seen else { return }
             state.seen = seen.further(
-                HistoryMark(storeID: seen.storeID, revision: revision, writes: seen.writes)
+                HistoryCheckpoint(storeID: seen.storeID, revision: revision, writes: seen.writes)
             )
         }
     }
@@ -99,7 +99,7 @@ package final class HistoryWitness: Sendable {
             guard state.remember(request), state.looks == view.looks,
                 let seen = state.seen
             else { return }
-            state.seen = HistoryMark(
+            state.seen = HistoryCheckpoint(
                 storeID: seen.storeID,
                 revision: seen.revision,
                 writes: seen.writes + 1
@@ -111,14 +111,14 @@ package final class HistoryWitness: Sendable {
     ///
     /// The question itself may have been one or more `writes`. Throws why the store is refused.
     package func admit(
-        _ found: HistoryMark,
+        _ found: HistoryCheckpoint,
         since view: View,
         after writes: Int64 = 0
     ) throws(StoreError) {
         guard MoveTicket(found.storeID) == nil else { throw .unfinishedMove }
         do throws(StoreError) {
             // Its own write must not make up for one that is gone.
-            let before = HistoryMark(
+            let before = HistoryCheckpoint(
                 storeID: found.storeID,
                 revision: found.revision,
                 writes: found.writes - writes
@@ -133,7 +133,7 @@ package final class HistoryWitness: Sendable {
                 return first
             }
         }
-        let mark = state.withLock { state -> HistoryMark? in
+        let mark = state.withLock { state -> HistoryCheckpoint? in
             let isNewEpoch = found.revision.epoch > (state.seen?.revision.epoch ?? 0)
             let mark = state.seen?.further(found) ?? found
             state.seen = mark

@@ -106,7 +106,7 @@ package struct WitnessedStore: LeaseStore {
         let identity = try await noticing("identify()") { store async throws(StoreError) in
             try await store.identify()
         }
-        try witness.admit(HistoryMark(identity), since: view)
+        try witness.admit(HistoryCheckpoint(identity), since: view)
         return identity
     }
 }
@@ -153,14 +153,14 @@ extension WitnessedStore {
     package func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity {
         let view = witness.view
         // Another store altogether is not accepted by accepting its history.
-        let found = HistoryMark(try await store.identify())
+        let found = HistoryCheckpoint(try await store.identify())
         if let seen = view.seen, seen.storeID != found.storeID {
             throw .anotherStore(seen: seen, found: found)
         }
         let identity = try await noticing { store async throws(StoreError) in
             try await store.acceptHistory(beyond: past)
         }
-        try witness.admit(HistoryMark(identity), since: view)
+        try witness.admit(HistoryCheckpoint(identity), since: view)
         return identity
     }
 
@@ -178,7 +178,7 @@ extension WitnessedStore {
             try await store.renew(session)
         }
         if let seen = view.seen {
-            let mark = HistoryMark(
+            let mark = HistoryCheckpoint(
                 storeID: seen.storeID,
                 revision: renewal.head.revision,
                 writes: renewal.writes

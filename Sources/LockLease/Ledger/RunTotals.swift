@@ -92,7 +92,7 @@ package struct RunTotals: Equatable, Sendable {
 }
 
 /// How far the feed has been added up.
-private struct TotalsMark: Equatable {
+private struct TotalsCheckpoint: Equatable {
     static let key = "local/totals"
 
     /// Behind the last event that was added.
@@ -124,10 +124,10 @@ private struct TotalsMark: Equatable {
 extension LedgerFeedReader {
     /// The reader that adds up ``RunTotals``.
     package static let totals = LedgerFeedReader(
-        key: TotalsMark.key,
-        position: { TotalsMark($0, epoch: $1).added },
+        key: TotalsCheckpoint.key,
+        position: { TotalsCheckpoint($0, epoch: $1).added },
         moved: { _, position in
-            var mark = TotalsMark(nil, epoch: position.epoch)
+            var mark = TotalsCheckpoint(nil, epoch: position.epoch)
             (mark.added, mark.head) = (position, position)
             return mark.bytes
         }
@@ -154,8 +154,8 @@ extension LeaseStore {
         at now: Instant
     ) async throws(StoreError) -> StoreRetention {
         var retention = StoreRetention()
-        let summed = TotalsMark(
-            try await ledger(TotalsMark.key),
+        let summed = TotalsCheckpoint(
+            try await ledger(TotalsCheckpoint.key),
             epoch: try await eventHead().epoch
         ).added
         var oldest = now
@@ -176,8 +176,8 @@ extension LeaseStore {
 
     /// Answers whether there may be more.
     private func addUpPage(towards head: EventPosition) async throws(StoreError) -> Bool {
-        let stored = try await ledger(TotalsMark.key)
-        var mark = TotalsMark(stored, epoch: head.epoch)
+        let stored = try await ledger(TotalsCheckpoint.key)
+        var mark = TotalsCheckpoint(stored, epoch: head.epoch)
         let batches = try await events(after: mark.added, limit: 500)
         if batches == nil { mark.added = mark.added < mark.head ? mark.head : head }
         mark.head = head
@@ -201,7 +201,7 @@ extension LeaseStore {
         let sums = news.map { key, events in
             LedgerWrite.put(key, events.reduce(into: RunTotals(known[key])) { $0.add($1) }.bytes)
         }
-        try await post([.expect(TotalsMark.key, stored), .put(TotalsMark.key, mark.bytes)] + sums)
+        try await post([.expect(TotalsCheckpoint.key, stored), .put(TotalsCheckpoint.key, mark.bytes)] + sums)
         return batches != [] && mark.added < head
     }
 }

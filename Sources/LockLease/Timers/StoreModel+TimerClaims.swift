@@ -55,7 +55,7 @@ extension StoreModel {
     ) -> [TimerRecord] {
         var candidates: [TimerRecord] = []
         // Two of one mark would get the same run id.
-        var marks: Set<TimerMark> = []
+        var marks: Set<TimerHash> = []
         var bytes = 0
         for found in due where bytes < Self.claimBytes {
             guard var timer = timer(found.id, call) else { continue }

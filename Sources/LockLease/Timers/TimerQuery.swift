@@ -5,7 +5,7 @@ package import Vocabulary
 /// Which timers to read.
 package enum TimerQuery: Equatable, Sendable {
     /// All that have this mark, of any job.
-    case marked(TimerMark)
+    case marked(TimerHash)
     /// Those of a job in one state, in the order of their places.
     case page(UID, TimerState, after: TimerPlace?, limit: Int)
     /// Those of all jobs, in an order that no change moves them in.
@@ -86,7 +86,7 @@ extension LeaseStore {
 
     /// The timer that keeps `run` among its attempts.
     package func timer(of run: RunID) async throws(StoreError) -> TimerRecord? {
-        guard let mark = TimerMark(of: run) else { return nil }
+        guard let mark = TimerHash(of: run) else { return nil }
         return try await timers(.marked(mark)).first { $0.attempts.contains { $0.run == run } }
     }
 

@@ -263,8 +263,8 @@ package actor SQLiteLogSink: LogSink {
 
     private func demandRoom(for bytes: Int) throws(LogError) {
         // They are written twice: first ahead, then into the database.
-        let owed = DiskRoom.owed(by: path) + 2 * Int64(bytes)
-        guard !DiskRoom.isScarce(at: path, owing: owed) else {
+        let owed = DiskSpace.owed(by: path) + 2 * Int64(bytes)
+        guard !DiskSpace.isScarce(at: path, owing: owed) else {
             throw .full("what is left of it is kept for the list")
         }
     }

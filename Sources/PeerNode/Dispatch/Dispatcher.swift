@@ -10,7 +10,7 @@ package import Vocabulary
 /// Races for runs on behalf of this node, and starts those it wins.
 package actor Dispatcher: ListHolder {
     /// What the rest of the node is told.
-    package enum News: Sendable {
+    package enum Update: Sendable {
         case start(RunOrder)
         case settle([SettledNote])
         /// Tell the others that this node has no slot for these.
@@ -43,7 +43,7 @@ package actor Dispatcher: ListHolder {
     private let store: any LeaseStore
     private let definitions: @Sendable ([UID]) async throws -> [UID: JobDefinition]
     private let log: DaemonLog
-    private let tell: @Sendable (News) -> Void
+    private let tell: @Sendable (Update) -> Void
     private var machine: DispatchMachine
     private var wakeUpTimer = WakeUpTimer()
     private var claims = ClaimCounts()
@@ -60,7 +60,7 @@ package actor Dispatcher: ListHolder {
         machine: DispatchMachine,
         log: DaemonLog,
         definitions: @escaping @Sendable ([UID]) async throws -> [UID: JobDefinition],
-        tell: @escaping @Sendable (News) -> Void
+        tell: @escaping @Sendable (Update) -> Void
     ) {
         self.loop = loop
         self.store = store

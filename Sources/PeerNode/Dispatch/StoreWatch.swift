@@ -8,7 +8,7 @@ package import Vocabulary
 /// Asks the store several times a second what has moved, and fetches it.
 package struct StoreWatch: Sendable {
     /// What the watch has found.
-    package enum News: Sendable {
+    package enum Update: Sendable {
         case triggers
         case kills
         /// The list here has been behind the store's for ``patienceWithList``, or is so no more.
@@ -16,7 +16,7 @@ package struct StoreWatch: Sendable {
     }
 
     /// What this node lacks, and since when.
-    private struct Arrears {
+    private struct ReplicationLag {
         /// Where the store stood then.
         let head: Position
         let since: MonotonicInstant
@@ -41,14 +41,14 @@ package struct StoreWatch: Sendable {
     private let replica: Replica
     /// Whether this node is among those that fetch edits at once, rather than wait for gossip.
     private let isTailer: @Sendable () -> Bool
-    private let tell: @Sendable (News) async -> Void
+    private let tell: @Sendable (Update) async -> Void
 
     package init(
         store: any LeaseStore,
         tailer: StoreTailer,
         replica: Replica,
         isTailer: @escaping @Sendable () -> Bool,
-        tell: @escaping @Sendable (News) async -> Void
+        tell: @escaping @Sendable (Update) async -> Void
     ) {
         self.store = store
         self.tailer = tailer
@@ -60,19 +60,19 @@ package struct StoreWatch: Sendable {
     /// Watches until the surrounding task is cancelled.
     package func run(under monitor: ActivityMonitor) async {
         var last: StorePulse?
-        var arrears: Arrears?
+        var replicationLag: ReplicationLag?
         var movedAt: MonotonicInstant?
         var freshness = Freshness(patience: Self.patienceWithList)
         await monitor.loop("store-watch", every: .zero) {
             let pulse = try await next(
                 after: last,
-                behindSince: arrears?.since,
+                behindSince: replicationLag?.since,
                 movedAt: movedAt
             )
             // Before the list is followed, which may take long.
             if pulse.triggers != last?.triggers { await tell(.triggers) }
             if let last, last.head != pulse.head { movedAt = SystemClock.monotonic }
-            arrears = await follow(pulse.head, arrears)
+            replicationLag = await follow(pulse.head, replicationLag)
             let isLevel = await isLevel(with: pulse.head, last: last?.head)
             if let isStale = freshness.news(isLevel: isLevel, at: SystemClock.monotonic) {
                 await tell(.stale(isStale))
@@ -114,19 +114,19 @@ package struct StoreWatch: Sendable {
     ///
     /// While edits come all the time this node is always a little behind, which is no reason to
     /// fetch: what it lacked a second ago has to be what it still lacks.
-    private func follow(_ head: Position, _ known: Arrears?) async -> Arrears? {
+    private func follow(_ head: Position, _ known: ReplicationLag?) async -> ReplicationLag? {
         let have = await replica.position()
         guard have != head else { return nil }
         let now = SystemClock.monotonic
-        var arrears = known ?? Arrears(head: head, since: now)
-        if have.revision >= arrears.head.revision, head.revision > have.revision {
-            arrears = Arrears(head: head, since: now)
+        var replicationLag = known ?? ReplicationLag(head: head, since: now)
+        if have.revision >= replicationLag.head.revision, head.revision > have.revision {
+            replicationLag = ReplicationLag(head: head, since: now)
         }
-        if isTailer() || arrears.since.duration(to: now) > Self.gossipPatience {
+        if isTailer() || replicationLag.since.duration(to: now) > Self.gossipPatience {
             _ = await tailer.catchUp()
             return nil
         }
-        return arrears
+        return replicationLag
     }
 }
 

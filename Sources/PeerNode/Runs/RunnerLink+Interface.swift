@@ -6,7 +6,7 @@ package import Vocabulary
 
 extension RunnerLink {
     /// What the node learns from here.
-    package enum News: Sendable {
+    package enum Update: Sendable {
         /// Runs of this node's former life, with what they were started by.
         case known([RunOrder])
         case report(RunReport)

@@ -25,13 +25,13 @@ package actor RunnerLink {
     private let launch: Launch
     private let log: DaemonLog
     private let patience: Duration
-    private let tell: @Sendable (News) -> Void
+    private let tell: @Sendable (Update) -> Void
     private var channel: LineChannel?
     private(set) var isReady = false
     /// Whether the runner that is there shares no version of the words with this node.
     private(set) var hasOtherWords = false
-    /// The newest version of ``runnerWords`` that the runner speaks.
-    private var version = runnerWords.newest
+    /// The newest version of ``runnerProtocolVersions`` that the runner speaks.
+    private var version = runnerProtocolVersions.newest
     private var knowsFlows: Bool { version >= 2 }
     /// `nil`: the runner is as one that this node would start.
     private(set) var lag: RunnerLag?
@@ -89,7 +89,7 @@ package actor RunnerLink {
         patience: Duration = .seconds(5),
         demands: Demands = Demands(),
         launch: @escaping Launch,
-        tell: @escaping @Sendable (News) -> Void
+        tell: @escaping @Sendable (Update) -> Void
     ) {
         self.loop = loop
         self.demands = demands
@@ -423,8 +423,8 @@ package actor RunnerLink {
     private func connect() {
         guard channel == nil, !isClosed else { return }
         do throws(SystemError) {
-            let folder = RunnerPlace.folder(in: dataFolder)
-            let socket = try Socket.connected(to: RunnerPlace.socket, in: folder)
+            let folder = RunnerPaths.folder(in: dataFolder)
+            let socket = try Socket.connected(to: RunnerPaths.socket, in: folder)
             greet(LineChannel(socket, on: loop))
         } catch {
             failures += 1
@@ -465,7 +465,7 @@ package actor RunnerLink {
                 link.receive(event)
             }
         }
-        let hello = RunnerRequest.hello(runnerWords, address: address)
+        let hello = RunnerRequest.hello(runnerProtocolVersions, address: address)
         channel.send(hello.line)
     }
 
@@ -490,7 +490,7 @@ package actor RunnerLink {
             log.warning("runner.gone")
             connect()
         case .line(let line):
-            guard let news = RunnerNews(line: line) else {
+            guard let news = RunnerEvent(line: line) else {
                 log.error("runner.unknown-news", ["bytes": "\(line.count)"])
                 return
             }
@@ -499,10 +499,10 @@ package actor RunnerLink {
         }
     }
 
-    private func receive(_ news: RunnerNews) {
+    private func receive(_ news: RunnerEvent) {
         switch news {
         case .hello(let spoken):
-            hasOtherWords = spoken.common(with: runnerWords) == nil
+            hasOtherWords = spoken.common(with: runnerProtocolVersions) == nil
             version = spoken.newest
             lag = version < 3 ? .olderRelease : nil
             guard hasOtherWords else { return }

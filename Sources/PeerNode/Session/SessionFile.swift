@@ -15,7 +15,7 @@ struct SessionFile {
     private let path: String
 
     init(dataFolder: String) {
-        path = RunnerPlace.sessionFile(in: dataFolder)
+        path = RunnerPaths.sessionFile(in: dataFolder)
     }
 
     /// Whether a former life has left one.

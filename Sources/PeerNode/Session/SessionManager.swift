@@ -7,7 +7,7 @@ package import Vocabulary
 /// Keeps this node's session, and ends those of the dead.
 package actor SessionManager {
     /// What the rest of the node learns from here.
-    package enum News: Sendable {
+    package enum Update: Sendable {
         case trusted(SessionID?, until: MonotonicInstant?)
         case renewal(Renewal)
         /// Runs of a dead node that this one has given their verdict.
@@ -30,7 +30,7 @@ package actor SessionManager {
     private let identity: NodeIdentity
     private let settings: SessionSettings
     private let log: DaemonLog
-    private let tell: @Sendable (News) -> Void
+    private let tell: @Sendable (Update) -> Void
     private var machine: SessionMachine
     private var session: SessionID?
     private let work = Mailbox<Work>()
@@ -41,7 +41,7 @@ package actor SessionManager {
         identity: NodeIdentity,
         settings: SessionSettings,
         log: DaemonLog,
-        tell: @escaping @Sendable (News) -> Void
+        tell: @escaping @Sendable (Update) -> Void
     ) {
         self.loop = loop
         self.store = store

@@ -40,7 +40,7 @@ final class SpanExporter: Sendable {
     private let send: Send
     private let log: DaemonLog
     private let state = Mutex(State())
-    private let errand = Errand<Void>()
+    private let errand = CoalescingTask<Void>()
 
     init(log: DaemonLog, read: @escaping Read, send: @escaping Send) {
         self.log = log

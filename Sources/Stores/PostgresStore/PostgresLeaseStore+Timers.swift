@@ -117,6 +117,6 @@ extension Rows {
     }
 
     fileprivate func timerPlaces() throws(StoreError) -> [TimerPlace] {
-        try all("a timer") { TimerPlace(at: $0.instant(), mark: TimerMark($0.integer())) }
+        try all("a timer") { TimerPlace(at: $0.instant(), mark: TimerHash($0.integer())) }
     }
 }

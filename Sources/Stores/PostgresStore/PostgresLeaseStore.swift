@@ -36,7 +36,7 @@ package actor PostgresLeaseStore: LeaseStore {
     var eventHoldUp: (writer: EventWriter, since: MonotonicInstant)?
     private let renewals: PostgresRenewalLane
     private let loop: EventLoop
-    private let line: StoreLine
+    private let line: ConnectionState
     private let flowLanes = FlowLanes<PostgresLeaseStore>(limit: 4)
     private let timerLanes = FlowLanes<PostgresLeaseStore>(limit: 3)
     private let upkeepLane = Mutex<PostgresLeaseStore?>(nil)
@@ -55,7 +55,7 @@ package actor PostgresLeaseStore: LeaseStore {
     ) throws(StoreError) {
         var url = try SchemaAddress(store: text)
         url.reread = reread
-        let line = StoreLine(url, settings)
+        let line = ConnectionState(url, settings)
         self.line = line
         self.settings = settings
         link = ServerLink(line, priority: .normal)

@@ -27,7 +27,7 @@ actor PulseLane {
     private var waiterCount = 0
     private var isHintDue = false
 
-    init(_ line: StoreLine) {
+    init(_ line: ConnectionState) {
         channel = "rota_\(line.url.schema)"
         loop = EventLoop(name: "store-pulses")
         link = ServerLink(line, priority: .normal)

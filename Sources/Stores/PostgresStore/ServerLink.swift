@@ -28,7 +28,7 @@ enum LinkFailure: Error {
 ///
 /// Confine it to one thread: it blocks, for no longer than the deadline of each call.
 final class ServerLink {
-    let line: StoreLine
+    let line: ConnectionState
     private let priority: PoolPriority
     /// Held between round trips only while a transaction is open.
     private var borrowed: ConnectionPool.Entry?
@@ -37,7 +37,7 @@ final class ServerLink {
     /// Go right behind the BEGIN with which the next round starts.
     var opening: [Step] = []
 
-    init(_ line: StoreLine, priority: PoolPriority) {
+    init(_ line: ConnectionState, priority: PoolPriority) {
         self.line = line
         self.priority = priority
     }

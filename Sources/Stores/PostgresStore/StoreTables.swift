@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// Makes a schema a store of this release, or says why it cannot be one.
 struct StoreTables {
-    let server: ServerGreeting
+    let server: ConnectionSetup
     private var schema: String { server.url.schema }
 
     /// Brings the schema to this release in one transaction; answers its number, for locks.

@@ -130,7 +130,7 @@ extension StoreFile {
             places += try rows(sql, values) {
                 TimerPlace(
                     at: Instant(unixMilliseconds: $0.integer(0)),
-                    mark: TimerMark($0.integer(1))
+                    mark: TimerHash($0.integer(1))
                 )
             }
         }

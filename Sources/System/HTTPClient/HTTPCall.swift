@@ -23,7 +23,7 @@ package struct HTTPCall: Sendable {
     /// Which addresses may be reached, as they come from the resolver; `nil`: any.
     package var addresses: AddressRule?
     /// Holds up the answer's body while it is closed.
-    package var valve: TransferValve?
+    package var valve: TransferFlowControl?
     /// curl sends a request again if a kept connection ends without an answer; a new one never.
     package var needsNewConnection = false
     package var mail: MailEnvelope?

@@ -145,7 +145,7 @@ private final class Mutexed: Sendable {
     }
 
     @Test func `are complained of once a minute, and strangers cannot fill the log`() {
-        var book = ComplaintLimiter()
+        var book = WarningLimiter()
         let start = MonotonicInstant(sinceBoot: .seconds(100))
         var told = 0
         for second in 0..<59 {
@@ -158,6 +158,6 @@ private final class Mutexed: Sendable {
         #expect(told == 1)
         let later = start.advanced(by: .seconds(130))
         let all = (0..<100).count { book.mayComplain("x", of: "\($0)", at: later) }
-        #expect(all == ComplaintLimiter.limit)
+        #expect(all == WarningLimiter.limit)
     }
 }

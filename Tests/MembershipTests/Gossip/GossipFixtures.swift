@@ -204,11 +204,11 @@ actor MemoryInstallation: ListInstallation {
 
 /// Everything a driver told its shell.
 final class NewsLog: Sendable {
-    private let news = Mutex<[GossipNews]>([])
+    private let news = Mutex<[GossipUpdate]>([])
 
-    var all: [GossipNews] { news.withLock(\.self) }
+    var all: [GossipUpdate] { news.withLock(\.self) }
 
-    func add(_ item: GossipNews) {
+    func add(_ item: GossipUpdate) {
         news.withLock { $0.append(item) }
     }
 

@@ -40,35 +40,35 @@ struct `Stream greetings` {
     private let ring = KeyRing(first: .random(), clusterID: "test")
 
     @Test func `read what they write and nothing else`() throws {
-        let greeting = StreamGreeting(
+        let greeting = StreamHandshake(
             key: KeyID(7),
             cluster: 0x0102_0304_0506_0708,
             ephemeral: EphemeralKey().publicBytes
         )
-        #expect(greeting.bytes.count == StreamGreeting.length)
-        #expect(StreamGreeting(greeting.bytes) == greeting)
+        #expect(greeting.bytes.count == StreamHandshake.length)
+        #expect(StreamHandshake(greeting.bytes) == greeting)
         #expect(greeting.clusterFingerprint == "0102030405060708")
         for place in [0, 1, 2, 5, 6, 7] {
             var damaged = greeting.bytes
             damaged[place] ^= 0x80
-            #expect(StreamGreeting(damaged) == nil)
+            #expect(StreamHandshake(damaged) == nil)
         }
         var unknown = greeting.bytes
         unknown[3] = 9
-        #expect(StreamGreeting(unknown) == nil)
-        #expect(StreamGreeting(Array(greeting.bytes.dropLast())) == nil)
-        #expect(StreamGreeting([]) == nil)
+        #expect(StreamHandshake(unknown) == nil)
+        #expect(StreamHandshake(Array(greeting.bytes.dropLast())) == nil)
+        #expect(StreamHandshake([]) == nil)
     }
 
     @Test func `give two directions of keys that depend on all that was said`() throws {
         let keys = GossipKeys(ring)
         let (mine, yours) = (EphemeralKey(), EphemeralKey())
         let secret = try #require(mine.shared(with: yours.publicBytes))
-        let client = StreamGreeting(key: .first, cluster: 1, ephemeral: mine.publicBytes)
-        let server = StreamGreeting(key: .first, cluster: 1, ephemeral: yours.publicBytes)
+        let client = StreamHandshake(key: .first, cluster: 1, ephemeral: mine.publicBytes)
+        let server = StreamHandshake(key: .first, cluster: 1, ephemeral: yours.publicBytes)
         func keyed(
-            _ client: StreamGreeting,
-            _ server: StreamGreeting,
+            _ client: StreamHandshake,
+            _ server: StreamHandshake,
             _ id: String = "test"
         )
             -> StreamKeys
@@ -86,7 +86,7 @@ struct `Stream greetings` {
         #expect(made.fromClient != made.fromServer)
         #expect(made.fromClient != keyed(server, client).fromClient)
         #expect(made.fromClient != keyed(client, server, "other").fromClient)
-        let other = StreamGreeting(key: .first, cluster: 2, ephemeral: yours.publicBytes)
+        let other = StreamHandshake(key: .first, cluster: 2, ephemeral: yours.publicBytes)
         #expect(made.fromClient != keyed(client, other).fromClient)
     }
 
@@ -151,7 +151,7 @@ struct `Stream greetings` {
         let keys = GossipKeys(ring)
         let guest = try Socket.connecting(to: line.address)
         let socket = try #require(await line.accepted())
-        let greeting = StreamGreeting(
+        let greeting = StreamHandshake(
             key: .first,
             cluster: keys.clusterMark,
             ephemeral: EphemeralKey().publicBytes
@@ -170,7 +170,7 @@ struct `Stream greetings` {
         let guest = try Socket.connecting(to: line.address)
         let socket = try #require(await line.accepted())
         let keys = GossipKeys(ring)
-        let greeting = StreamGreeting(
+        let greeting = StreamHandshake(
             key: KeyID(9),
             cluster: keys.clusterMark,
             ephemeral: EphemeralKey().publicBytes
@@ -184,10 +184,10 @@ struct `Stream greetings` {
         var heard: [UInt8] = []
         _ = await eventually {
             if case .bytes(let bytes) = guest.read(atMost: 1_000) { heard += bytes }
-            return heard.count >= StreamGreeting.length
+            return heard.count >= StreamHandshake.length
         }
-        #expect(heard.count == StreamGreeting.length)
-        #expect(StreamGreeting(heard)?.verdict == .unknownKey)
-        #expect(StreamGreeting(heard)?.key == .first)
+        #expect(heard.count == StreamHandshake.length)
+        #expect(StreamHandshake(heard)?.verdict == .unknownKey)
+        #expect(StreamHandshake(heard)?.key == .first)
     }
 }

@@ -24,7 +24,7 @@ enum ForeignImport {
         if !isPlan { try await meetCluster(&plan.jobs, session) }
         let manifests = plan.jobs.filter { $0.refusal == nil }.map(\.manifest)
         let format = session.settings.format
-        let report = ImportReport(plan: plan, isPlan: isPlan, paint: session.settings.paint)
+        let report = ImportReport(plan: plan, isPlan: isPlan, styler: session.settings.styler)
         if format.isForPeople, isPlan || session.settings.verbosity != .quiet {
             session.print(report.text(withTaken: true))
         } else {

@@ -8,7 +8,7 @@ struct ImportReport {
     let plan: ImportKind.Plan
     /// Whether nothing is imported yet.
     let isPlan: Bool
-    let paint: Paint
+    let styler: Styler
 
     /// Empty if there are no `things`.
     static func sentence(passingOver things: [String]) -> String {
@@ -60,9 +60,9 @@ struct ImportReport {
     private func lines(of job: ImportedJob, _ withTaken: Bool) -> [String] {
         let fields = job.fields.compactMap { path, fate -> (Int, String, String)? in
             switch fate {
-            case .refused(let why): (0, path.plain, paint.apply(.bad, "refused: ") + why.plain)
+            case .refused(let why): (0, path.plain, styler.apply(.bad, "refused: ") + why.plain)
             case .changed(let kind, let how):
-                (1, path.plain, paint.apply(.bad, "changes \(kind.rawValue): ") + how.plain)
+                (1, path.plain, styler.apply(.bad, "changes \(kind.rawValue): ") + how.plain)
             case .left(let why): (2, path.plain, "no effect: " + why.plain)
             case .taken(let target): withTaken ? (3, path.plain, "→ " + target.plain) : nil
             }
@@ -76,8 +76,8 @@ struct ImportReport {
     }
 
     private func head(of job: ImportedJob) -> String {
-        guard job.refusal == nil else { return paint.apply(.bad, "✕") + " \(job.title.plain)" }
-        let sign = job.differences.isEmpty ? paint.apply(.good, "+") : paint.apply(.bad, "!")
+        guard job.refusal == nil else { return styler.apply(.bad, "✕") + " \(job.title.plain)" }
+        let sign = job.differences.isEmpty ? styler.apply(.good, "+") : styler.apply(.bad, "!")
         let schedule = job.spec.texts("schedule").joined(separator: " | ")
         let pause =
             switch (job.isPresentPaused, job.isPaused) {

@@ -37,7 +37,7 @@ struct Dev: Sendable {
         details: """
             Starts a master and nodes on SQLite, on loopback only. Tasks run as you, in the \
             current folder. While it runs, commands in other terminals go there. If you have \
-            another context or ROTA_URL, say --context \(DevMark.contextName). A member that is \
+            another context or ROTA_URL, say --context \(DevContextFile.contextName). A member that is \
             killed starts again after a while. Jobs, runs and nodes are kept for the next time; \
             delete the folder of --data to begin anew.
             """,
@@ -57,7 +57,7 @@ struct Dev: Sendable {
     private let members: DevMembers
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let mark = try DevMark(in: session.world)
+        let mark = try DevContextFile(in: session.world)
         defer { withExtendedLifetime(mark) {} }
         let signals = StopSignals(withHangUp: true)
         let dev = try Self(session, in: session.invocation.text(data) ?? mark.folder)
@@ -162,7 +162,7 @@ struct Dev: Sendable {
             "data": .string(plan.folder), "processes": .object(processes),
         ]
         let other = session.settings.otherCluster(than: plan.context, in: session.world)
-        let option = other == nil ? "" : " --context \(DevMark.contextName)"
+        let option = other == nil ? "" : " --context \(DevContextFile.contextName)"
         var facts = FactSheet([
             "Console": link, "Commands": "rota\(option) status, in another terminal",
             "Workers": plan.nodes[0].url,
@@ -174,12 +174,12 @@ struct Dev: Sendable {
             processes[node.name]?.integer.map { "kill -9 \($0), which is \(node.name)" }
         }
         facts.add("Kill a node", last)
-        session.print(object, as: "context/\(DevMark.contextName)") {
-            let paint = session.settings.paint
+        session.print(object, as: "context/\(DevContextFile.contextName)") {
+            let styler = session.settings.styler
             let nodes = plan.nodes.count.counted("node")
-            return paint.apply(.good, "✓")
+            return styler.apply(.good, "✓")
                 + " Rota runs, with a master and \(nodes). Ctrl-C stops it.\n"
-                + facts.text(paint: paint)
+                + facts.text(styler: styler)
         }
     }
 

@@ -49,7 +49,7 @@ package struct DevPlan: Sendable {
 
     /// Whether a folder with these entries is empty, or was made for such a cluster.
     package static func mayUseFolder(with names: [String]) -> Bool {
-        names.contains(labelName) || Set(names).isSubset(of: DevMark.fileNames)
+        names.contains(labelName) || Set(names).isSubset(of: DevContextFile.fileNames)
     }
 
     private static func nodeName(_ number: Int) -> String { "n\(number)" }

@@ -60,7 +60,7 @@ enum Backfills {
     /// Stays with a backfill until it is over, and shows it then.
     static func follow(_ id: String, _ session: Session) async throws(Failure) -> ExitCode {
         let deadline = Deadline(session.invocation.duration(Running.timeout), session.world.clock)
-        var asking = PatientAsking(session, deadline)
+        var asking = RetryingPoller(session, deadline)
         defer { session.showProgress("") }
         while true {
             if let status = try await asking.get(Endpoints.backfill(id)) {

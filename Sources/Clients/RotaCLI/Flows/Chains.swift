@@ -65,7 +65,7 @@ enum Chains {
         _ deadline: Deadline,
         _ session: Session
     ) async throws(Failure) -> StartEnd {
-        var asking = PatientAsking(session, deadline)
+        var asking = RetryingPoller(session, deadline)
         while true {
             if let tree = try await asking.get(Endpoints.tree(run)) {
                 let steps = tree.items.filter { job == nil || $0.name == job }

@@ -49,7 +49,7 @@ enum Repairs {
             "then": plan.following.joined(separator: ", "),
             "paused": plan.paused.joined(separator: ", "),
         ])
-        return facts.text(paint: session.settings.paint)
+        return facts.text(styler: session.settings.styler)
     }
 
     static func mark(_ session: Session) async throws(Failure) -> ExitCode {

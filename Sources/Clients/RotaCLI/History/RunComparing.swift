@@ -45,6 +45,6 @@ enum RunComparing {
         }
         for edit in diff.edits { facts.add("edit", edit) }
         let lines = diff.lines.map { "+ \($0.text.plain)\n" }.joined()
-        return facts.text(paint: session.settings.paint) + (lines.isEmpty ? "" : "\n" + lines)
+        return facts.text(styler: session.settings.styler) + (lines.isEmpty ? "" : "\n" + lines)
     }
 }

@@ -84,11 +84,11 @@ enum RunSearching {
     }
 
     private static func lines(of item: RunSearchView.Item, _ session: Session) -> String {
-        let paint = session.settings.paint
-        var lines = [paint.apply(.bold, item.run.headline(session.times))]
+        let styler = session.settings.styler
+        var lines = [styler.apply(.bold, item.run.headline(session.times))]
         lines += item.hits.map { "  " + $0.text.plain }
         if item.count > item.hits.count {
-            lines.append(paint.apply(.dim, "  and \(item.count - item.hits.count) more"))
+            lines.append(styler.apply(.dim, "  and \(item.count - item.hits.count) more"))
         }
         return lines.map { $0 + "\n" }.joined()
     }

@@ -58,7 +58,7 @@ enum Incidents {
             ? format.text(of: first.value, as: [first.title])
             : format.text(ofAll: incidents, as: \.title)
         let pages = incidents.map {
-            facts(of: $0.content, session.times).text(paint: session.settings.paint)
+            facts(of: $0.content, session.times).text(styler: session.settings.styler)
         }
         session.print(document ?? pages.joined(separator: "\n"))
         return .done

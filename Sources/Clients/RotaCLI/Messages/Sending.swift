@@ -68,7 +68,7 @@ enum Sending {
         isWaiting: Bool,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        var asking = PatientAsking(
+        var asking = RetryingPoller(
             session,
             Deadline(
                 session.invocation.duration(RotaTable.patience) ?? .seconds(90),

@@ -44,13 +44,13 @@ extension ObjectNoun {
     /// Prints the page of an object: the `facts` of its kind, those of every kind, and its spec.
     static func print(_ object: Object, beginningWith facts: FactSheet, _ session: Session) {
         let head = object.head
-        let paint = session.settings.paint
+        let styler = session.settings.styler
         var facts = facts
         addCommonFacts(of: object, to: &facts, session)
         session.print(object.value, as: head.title) {
             let hasSpec = object.spec.object?.isEmpty == false
-            let spec = paint.apply(.dim, "spec") + "\n" + indented(object.spec)
-            return facts.text(paint: paint) + (hasSpec ? spec : "")
+            let spec = styler.apply(.dim, "spec") + "\n" + indented(object.spec)
+            return facts.text(styler: styler) + (hasSpec ? spec : "")
         }
     }
 

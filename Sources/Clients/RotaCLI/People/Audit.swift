@@ -78,10 +78,10 @@ enum Audit {
 extension Session {
     /// One line that says who did what, and below it the difference.
     func printChange(at time: Instant, _ words: String, aside: String, diff: [String]) {
-        let paint = settings.paint
+        let styler = settings.styler
         let head = [
-            times.absolute(time), paint.apply(.bold, words.plain),
-            paint.apply(.dim, "(\(aside.plain))"),
+            times.absolute(time), styler.apply(.bold, words.plain),
+            styler.apply(.dim, "(\(aside.plain))"),
         ]
         print(head.joined(separator: "  ") + "\n")
         for line in diff { print("    \(line.plain)\n") }

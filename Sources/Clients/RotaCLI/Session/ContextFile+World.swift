@@ -70,11 +70,11 @@ extension ContextFile {
     /// It is not for writing back.
     static func usable(in world: World) throws(Failure) -> Self {
         var file = try read(in: world)
-        guard file.contexts[DevMark.contextName] == nil, let dev = world.devCluster() else {
+        guard file.contexts[DevContextFile.contextName] == nil, let dev = world.devCluster() else {
             return file
         }
-        file.contexts[DevMark.contextName] = dev
-        file.current = file.current ?? DevMark.contextName
+        file.contexts[DevContextFile.contextName] = dev
+        file.current = file.current ?? DevContextFile.contextName
         return file
     }
 

@@ -25,11 +25,11 @@ struct FactSheet {
     }
 
     /// Its lines, with the values in one column.
-    func text(paint: Paint) -> String {
+    func text(styler: Styler) -> String {
         let width = (facts.map(\.label.displayWidth).max() ?? 0) + 2
         return facts.map { label, value in
             let gap = String(repeating: " ", count: width - label.displayWidth)
-            return paint.apply(.dim, label) + gap + paint.apply(value.style, value.text) + "\n"
+            return styler.apply(.dim, label) + gap + styler.apply(value.style, value.text) + "\n"
         }.joined()
     }
 }

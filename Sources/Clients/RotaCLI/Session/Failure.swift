@@ -195,8 +195,8 @@ package struct Failure: Error, Equatable, Sendable {
     }
 
     /// At most three lines, four with `--verbose`, each ending with a newline.
-    package func text(paint: Paint, verbosity: Verbosity) -> String {
-        var text = paint.apply(.bad, "✕") + " \(what)\n"
+    package func text(styler: Styler, verbosity: Verbosity) -> String {
+        var text = styler.apply(.bad, "✕") + " \(what)\n"
         if !why.isEmpty { text += "  \(why)\n" }
         if !next.isEmpty { text += "  Try: \(next)\n" }
         if verbosity == .verbose, !requestID.isEmpty { text += "  Request: \(requestID)\n" }

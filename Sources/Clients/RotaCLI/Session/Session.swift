@@ -79,7 +79,7 @@ package struct Session: Sendable {
 
     /// Says what nobody may overlook, also under `--quiet`.
     func warn(_ text: String) {
-        let line = settings.paint.apply(.warning, "!") + " \(text)\n"
+        let line = settings.styler.apply(.warning, "!") + " \(text)\n"
         world.terminal.write(Array(line.utf8), to: .errors)
     }
 
@@ -108,14 +108,14 @@ package struct Session: Sendable {
     /// Passes on what the master warns of in the object called `title`.
     package func noteWarnings(_ warnings: [String], about title: String) {
         for warning in warnings {
-            note(settings.paint.apply(.warning, "!") + " \(title): \(warning)".plain)
+            note(settings.styler.apply(.warning, "!") + " \(title): \(warning)".plain)
         }
     }
 
     fileprivate func tell(_ change: String, revision: String?) {
         guard settings.verbosity != .quiet else { return }
-        let tail = revision.map { settings.paint.apply(.dim, " · revision \($0)") } ?? ""
-        print(settings.paint.apply(.good, "✓") + " \(change.plain)\(tail)\n")
+        let tail = revision.map { settings.styler.apply(.dim, " · revision \($0)") } ?? ""
+        print(settings.styler.apply(.good, "✓") + " \(change.plain)\(tail)\n")
     }
 
     /// What programs read of something that no answer describes.
@@ -127,7 +127,7 @@ package struct Session: Sendable {
 
     package func print(_ table: TextTable) {
         let width = world.terminal.isTerminal(.output) ? world.terminal.width : nil
-        print(table.text(paint: settings.paint, width: width))
+        print(table.text(styler: settings.styler, width: width))
     }
 
     /// Prints `items` as programs want them, or as a table of their `row`s.
@@ -166,7 +166,7 @@ package struct Session: Sendable {
 
     /// The same where the page is no more than `facts`.
     func print(_ object: Value, as title: String, facts: FactSheet) {
-        print(object, as: title) { facts.text(paint: settings.paint) }
+        print(object, as: title) { facts.text(styler: settings.styler) }
     }
 
     /// Prints one `part` of `object` alone, so that a script can take it, and says what it is.

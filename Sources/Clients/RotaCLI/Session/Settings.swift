@@ -20,8 +20,8 @@ package struct Settings: Sendable {
     package let isTenantNamed: Bool
     package let format: OutputFormat
     package let verbosity: Verbosity
-    package let paint: Paint
-    package let errorPaint: Paint
+    package let styler: Styler
+    package let errorPaint: Styler
 
     package init(_ invocation: Invocation, world: World) throws(Failure) {
         isTenantNamed = invocation.text(GlobalOption.tenant) != nil
@@ -34,8 +34,8 @@ package struct Settings: Sendable {
         verbosity =
             invocation.has(GlobalOption.quiet)
             ? .quiet : invocation.has(GlobalOption.verbose) ? .verbose : .normal
-        paint = Paint(option: invocation.text(GlobalOption.color), world: world, stream: .output)
-        errorPaint = Paint(
+        styler = Styler(option: invocation.text(GlobalOption.color), world: world, stream: .output)
+        errorPaint = Styler(
             option: invocation.text(GlobalOption.color),
             world: world,
             stream: .errors
@@ -57,13 +57,13 @@ package struct Settings: Sendable {
         isTenantNamed = false
         format = .table
         verbosity = .quiet
-        paint = Paint(option: "never", world: world, stream: .output)
-        errorPaint = paint
+        styler = Styler(option: "never", world: world, stream: .output)
+        errorPaint = styler
     }
 
     /// Where commands go without any option, if that is not `context`.
     func otherCluster(than context: ClusterContext, in world: World) -> String? {
-        guard world.variable("ROTA_CONTEXT") != DevMark.contextName else { return nil }
+        guard world.variable("ROTA_CONTEXT") != DevContextFile.contextName else { return nil }
         if let url = world.variable("ROTA_URL") { return url.withoutCredentials }
         let file = ifAvailable { try ContextFile.usable(in: world) } ?? ContextFile()
         let name = world.variable("ROTA_CONTEXT") ?? file.current
@@ -77,7 +77,7 @@ package struct Settings: Sendable {
         guard invocation.path != Dev.command.path else { return world.without(["ROTA_CONTEXT"]) }
         let named = invocation.text(GlobalOption.context) ?? world.variable("ROTA_CONTEXT")
         // Whoever asks for a cluster to play with must not get the one that their shell is set to.
-        let isSetElsewhere = named == DevMark.contextName && world.variable("ROTA_URL") != nil
+        let isSetElsewhere = named == DevContextFile.contextName && world.variable("ROTA_URL") != nil
         return isSetElsewhere ? world.without(clusterVariables) : world
     }
 
@@ -95,7 +95,7 @@ package struct Settings: Sendable {
                 throw Failure(
                     .notFound,
                     "There is no context \(name.quoted)",
-                    next: name == DevMark.contextName
+                    next: name == DevContextFile.contextName
                         ? "rota dev" : near.map { "--context \($0)" } ?? "rota context list"
                 )
             }

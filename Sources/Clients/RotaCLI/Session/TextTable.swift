@@ -5,11 +5,11 @@ internal import Vocabulary
 /// One field of a table.
 package struct Cell: Sendable {
     package let text: String
-    package let style: Paint.Style?
+    package let style: Styler.Style?
     /// The text without its sign, as a filter compares it.
     let word: String
 
-    package init(_ text: String, _ style: Paint.Style? = nil, sign: String? = nil) {
+    package init(_ text: String, _ style: Styler.Style? = nil, sign: String? = nil) {
         word = text.plain
         self.text = (sign.map { "\($0) " } ?? "") + word
         self.style = style
@@ -55,13 +55,13 @@ package struct TextTable {
     }
 
     /// The table's lines; shortened to `width` columns, or whole for `nil`.
-    package func text(paint: Paint, width: Int?) -> String {
+    package func text(styler: Styler, width: Int?) -> String {
         if let width, let narrower = withoutOptional(within: width) {
-            return narrower.text(paint: paint, width: width)
+            return narrower.text(styler: styler, width: width)
         }
         let widths = fittedWidths(to: width)
-        var text = line(columns.map { Cell($0.heading, .dim) }, widths, paint)
-        for row in rows { text += line(row, widths, paint) }
+        var text = line(columns.map { Cell($0.heading, .dim) }, widths, styler)
+        for row in rows { text += line(row, widths, styler) }
         return text
     }
 
@@ -92,13 +92,13 @@ package struct TextTable {
         return widths
     }
 
-    private func line(_ cells: [Cell], _ widths: [Int], _ paint: Paint) -> String {
+    private func line(_ cells: [Cell], _ widths: [Int], _ styler: Styler) -> String {
         var line = ""
         var gap = 0
         for (cell, width) in zip(cells, widths) {
             let text = cell.text.shortened(to: width)
             if !text.isEmpty {
-                line += String(repeating: " ", count: gap) + paint.apply(cell.style, text)
+                line += String(repeating: " ", count: gap) + styler.apply(cell.style, text)
                 gap = 0
             }
             gap += width - text.displayWidth + 2

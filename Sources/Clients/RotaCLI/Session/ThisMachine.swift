@@ -21,7 +21,7 @@ extension World {
             let line = ([path] + words).map(\.shellQuoted).joined(separator: " ")
             return ifAvailable { try Terminal.output(of: line + " 2>/dev/null") } ?? []
         }
-        world.devCluster = { [world] in DevMark.context(in: world) }
+        world.devCluster = { [world] in DevContextFile.context(in: world) }
         return world
     }
 }

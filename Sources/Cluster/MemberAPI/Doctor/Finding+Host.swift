@@ -17,7 +17,7 @@ extension Finding {
         return [
             Machine.isClockSynchronized.map(clock(isSynchronized:)),
             zoneData(ZoneInfoFiles.version, lacking: lacking, at: SystemClock.wall),
-            DiskRoom.bytes(at: folder).map { disk(folder, free: $0.free, of: $0.total) },
+            DiskSpace.bytes(at: folder).map { disk(folder, free: $0.free, of: $0.total) },
         ].compactMap(\.self)
     }
 
@@ -46,7 +46,7 @@ extension Finding {
     package static func disk(_ folder: String, free: Int64, of total: Int64) -> Self {
         let room = free >= 10 << 30 ? "\(free >> 30) GiB" : "\(free >> 20) MiB"
         let fix = Reasons.checks.makeRoom(folder.shellQuoted)
-        if DiskRoom.isScarce(free: free, of: total) {
+        if DiskSpace.isScarce(free: free, of: total) {
             return .fail(.disk, Reasons.checks.diskScarce(room, folder), fix: fix)
         }
         return free < min(total / 10, 5 << 30)

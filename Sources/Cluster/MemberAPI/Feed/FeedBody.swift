@@ -32,7 +32,7 @@ package enum FeedForm: Sendable {
 }
 
 /// When a quiet feed says something all the same.
-package struct FeedRhythm: Equatable, Sendable {
+package struct FeedIntervals: Equatable, Sendable {
     /// A sign of life, so that nobody in between drops the connection.
     package var comment = Duration.seconds(5)
     /// How far the watcher is, so that it can come back before that is compacted; at least
@@ -71,7 +71,7 @@ package final class FeedBody: HTTPBodyStream {
     /// Whose turns it takes; empty if it is about all tenants.
     private let tenant: String
     private let form: FeedForm
-    private let rhythm: FeedRhythm
+    private let rhythm: FeedIntervals
     private let watcher: Principal
     private let state: Mutex<State>
 
@@ -80,7 +80,7 @@ package final class FeedBody: HTTPBodyStream {
         tenant: String,
         since: Revision?,
         form: FeedForm,
-        rhythm: FeedRhythm,
+        rhythm: FeedIntervals,
         watcher: Principal
     ) {
         self.cursor = cursor
@@ -102,7 +102,7 @@ package final class FeedBody: HTTPBodyStream {
         filter: FeedFilter = FeedFilter(),
         mode: FeedMode = .every,
         form: FeedForm,
-        rhythm: FeedRhythm = FeedRhythm(),
+        rhythm: FeedIntervals = FeedIntervals(),
         for watcher: Principal = .anonymous
     ) async throws(FeedError) -> FeedBody {
         let cursor = feed.cursor(since: revision, filter: filter, mode: mode)

@@ -19,7 +19,7 @@ final class TopicBody: HTTPBodyStream {
     var isEndless: Bool { true }
 
     /// What the parts that are followed bring.
-    enum News: Sendable {
+    enum Update: Sendable {
         /// `place`: from where on the list goes on without a hole; `nil` while it is listed.
         case list([FeedItem], place: Revision?)
         case runs([RunEventBatch])
@@ -40,7 +40,7 @@ final class TopicBody: HTTPBodyStream {
     private let tenants: Set<String>?
     private let form: FeedForm
     private let watcher: Principal
-    private let mailbox = Mailbox<News>()
+    private let mailbox = Mailbox<Update>()
     private let state: Mutex<State>
     private let followers: Mutex<[Task<Void, Never>]> = Mutex([])
 
@@ -64,7 +64,7 @@ final class TopicBody: HTTPBodyStream {
     }
 
     /// Has `follow` bring news until it answers `nil` or nobody reads any more.
-    func follow(_ follow: @escaping @Sendable () async -> News?) {
+    func follow(_ follow: @escaping @Sendable () async -> Update?) {
         let task = Task { [mailbox] in
             while !Task.isCancelled, let news = await follow() {
                 guard await mailbox.put(news) else { return }
@@ -99,7 +99,7 @@ final class TopicBody: HTTPBodyStream {
 
     // MARK: Writing
 
-    private func bytes(of news: News) -> [UInt8] {
+    private func bytes(of news: Update) -> [UInt8] {
         switch news {
         case .list(let items, let place): list(items, place)
         case .runs(let batches): batches.flatMap(runs)

@@ -98,7 +98,7 @@ package struct TopicFeed: Sendable {
         return start
     }
 
-    private static func news(of cursor: FeedCursor) async -> TopicBody.News? {
+    private static func news(of cursor: FeedCursor) async -> TopicBody.Update? {
         do throws(FeedError) {
             let items = try await cursor.next(timeout: silence)
             return .list(items, place: cursor.resumable)

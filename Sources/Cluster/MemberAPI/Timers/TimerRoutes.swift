@@ -215,7 +215,7 @@ private struct TimerCursor {
             throw .noCursor(text)
         }
         self.state = state
-        place = TimerPlace(at: Instant(unixMilliseconds: numbers[1]), mark: TimerMark(numbers[2]))
+        place = TimerPlace(at: Instant(unixMilliseconds: numbers[1]), mark: TimerHash(numbers[2]))
     }
 
     var text: String { "\(state.code).\(place.at.unixMilliseconds).\(place.mark.rawValue)" }

@@ -27,7 +27,7 @@ extension GossipDriver {
     /// A jump of our clock counts at once, also before gossip has had its next turn. `nil` stands
     /// for a member that was not asked yet.
     package nonisolated func clockOffsets(at reading: ClockReading) -> [Duration?] {
-        let (members, then) = shelf.currentMembers
+        let (members, then) = sharedState.currentMembers
         let step = then.step(until: reading)
         return members.filter { $0.state == .alive && $0.name != settings.name }.map { member in
             member.clockOffset.map { $0 - step }

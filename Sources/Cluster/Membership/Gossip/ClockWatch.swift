@@ -9,7 +9,7 @@ internal import Vocabulary
 /// every node doubts its own; doubts that all have keep nobody out.
 package struct ClockWatch: Sendable {
     /// What there is to say.
-    package enum News: Equatable, Sendable {
+    package enum Update: Equatable, Sendable {
         case off(Duration)
         /// Out of the race.
         case out(Duration)
@@ -62,7 +62,7 @@ package struct ClockWatch: Sendable {
     }
 
     /// `others` is how far each other clock is ahead of ours; a node alone is as right as can be.
-    package mutating func look(among others: [Duration]) -> News? {
+    package mutating func look(among others: [Duration]) -> Update? {
         let offset = Self.offset(among: others) ?? .zero
         let (wasOff, wasOut) = (isOff, isOut)
         let bound = wasOut ? Self.returnBound : Self.bound

@@ -8,9 +8,9 @@ extension GossipDriver {
     /// Counts a packet that did not open, and says so once in a while.
     func countRefusal(_ refusal: PacketSeal.Refusal, from address: SocketAddress) {
         switch refusal {
-        case .replayed: shelf.count { $0.replayed += 1 }
+        case .replayed: sharedState.count { $0.replayed += 1 }
         case .foreign:
-            shelf.count { $0.refused += 1 }
+            sharedState.count { $0.refused += 1 }
             guard mayComplain("foreign", of: address.description) else { return }
             log.warning(
                 "gossip.refused",
@@ -21,7 +21,7 @@ extension GossipDriver {
                 ]
             )
         case .unknownKey(let id):
-            shelf.count { counters in
+            sharedState.count { counters in
                 counters.refused += 1
                 counters.unknownKeys += 1
             }
@@ -31,7 +31,7 @@ extension GossipDriver {
 
     /// Counts a stream that came to nothing, and says so if somebody can do something about it.
     func countFault(_ fault: StreamFault, with peer: String) {
-        shelf.count { counters in
+        sharedState.count { counters in
             counters.streamsFailed += 1
             switch fault {
             case .foreign, .otherCluster: counters.refused += 1

@@ -4,7 +4,7 @@ package import Gossip
 internal import Synchronization
 
 /// What the machine was last told.
-struct ToldStanding {
+struct ReportedStatus {
     var load: MemberLoad?
     var flags: MemberFlags?
     var zoneRelease: String?
@@ -36,7 +36,7 @@ extension GossipDriver {
         }
     }
 
-    private func tell(_ event: GossipEvent, noting note: @Sendable (inout ToldStanding) -> Void) {
+    private func tell(_ event: GossipEvent, noting note: @Sendable (inout ReportedStatus) -> Void) {
         standing.withLock { note(&$0) }
         handle(event)
     }

@@ -39,7 +39,7 @@ extension GossipDriver {
     }
 
     private func startUpkeep() {
-        errands.post(.tend)
+        backgroundQueue.post(.tend)
     }
 
     /// Fetches from the store what no member could give.

@@ -12,7 +12,7 @@ package import Vocabulary
 /// Stop it with ``leave()`` or ``stop()``; until then it keeps itself alive.
 package actor GossipDriver {
     /// Work that waits for others and must not hold up the loop.
-    enum Errand: Sendable {
+    enum BackgroundWork: Sendable {
         case passOn(Position)
         case exchange(UInt64, StreamRequest, with: PeerAddress)
         case install(UInt64, from: PeerAddress, above: Revision)
@@ -26,7 +26,7 @@ package actor GossipDriver {
     }
 
     /// What other threads read.
-    final class Shelf: Sendable {
+    final class SharedState: Sendable {
         /// With the reading that their clocks' offsets go by.
         private let members = Mutex((all: [Member](), reading: ClockReading.now))
         private let counters = Mutex(GossipCounters())
@@ -98,13 +98,13 @@ package actor GossipDriver {
     let keys: GossipKeys
     let streamService: StreamService
     let streamLoop: EventLoop
-    let shelf: Shelf
+    let sharedState: SharedState
     let addressCache: AddressCache
-    let errands = Mailbox<Errand>()
+    let backgroundQueue = Mailbox<BackgroundWork>()
     let loop: EventLoop
     private var datagrams: Socket?
     private var listener: Socket?
-    private let onChange: @Sendable (GossipNews) -> Void
+    private let onChange: @Sendable (GossipUpdate) -> Void
     private let port: UInt16
     private(set) var machine: GossipMachine
     private var seal: PacketSeal
@@ -121,13 +121,13 @@ package actor GossipDriver {
     private var shownAt: MonotonicInstant?
     /// The last one that the machine was given.
     private var reading = ClockReading.now
-    private var complaints = ComplaintLimiter()
+    private var complaints = WarningLimiter()
     /// Where members are, in numbers: to everybody else we say no more than they said.
     private var familiar: Set<SocketAddress> = []
     /// While a packet is being handled: from where, and of how many bytes.
     private var speaker: (address: SocketAddress, bytes: Int)?
 
-    nonisolated let standing = Mutex(ToldStanding())
+    nonisolated let standing = Mutex(ReportedStatus())
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
@@ -147,7 +147,7 @@ package actor GossipDriver {
         list: any ReplicatedList,
         store: StoreTailer? = nil,
         log: DaemonLog,
-        onChange: @escaping @Sendable (GossipNews) -> Void
+        onChange: @escaping @Sendable (GossipUpdate) -> Void
     ) throws(GossipError) {
         let faults = settings.faults
         guard faults.isEmpty, let bind = SocketAddress(settings.bindAddress) else {
@@ -187,7 +187,7 @@ package actor GossipDriver {
         loop = EventLoop(name: "gossip")
         streamLoop = EventLoop(name: "gossip-streams")
         streamService = StreamService(loop: streamLoop, keys: keys, list: list, name: settings.name)
-        shelf = Shelf()
+        sharedState = SharedState()
         addressCache = AddressCache(own: address)
         seal = PacketSeal(keys: keys)
         machine = GossipMachine(
@@ -197,7 +197,7 @@ package actor GossipDriver {
             tuning: settings.tuning,
             seed: SecureRandom.seed()
         )
-        shelf.show(machine.members, at: .now)
+        sharedState.show(machine.members, at: .now)
     }
 
     deinit {
@@ -209,11 +209,11 @@ package actor GossipDriver {
     /// Everybody known, this peer included, by name; from any thread.
     ///
     /// Heads may be a probe interval old.
-    package nonisolated var members: [Member] { shelf.currentMembers.all }
+    package nonisolated var members: [Member] { sharedState.currentMembers.all }
     /// The key that each member's last packet here was sealed with; from any thread.
-    package nonisolated var keysSeen: [NodeName: KeyID] { shelf.currentKeys }
+    package nonisolated var keysSeen: [NodeName: KeyID] { sharedState.currentKeys }
     /// What the sockets have seen; from any thread.
-    package nonisolated var counters: GossipCounters { shelf.currentCounters }
+    package nonisolated var counters: GossipCounters { sharedState.currentCounters }
     /// The port for both datagrams and streams.
     package nonisolated var boundPort: Int { Int(port) }
 
@@ -230,10 +230,10 @@ package actor GossipDriver {
         loop.watch(datagrams.descriptor) { [weak self] in
             self?.assumeIsolated { $0.receivePackets() }
         }
-        let (shelf, errands) = (shelf, errands)
+        let (sharedState, backgroundQueue) = (sharedState, backgroundQueue)
         streamLoop.watch(listener.descriptor) {
             while let socket = listener.accept() {
-                if shelf.beginServing() { errands.post(.serve(socket)) }
+                if sharedState.beginServing() { backgroundQueue.post(.serve(socket)) }
             }
         }
         handle(.start)
@@ -243,7 +243,7 @@ package actor GossipDriver {
     ///
     /// From any thread, without waiting. If the list has told of it, that was enough.
     package nonisolated func publish(_ batch: ChangeBatch) {
-        guard shelf.expect(batch.position.revision) else { return }
+        guard sharedState.expect(batch.position.revision) else { return }
         loop.call { [weak self] in self?.assumeIsolated { $0.handle(.published(batch)) } }
     }
 
@@ -256,7 +256,7 @@ package actor GossipDriver {
     ///
     /// What is new in it is passed on like a published batch.
     package nonisolated func listMoved(to position: Position) {
-        guard shelf.expect(position.revision) else { return }
+        guard sharedState.expect(position.revision) else { return }
         loop.call { [weak self] in self?.assumeIsolated { $0.passOn(position) } }
     }
 
@@ -292,7 +292,7 @@ package actor GossipDriver {
         if let listener { streamLoop.unwatch(listener.descriptor) }
         datagrams = nil
         listener = nil
-        errands.close()
+        backgroundQueue.close()
         await streamService.closeAll()
         running?.cancel()
         await running?.value
@@ -319,27 +319,27 @@ package actor GossipDriver {
         switch action {
         case .send(let frames, let address): send(frames, to: address)
         case .exchange(let number, let request, let address):
-            guard shelf.beginAsking() else { return failLater(number) }
-            errands.post(.exchange(number, request, with: address))
+            guard sharedState.beginAsking() else { return failLater(number) }
+            backgroundQueue.post(.exchange(number, request, with: address))
         case .answer(let request, let reply): answers[request] = reply
         case .apply(let batches):
-            if let last = batches.last { shelf.expect(last.position.revision) }
+            if let last = batches.last { sharedState.expect(last.position.revision) }
             apply(batches)
         case .supply(let revision, let addresses): supply(after: revision, to: addresses)
         case .install(let number, let address, let above):
-            guard shelf.beginAsking() else { return failLater(number) }
-            errands.post(.install(number, from: address, above: above))
-        case .askStore: errands.post(.catchUp)
+            guard sharedState.beginAsking() else { return failLater(number) }
+            backgroundQueue.post(.install(number, from: address, above: above))
+        case .askStore: backgroundQueue.post(.catchUp)
         case .deliver(let signal, let name): onChange(.signal(signal, from: name))
         // The list tells of it, whoever brought it there.
         case .advanced: break
         case .membersChanged:
             let members = machine.members
             familiar = Set(members.compactMap { SocketAddress($0.address.text) })
-            shelf.show(members, at: reading)
+            sharedState.show(members, at: reading)
             onChange(.members(members))
             planSave()
-        case .adoptBootEpoch(let epoch): errands.post(.keepBootEpoch(epoch))
+        case .adoptBootEpoch(let epoch): backgroundQueue.post(.keepBootEpoch(epoch))
         case .note(let note): write(note)
         case .left:
             for farewell in farewells { farewell.resume() }
@@ -391,7 +391,7 @@ package actor GossipDriver {
         let now = SystemClock.monotonic
         if let shownAt, shownAt.duration(to: now) < Self.showPeriod { return }
         shownAt = now
-        shelf.show(machine.members, at: reading)
+        sharedState.show(machine.members, at: reading)
         showTraffic()
     }
 
@@ -399,7 +399,7 @@ package actor GossipDriver {
         guard traffic != GossipCounters() else { return }
         let news = traffic
         traffic = GossipCounters()
-        shelf.count { $0.add(news) }
+        sharedState.count { $0.add(news) }
     }
 
     private func planSave() {
@@ -415,7 +415,7 @@ package actor GossipDriver {
         let others = machine.members.filter { $0.isPresent && $0.name != settings.name }
         // A peer that is cut off keeps the addresses it may need to find back.
         guard !others.isEmpty else { return }
-        errands.post(.keepMembers(others.map(\.address.text)))
+        backgroundQueue.post(.keepMembers(others.map(\.address.text)))
     }
 
     // Datagrams.
@@ -461,7 +461,7 @@ package actor GossipDriver {
                 if let unreachable = said.unreachable {
                     complain(ofUnreachable: unreachable, from: address.description)
                 }
-                shelf.recordSpeaker(said.frames, under: key)
+                sharedState.recordSpeaker(said.frames, under: key)
                 let peer = addressCache.peer(at: address)
                 if familiar.contains(address) {
                     return heard.append(ReceivedPacket(said.frames, from: peer))
@@ -471,7 +471,7 @@ package actor GossipDriver {
                 defer { speaker = nil }
                 handle(.packet(said.frames, from: peer))
             } catch {
-                shelf.count { $0.malformed += 1 }
+                sharedState.count { $0.malformed += 1 }
                 log.debug("gossip.malformed", ["from": address.description, "why": "\(error)"])
             }
         }
@@ -541,8 +541,8 @@ package actor GossipDriver {
         listen()
         planUpkeep()
         await withDiscardingTaskGroup { group in
-            for await errand in errands {
-                group.addImmediateTask { await self.perform(errand) }
+            for await backgroundWork in backgroundQueue {
+                group.addImmediateTask { await self.perform(backgroundWork) }
             }
         }
     }

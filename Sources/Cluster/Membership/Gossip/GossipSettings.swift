@@ -129,7 +129,7 @@ extension GossipError: CustomStringConvertible {
 }
 
 /// What gossip tells its shell, on gossip's own thread: be quick.
-package enum GossipNews: Equatable, Sendable {
+package enum GossipUpdate: Equatable, Sendable {
     /// Everybody known, this peer included, by name.
     case members([Member])
     case signal(Signal, from: NodeName)

@@ -87,7 +87,7 @@ enum PacketFilter {
 }
 
 /// Lets one complaint of a kind about an address through in a minute, and few at all.
-struct ComplaintLimiter {
+struct WarningLimiter {
     private struct Subject: Hashable {
         let kind: String
         let address: String

@@ -114,13 +114,13 @@ struct StreamPipe {
         var raw = raw
         let key = keys.view.used
         let own = EphemeralKey()
-        let client = StreamGreeting(
+        let client = StreamHandshake(
             key: key.id,
             cluster: keys.clusterMark,
             ephemeral: own.publicBytes
         )
         try await raw.write(client.bytes)
-        guard let server = StreamGreeting(try await raw.read(StreamGreeting.length)) else {
+        guard let server = StreamHandshake(try await raw.read(StreamHandshake.length)) else {
             throw .foreign
         }
         switch server.verdict {
@@ -150,24 +150,24 @@ struct StreamPipe {
         readiness: Readiness
     ) async throws(StreamFault) -> StreamPipe {
         var raw = RawPipe(socket: socket, readiness: readiness)
-        guard let client = StreamGreeting(try await raw.read(StreamGreeting.length)),
+        guard let client = StreamHandshake(try await raw.read(StreamHandshake.length)),
             client.verdict == .welcome
         else { throw .foreign }
         let view = keys.view
         let (used, mark) = (view.used.id, keys.clusterMark)
         guard client.cluster == mark else {
             try await raw.write(
-                StreamGreeting.refusal(.otherCluster, key: used, cluster: mark).bytes
+                StreamHandshake.refusal(.otherCluster, key: used, cluster: mark).bytes
             )
             throw .otherCluster(client.clusterFingerprint)
         }
         guard let key = view[client.key] else {
-            try await raw.write(StreamGreeting.refusal(.unknownKey, key: used, cluster: mark).bytes)
+            try await raw.write(StreamHandshake.refusal(.unknownKey, key: used, cluster: mark).bytes)
             throw .unknownKey(client.key)
         }
         let own = EphemeralKey()
         guard let secret = own.shared(with: client.ephemeral) else { throw .foreign }
-        let server = StreamGreeting(key: key.id, cluster: mark, ephemeral: own.publicBytes)
+        let server = StreamHandshake(key: key.id, cluster: mark, ephemeral: own.publicBytes)
         try await raw.write(server.bytes)
         let sealing = StreamKeys(
             key,

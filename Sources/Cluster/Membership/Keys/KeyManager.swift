@@ -38,7 +38,7 @@ package final class KeyManager: Sendable {
     package let keys: GossipKeys
     let gossip: GossipDriver
     let log: DaemonLog
-    private let complaints = Mutex(ComplaintLimiter())
+    private let complaints = Mutex(WarningLimiter())
     private let isDone = Mutex(false)
     private let isBarred = Mutex(false)
 

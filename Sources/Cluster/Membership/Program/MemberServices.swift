@@ -74,7 +74,7 @@ package struct MemberServices: Sendable {
             async throws ->
             any LeaseStore,
         log: DaemonLog,
-        onChange: @escaping @Sendable (GossipNews) -> Void
+        onChange: @escaping @Sendable (GossipUpdate) -> Void
     ) async throws -> MemberServices {
         let folder = plan.member.dataFolder
         try FileStore.makePrivateFolder(folder)

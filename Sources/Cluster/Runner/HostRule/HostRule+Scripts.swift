@@ -25,7 +25,7 @@ extension HostRule {
 
     /// A `PATH` that will be refused is not searched: the refusal would tell what the runner sees.
     private static func searchPath(in environment: [String: String]) -> String {
-        guard let path = environment["PATH"], VariableCaution.isHarmless("PATH", saying: path)
+        guard let path = environment["PATH"], UnsafeVariables.isHarmless("PATH", saying: path)
         else { return TaskVariables.searchPath }
         return path
     }

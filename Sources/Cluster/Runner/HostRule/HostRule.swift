@@ -118,7 +118,7 @@ extension HostRule {
         try check(user: user, own: own)
         let words = try checkedWords(of: task)
         try check(files: task.files)
-        let variables = task.environment.filter { !VariableCaution.isHarmless($0, saying: $1) }
+        let variables = task.environment.filter { !UnsafeVariables.isHarmless($0, saying: $1) }
         try check(variables: variables.keys.sorted() + secrets.sorted())
         try check(directory: task.directory)
         try check(task.limits)
@@ -186,7 +186,7 @@ extension HostRule {
     /// Programs that may be chosen are no choice if something else can be loaded into them.
     private func check(variables: [String]) throws(HostRefusal) {
         guard programs != nil else { return }
-        let odd = variables.first(where: VariableCaution.bringsCode)
+        let odd = variables.first(where: UnsafeVariables.bringsCode)
         guard let odd else { return }
         throw refusal("the variable \(odd), which brings code into a program", "leave it out")
     }

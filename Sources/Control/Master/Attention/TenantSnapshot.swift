@@ -39,10 +39,10 @@ struct TenantSnapshot {
         if await !master.upcoming.divided(of: tenant, at: master.clock.now).isComplete {
             addOwn(Reasons.troubles.stillReading())
         }
-        let homeless = try await WaitingInVain(master: master, tenant: tenant).find()
+        let homeless = try await UnstartableJobs(master: master, tenant: tenant).find()
         hasMoreHomeless = homeless.hasMore
         entries += homeless.entries
-        entries += try await HoldUps(master: master).entries(among: open)
+        entries += try await BlockingRuns(master: master).entries(among: open)
     }
 
     private mutating func add(_ kind: Incident.Kind, _ subject: String, _ view: AttentionView) {

@@ -149,7 +149,7 @@ struct DoctorRoutes: Sendable {
 
     private func storeDisk() throws -> [Finding] {
         guard case .sqlite(let path) = try StoreURL(master.settings.storeURL),
-            let (free, total) = DiskRoom.bytes(at: path)
+            let (free, total) = DiskSpace.bytes(at: path)
         else { return [] }
         return [Finding.disk(path, free: free, of: total)].filter { $0.status != .ok }
     }

@@ -33,12 +33,12 @@ package struct TimerKey: Hashable, Comparable, Sendable, CustomStringConvertible
 package struct TimerID: Hashable, Comparable, Sendable {
     package let job: UID
     package let key: TimerKey
-    package let mark: TimerMark
+    package let mark: TimerHash
 
     package init(_ key: TimerKey, of job: UID) {
         self.job = job
         self.key = key
-        mark = TimerMark(Int64(StableHash.of("\(job.text)/\(key.text)") >> (64 - TimerMark.bits)))
+        mark = TimerHash(Int64(StableHash.of("\(job.text)/\(key.text)") >> (64 - TimerHash.bits)))
     }
 
     package func hash(into hasher: inout Hasher) { hasher.combine(mark) }
@@ -51,7 +51,7 @@ package struct TimerID: Hashable, Comparable, Sendable {
 /// A hash of a timer's job and key, by which stores keep it; different timers may share one.
 ///
 /// The id of each of its runs carries it, so that a run is found without an index of runs.
-package struct TimerMark: Hashable, Comparable, Sendable {
+package struct TimerHash: Hashable, Comparable, Sendable {
     fileprivate static let bits: UInt64 = 50
 
     package let rawValue: Int64
@@ -81,7 +81,7 @@ package struct TimerLanes: OptionSet, Hashable, Sendable {
     package init(rawValue: UInt16) { self.rawValue = rawValue }
     package init(lane: Int) { rawValue = 1 << UInt16(lane) }
 
-    package func has(_ mark: TimerMark) -> Bool { contains(Self(lane: mark.lane)) }
+    package func has(_ mark: TimerHash) -> Bool { contains(Self(lane: mark.lane)) }
 }
 
 /// Tells the runs of one claim of timers from those of any other.
@@ -99,7 +99,7 @@ package struct ClaimNonce: Hashable, Sendable {
 
 extension RunID {
     /// The id of a timer's run: a ULID with the timer's mark and the claim's nonce for its chance.
-    package init(at now: Instant, _ mark: TimerMark, _ nonce: ClaimNonce) {
+    package init(at now: Instant, _ mark: TimerHash, _ nonce: ClaimNonce) {
         let mark = UInt64(mark.rawValue)
         self.init(at: now, (mark >> 10) << 24, (mark << 30 | nonce.rawValue) << 24)
     }

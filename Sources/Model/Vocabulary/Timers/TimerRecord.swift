@@ -92,9 +92,9 @@ package struct TimerAttempt: Equatable, Sendable {
 /// Where a timer stands among those of its job and state.
 package struct TimerPlace: Hashable, Comparable, Sendable {
     package let at: Instant
-    package let mark: TimerMark
+    package let mark: TimerHash
 
-    package init(at: Instant, mark: TimerMark) {
+    package init(at: Instant, mark: TimerHash) {
         self.at = at
         self.mark = mark
     }

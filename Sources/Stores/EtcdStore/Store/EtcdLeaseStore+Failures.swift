@@ -46,7 +46,7 @@ extension EtcdLeaseStore {
     }
 }
 
-extension EtcdSlice.Room {
+extension EtcdSlice.StoredJob {
     fileprivate func isLiving(in tenant: String) -> Bool {
         gate.map { $0.name.tenant == tenant && $0.deletedAt == nil } ?? false
     }

@@ -24,8 +24,8 @@ extension EtcdLeaseStore {
         return count
     }
 
-    func allJobs() async throws(StoreError) -> [UID: EtcdSlice.Room] {
-        var rooms: [UID: EtcdSlice.Room] = [:]
+    func allJobs() async throws(StoreError) -> [UID: EtcdSlice.StoredJob] {
+        var rooms: [UID: EtcdSlice.StoredJob] = [:]
         try await pages(under: keys.jobs) { entries throws(StoreError) in
             for entry in entries {
                 try reading("the key \(entry.key)") { () throws(UnreadableValue) in
@@ -54,7 +54,7 @@ extension EtcdLeaseStore {
 
     /// Removes closed runs beyond what their job keeps: the index has them by job, newest first.
     private func pruneRuns(
-        _ jobs: [UID: EtcdSlice.Room],
+        _ jobs: [UID: EtcdSlice.StoredJob],
         at now: Instant
     ) async throws(StoreError) -> Int {
         var removed = 0
@@ -128,7 +128,7 @@ extension EtcdLeaseStore {
     // MARK: Tombstones
 
     private func pruneTombstones(
-        _ jobs: [UID: EtcdSlice.Room],
+        _ jobs: [UID: EtcdSlice.StoredJob],
         before oldest: Instant
     ) async throws(StoreError) -> Int {
         var kept = Set(jobs.keys)
@@ -165,7 +165,7 @@ extension EtcdLeaseStore {
     /// Removes what is left of a deleted job, once its fence is kept for whoever takes its name.
     private func bury(
         _ uid: UID,
-        _ room: EtcdSlice.Room,
+        _ room: EtcdSlice.StoredJob,
         fence: Fence
     ) async throws(StoreError) -> Bool {
         // Its records first: without its keys nobody would find them.

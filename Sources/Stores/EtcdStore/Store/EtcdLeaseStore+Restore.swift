@@ -33,7 +33,7 @@ extension EtcdLeaseStore {
             let record = run.value.record
             operations += [
                 .put(keys.run(run.key), run.value.bytes),
-                .put(keys.closed(run.key, of: record.key.job), ClosedMark(record).bytes),
+                .put(keys.closed(run.key, of: record.key.job), ClosedRunSummary(record).bytes),
             ]
         }
         guard !operations.isEmpty else { return true }

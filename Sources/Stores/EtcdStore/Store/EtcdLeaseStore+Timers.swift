@@ -140,7 +140,7 @@ extension EtcdLeaseStore {
 
     private func waitingRange(for claim: TimerClaim, of job: UID, at now: Instant) -> KeyRange {
         func key(_ time: Instant) -> EtcdKey {
-            keys.place(TimerPlace(at: time, mark: TimerMark(0)), of: job, .waiting)
+            keys.place(TimerPlace(at: time, mark: TimerHash(0)), of: job, .waiting)
         }
         let end = now.advanced(by: TimerClaim.horizon + .milliseconds(1))
         return KeyRange(
@@ -218,7 +218,7 @@ private struct TimerChoice {
     /// What it has left; behind the page, any lane may have its next.
     var rest: [TimerPlace] {
         let unseen = end.map { end in
-            (0..<TimerLanes.count).map { TimerPlace(at: end, mark: TimerMark(Int64($0))) }
+            (0..<TimerLanes.count).map { TimerPlace(at: end, mark: TimerHash(Int64($0))) }
         }
         return page.map { TimerPlace(at: $0.at, mark: $0.id.mark) } + (unseen ?? [])
     }

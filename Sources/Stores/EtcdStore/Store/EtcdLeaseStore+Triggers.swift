@@ -80,10 +80,10 @@ extension EtcdLeaseStore {
         try await load(allWaitingFor: uid, at: revision, into: &slice)
     }
 
-    func closedRun(_ entry: KeyEntry) throws(StoreError) -> (RunID, ClosedMark) {
+    func closedRun(_ entry: KeyEntry) throws(StoreError) -> (RunID, ClosedRunSummary) {
         try reading("the index of closed runs") { () throws(UnreadableValue) in
             let (_, id) = try keys.jobAndRest(entry.key, under: keys.closed)
-            return (try keys.runID(id), try ClosedMark(entry.value))
+            return (try keys.runID(id), try ClosedRunSummary(entry.value))
         }
     }
 

@@ -22,7 +22,7 @@ package actor EtcdLeaseStore: LeaseStore {
     let keys: StoreKeys
     let gateway: EtcdGateway
     let reach = StoreReach()
-    var cache = RoomCache()
+    var cache = JobCache()
     var identity: IdentityValue?
     var random = SeededGenerator(seed: SecureRandom.seed())
     var housekeeping = Housekeeping()

@@ -6,7 +6,7 @@ internal import Vocabulary
 /// A slice of the store as it was at one revision, as far as it was read.
 struct EtcdSlice {
     /// One job with the revisions of its two keys; 0: no such key.
-    struct Room: Equatable {
+    struct StoredJob: Equatable {
         var gate: GateValue?
         var gateRevision: Int64 = 0
         var cursor: CursorValue?
@@ -14,7 +14,7 @@ struct EtcdSlice {
     }
 
     var model: StoreModel
-    var rooms: [UID: Room] = [:]
+    var rooms: [UID: StoredJob] = [:]
     var sessions: [SessionID: SessionValue] = [:]
     /// At which its counters were read.
     var revision: Int64 = 0
@@ -81,7 +81,7 @@ extension EtcdSlice {
 
     /// Takes in a job from the range over its two keys.
     mutating func add(job uid: UID, _ answer: RangeAnswer) throws(UnreadableValue) {
-        var room = Room()
+        var room = StoredJob()
         for entry in answer.entries {
             switch entry.key.bytes.last {
             case UInt8(ascii: "c"):
@@ -97,7 +97,7 @@ extension EtcdSlice {
     }
 
     /// Takes in a job, without its runs.
-    mutating func add(_ room: Room, of uid: UID) {
+    mutating func add(_ room: StoredJob, of uid: UID) {
         rooms[uid] = room
         guard let gate = room.gate, let cursor = room.cursor else { return }
         model.add(JobCursor(uid, gate, cursor))

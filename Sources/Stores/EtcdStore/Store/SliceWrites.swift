@@ -9,7 +9,7 @@ struct JobWrite {
     var conditions: [KeyCondition]
     var operations: [KeyOperation]
     /// The job as it is once this is written; its revisions are then the transaction's.
-    var after: EtcdSlice.Room
+    var after: EtcdSlice.StoredJob
     /// Its open runs that were written, and its runs that were closed.
     var opened: [StoredRun] = []
     var closed: [RunID] = []
@@ -100,7 +100,7 @@ extension EtcdSlice {
             write.closed.append(id)
             write.operations.append(.delete(keys.open(id, by: record.session)))
             write.operations.append(
-                .put(keys.closed(id, of: record.key.job), ClosedMark(record).bytes)
+                .put(keys.closed(id, of: record.key.job), ClosedRunSummary(record).bytes)
             )
             if record.kill != nil {
                 write.operations.append(.delete(keys.kill(id, for: record.session)))

@@ -149,7 +149,7 @@ struct StoreKeys: Sendable {
     // MARK: Timers
 
     var timers: EtcdKey { key("z/t/") }
-    func timers(_ mark: TimerMark) -> EtcdKey { key("z/t/", hex(mark.rawValue), "/") }
+    func timers(_ mark: TimerHash) -> EtcdKey { key("z/t/", hex(mark.rawValue), "/") }
     func timer(_ id: TimerID) -> EtcdKey {
         key("z/t/", hex(id.mark.rawValue), "/", id.job.text, "/", id.key.text)
     }
@@ -173,7 +173,7 @@ struct StoreKeys: Sendable {
 
     /// The timer that a key under ``timers(_:)`` names.
     func timerID(_ key: EtcdKey) throws(UnreadableValue) -> TimerID {
-        let (job, rest) = try jobAndRest(key, under: timers(TimerMark(0)))
+        let (job, rest) = try jobAndRest(key, under: timers(TimerHash(0)))
         return TimerID(TimerKey(String(decoding: rest, as: UTF8.self)), of: job)
     }
 

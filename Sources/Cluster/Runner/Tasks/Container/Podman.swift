@@ -72,7 +72,7 @@ package enum Podman {
             "REGISTRIES_", "REGISTRY_AUTH", "SSL_CERT_", "STORAGE_DRIVER", "STORAGE_OPTS", "XDG_",
         ]
         let names = ["DOCKER_CONFIG", "DOCKER_HOST", "GODEBUG", "HOME", "NOTIFY_SOCKET", "TMPDIR"]
-        return VariableCaution.bringsCode(name) || (names + inherited + ["USER"]).contains(name)
+        return UnsafeVariables.bringsCode(name) || (names + inherited + ["USER"]).contains(name)
             || prefixes.contains { name.hasPrefix($0) }
     }
 

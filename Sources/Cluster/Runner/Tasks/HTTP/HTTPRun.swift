@@ -49,7 +49,7 @@ final class HTTPRun: RunningTask {
     private let http: any HTTPSending
     private let task: HTTPTask
     private let callback: CallbackAddress?
-    private let valve = TransferValve()
+    private let valve = TransferFlowControl()
     private let state = Mutex(State())
 
     /// Sends the request of `task`, with `values` in its templates; its events come after this has

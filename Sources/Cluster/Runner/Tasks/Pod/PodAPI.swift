@@ -56,7 +56,7 @@ package struct PodAPI: Sendable {
         from cursor: String = "",
         limit: Int = 100
     ) async throws(Failure) -> (pods: [PodState], next: String) {
-        let query = "?labelSelector=\(PodMark.run)&limit=\(limit)&continue="
+        let query = "?labelSelector=\(PodLabel.run)&limit=\(limit)&continue="
         let page = try Self.document(await send("GET", query + TaskTemplate.escapedForURL(cursor)))
         return (page.items("items").map(PodState.init), page.text(at: "metadata.continue") ?? "")
     }
@@ -73,7 +73,7 @@ package struct PodAPI: Sendable {
         }
         guard let place = pod.finalizer else { return }
         let steps = Self.removal(
-            of: .string(PodMark.finalizer),
+            of: .string(PodLabel.finalizer),
             at: "/metadata/finalizers/\(place)"
         )
         _ = try Self.document(await patch(pod.name, pod.uid, steps))
@@ -84,7 +84,7 @@ package struct PodAPI: Sendable {
         case .create: return await send("POST", "?fieldValidation=Strict", plan.manifest)
         case .read: return await withWarning(send("GET", "/" + plan.name))
         case .openGate(let uid, let place):
-            let gate: Value = ["name": .string(PodMark.gate)]
+            let gate: Value = ["name": .string(PodLabel.gate)]
             return await patch(
                 plan.name,
                 uid,
@@ -104,7 +104,7 @@ package struct PodAPI: Sendable {
         _ container: String,
         since: String?,
         isFollowed: Bool,
-        through valve: TransferValve,
+        through valve: TransferFlowControl,
         receive: @escaping @Sendable (HTTPStreamEvent) -> Void
     ) async throws(Failure) {
         var query =

@@ -7,7 +7,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// The names by which Rota marks its Pods.
-enum PodMark {
+enum PodLabel {
     /// Labels: the run that has created it, and the uid of that run's job.
     static let run = "rota/run"
     static let job = "rota/job"
@@ -38,13 +38,13 @@ struct PodPlan: Sendable {
         name = PodReference(site: task.site, job: order.name.name, run: order.grant.run).name
         let container = task.container ?? task.containerNames.first ?? ""
         var labels = task.labels
-        labels[PodMark.run] = order.grant.run.text
-        labels[PodMark.job] = order.grant.key.job.text
+        labels[PodLabel.run] = order.grant.run.text
+        labels[PodLabel.job] = order.grant.key.job.text
         var annotations = task.annotations
-        annotations[PodMark.container] = container
-        annotations[PodMark.terms] = Self.terms(of: task)
+        annotations[PodLabel.container] = container
+        annotations[PodLabel.terms] = Self.terms(of: task)
         let metadata: Value = [
-            "name": .string(name), "finalizers": .of([PodMark.finalizer]),
+            "name": .string(name), "finalizers": .of([PodLabel.finalizer]),
             "labels": .object(labels.mapValues(Value.string)),
             "annotations": .object(annotations.mapValues(Value.string)),
         ]
@@ -74,7 +74,7 @@ struct PodPlan: Sendable {
                 all.map { giving($0.text("name") == container ? own : shared, to: $0) }
             )
         }
-        let gate: Value = ["name": .string(PodMark.gate)]
+        let gate: Value = ["name": .string(PodLabel.gate)]
         let limits = [task.spec.count("activeDeadlineSeconds"), order.spec.timeout.map(seconds)]
         spec["volumes"] = spec["volumes"].map(withOctalModes)
         spec["restartPolicy"] = "Never"

@@ -27,7 +27,7 @@ final class PodRun: ProcesslessTask {
     private let log = Mutex(PodLog())
     /// Of the reading under way.
     private let logStatus = Atomic(0)
-    private let valve = TransferValve()
+    private let valve = TransferFlowControl()
 
     init(
         _ plan: PodPlan,

@@ -20,15 +20,15 @@ package struct PodState: Equatable, Sendable {
 
     package var name: String { pod.metadata.name }
     /// The run that has created it.
-    package var run: RunID { RunID(pod.metadata.labels[PodMark.run] ?? "") }
-    package var job: UID { UID(pod.metadata.labels[PodMark.job] ?? "") }
+    package var run: RunID { RunID(pod.metadata.labels[PodLabel.run] ?? "") }
+    package var job: UID { UID(pod.metadata.labels[PodLabel.job] ?? "") }
     package var createdAt: Instant? { pod.metadata.createdAt }
     /// Whether its container has ended, or was never let start.
     package var isIdle: Bool { ending != nil || gate != nil }
 
     /// What its job has said of its start and its end, whatever that says now.
     package var terms: PodTask {
-        let text = pod.metadata.annotations[PodMark.terms] ?? ""
+        let text = pod.metadata.annotations[PodLabel.terms] ?? ""
         return ifValid { try PodTask(checking: JSON.parse(Array(text.utf8))) }
             ?? PodTask(anyOf: PodSite.standardName)
     }
@@ -37,7 +37,7 @@ package struct PodState: Equatable, Sendable {
     var uid: String { pod.metadata.uid }
     var isDeleted: Bool { pod.metadata.deletedAt != nil }
     var deadline: Duration? { pod.spec.deadline }
-    var container: String { pod.metadata.annotations[PodMark.container] ?? "" }
+    var container: String { pod.metadata.annotations[PodLabel.container] ?? "" }
     var image: String { own?.image ?? "" }
     var hasStarted: Bool { own?.isRunning == true || own?.end != nil }
 
@@ -51,8 +51,8 @@ package struct PodState: Equatable, Sendable {
     var isForced: Bool { pod.metadata.deletionGrace == .zero && pod.spec.grace > .zero }
 
     /// The places of Rota's own gate and finalizer, while it has them.
-    var gate: Int? { pod.spec.gates.firstIndex(of: PodMark.gate) }
-    var finalizer: Int? { pod.metadata.finalizers.firstIndex(of: PodMark.finalizer) }
+    var gate: Int? { pod.spec.gates.firstIndex(of: PodLabel.gate) }
+    var finalizer: Int? { pod.metadata.finalizers.firstIndex(of: PodLabel.finalizer) }
 
     /// Whether an init container is at work.
     var isPreparing: Bool { steps.contains(where: \.isRunning) }

@@ -18,7 +18,7 @@ final class RunFolders: Sendable {
     private let loop: EventLoop
     private let log: DaemonLog
     private let removals = Atomic(0)
-    private let lastShelf = Mutex<String?>(nil)
+    private let lastCache = Mutex<String?>(nil)
 
     /// `place`: Where the shelf is made; every user of tasks has to reach it.
     init(in place: String, dataFolder: String, on loop: EventLoop, log: DaemonLog) {
@@ -47,7 +47,7 @@ final class RunFolders: Sendable {
     func make(with files: [TaskFile], for owner: HostUser) throws(SpawnError) -> Folder {
         var begun: Folder?
         do throws(SystemError) {
-            let shelf = try preparedShelf()
+            let shelf = try preparedCache()
             let folder = Folder(shelf: shelf, name: Self.unguessableName(), owner: owner)
             begun = folder
             try FileStore.makeFolder(notes, mode: 0o700)
@@ -116,11 +116,11 @@ final class RunFolders: Sendable {
     private func forget(_ name: String) { FileStore.discard("\(notes)/\(name)") }
 
     /// The shelf is there only while something is on it, so somebody else may have taken its name.
-    private func preparedShelf() throws(SystemError) -> String {
-        if let shelf = lastShelf.withLock({ $0 }), Self.isOwn(shelf) { return shelf }
+    private func preparedCache() throws(SystemError) -> String {
+        if let shelf = lastCache.withLock({ $0 }), Self.isOwn(shelf) { return shelf }
         let shelf = "\(place)/rota-runs-\(Self.unguessableName())"
         try OpenFolder.makeUnlisted(shelf)
-        lastShelf.withLock { $0 = shelf }
+        lastCache.withLock { $0 = shelf }
         return shelf
     }
 

@@ -4,14 +4,14 @@ internal import LockLease
 internal import Vocabulary
 
 /// What the index of a job's closed runs tells without the record.
-struct ClosedMark: Equatable {
+struct ClosedRunSummary: Equatable {
     var instant: Instant
     var finishedAt: Instant
     /// Unknown of what release 0.1.0 has written, and taken for a success.
     var isFailure = false
 }
 
-extension ClosedMark {
+extension ClosedRunSummary {
     init(_ run: RunRecord) {
         instant = run.key.instant
         finishedAt = run.finishedAt ?? run.claimedAt

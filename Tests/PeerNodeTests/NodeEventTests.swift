@@ -16,7 +16,7 @@ import Vocabulary
 
 @testable import PeerNode
 
-@Suite(.tags(.integration)) final class NodeNewsTests: Sendable {
+@Suite(.tags(.integration)) final class NodeEventTests: Sendable {
     private let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
     private let store = SlowStore()
     private let session = SessionID(7)
@@ -68,7 +68,7 @@ import Vocabulary
 
     @Test func `trust passes triggers that the store is slow to tell of`() async throws {
         try await carrying { parts in
-            let triggers = NodeNews.gossip(.signal(.triggers, from: NodeName("n2")))
+            let triggers = NodeEvent.gossip(.signal(.triggers, from: NodeName("n2")))
             parts.newsQueue.post(triggers)
             try await requireEventually { store.asked == 1 }
             for _ in 0..<2 { parts.newsQueue.post(triggers) }

@@ -7,7 +7,7 @@ internal import Vocabulary
 ///
 /// `S g version verdict | key 1 | zeros 3 | cluster 8 | ephemeral key 32`. A server that cannot go
 /// on says why in its verdict, with its own cluster and key, in no more bytes than it was sent.
-struct StreamGreeting: Equatable {
+struct StreamHandshake: Equatable {
     enum Verdict: UInt8 {
         case welcome = 0
         case otherCluster = 1
@@ -72,8 +72,8 @@ struct StreamKeys {
     init(
         _ key: GossipKeys.Derived,
         clusterID: [UInt8],
-        client: StreamGreeting,
-        server: StreamGreeting,
+        client: StreamHandshake,
+        server: StreamHandshake,
         secret: [UInt8]
     ) {
         guard let root = SecretKey(bytes: Self.root(key, clusterID, client, server, secret)) else {
@@ -86,8 +86,8 @@ struct StreamKeys {
     private static func root(
         _ key: GossipKeys.Derived,
         _ clusterID: [UInt8],
-        _ client: StreamGreeting,
-        _ server: StreamGreeting,
+        _ client: StreamHandshake,
+        _ server: StreamHandshake,
         _ secret: [UInt8]
     ) -> [UInt8] {
         Hashing.mix(client.bytes + server.bytes + secret + clusterID, with: key.streams)

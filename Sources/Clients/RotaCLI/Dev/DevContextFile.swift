@@ -8,7 +8,7 @@ internal import Vocabulary
 /// A context in a file, which counts for as long as a lock beside it is held.
 ///
 /// So nothing is left that counts when its process is killed.
-final class DevMark: Sendable {
+final class DevContextFile: Sendable {
     /// The name of its context; many have one called `dev` of their own.
     static let contextName = "rota-dev"
 

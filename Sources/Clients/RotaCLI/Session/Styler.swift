@@ -3,7 +3,7 @@
 package import Platform
 
 /// Marks text by meaning, or leaves it as it is.
-package struct Paint: Equatable, Sendable {
+package struct Styler: Equatable, Sendable {
     package enum Style: String, Sendable {
         case good = "32"
         case bad = "31"

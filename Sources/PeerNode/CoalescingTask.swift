@@ -4,7 +4,7 @@
 ///
 /// So a slow store holds up nothing else, is asked no oftener than it answers, and no answer
 /// overtakes a later one.
-struct Errand<Request: Sendable>: Sendable {
+struct CoalescingTask<Request: Sendable>: Sendable {
     private let options: AsyncStream<Request>
     private let queue: AsyncStream<Request>.Continuation
 

@@ -8,8 +8,8 @@ package import Vocabulary
 
 /// From the node to its runner.
 package enum RunnerRequest: Equatable, Sendable {
-    /// The first word; the answer is what the runner knows, up to ``RunnerNews/ready``.
-    case hello(SpokenVersions, address: String)
+    /// The first word; the answer is what the runner knows, up to ``RunnerEvent/ready``.
+    case hello(ProtocolVersions, address: String)
     /// Keep this file locked for as long as there are runs: the session must not pass for dead
     /// while its node starts again.
     case hold(path: String)
@@ -21,13 +21,13 @@ package enum RunnerRequest: Equatable, Sendable {
     case recorded(RunID)
     /// The end of a run's asynchronous work, by whoever knows its token.
     ///
-    /// The answer is ``RunnerNews/callback(_:isKnown:)`` with the same number.
+    /// The answer is ``RunnerEvent/callback(_:isKnown:)`` with the same number.
     case callback(Int64, RunID, token: String, CallbackOutcome)
-    /// One try; the answer is ``RunnerNews/tried(_:_:)`` with the same number.
+    /// One try; the answer is ``RunnerEvent/tried(_:_:)`` with the same number.
     case deliver(Int64, Delivery)
     /// What has become of the messages of a run.
     case settled(RunID, CallbackOutcome)
-    /// A worker's report; the answer is ``RunnerNews/worked(_:_:)`` with the same number.
+    /// A worker's report; the answer is ``RunnerEvent/worked(_:_:)`` with the same number.
     case work(Int64, Value)
     /// No worker has taken the run.
     case giveBack(RunID)
@@ -36,14 +36,14 @@ package enum RunnerRequest: Equatable, Sendable {
     /// ``RunOrder/successorAt`` has changed; since version 4.
     case successor(of: RunID, at: Instant)
     case prune(LogRetention)
-    /// End all runs, after at most `grace`, answer ``RunnerNews/stopped``, and exit.
+    /// End all runs, after at most `grace`, answer ``RunnerEvent/stopped``, and exit.
     case stop(grace: Duration)
 }
 
 /// From a runner to its node.
-package enum RunnerNews: Equatable, Sendable {
+package enum RunnerEvent: Equatable, Sendable {
     /// The first word.
-    case hello(SpokenVersions)
+    case hello(ProtocolVersions)
     /// The file that it takes the host's rule from; since version 3.
     case rule(path: String)
     /// A run that is under way, or whose report follows.
@@ -69,7 +69,7 @@ package enum RunnerNews: Equatable, Sendable {
 /// and workers. Version 3 adds `{{json.NAME}}` in templates, scripts and files, and the
 /// values of a tenant's secrets. Version 4 lets tasks go on through an outage of the store,
 /// and adds their local time.
-package let runnerWords = SpokenVersions(1...4)
+package let runnerProtocolVersions = ProtocolVersions(1...4)
 
 /// What a line has: its word, and what goes with that.
 private typealias Line = KeyedMapping<LineKey>
@@ -158,7 +158,7 @@ extension RunnerRequest {
 
     private static func read(_ word: Word, _ line: Line) -> Self? {
         switch word {
-        case .hello: return .hello(SpokenVersions(line), address: line.text(.address))
+        case .hello: return .hello(ProtocolVersions(line), address: line.text(.address))
         case .hold: return line[.path]?.string.map { .hold(path: $0) }
         case .trust: return SessionTrust(line).map { .rely($0) }
         case .distrust: return .rely(nil)
@@ -192,7 +192,7 @@ extension RunnerRequest {
     }
 }
 
-extension RunnerNews {
+extension RunnerEvent {
     private enum Word: String {
         case hello, rule, known, report, ready, callback, tried, worked, messages, stopped
     }
@@ -228,7 +228,7 @@ extension RunnerNews {
 
     private static func read(_ word: Word, _ line: Line) -> Self? {
         switch word {
-        case .hello: return .hello(SpokenVersions(line))
+        case .hello: return .hello(ProtocolVersions(line))
         case .rule: return .rule(path: line.text(.path))
         case .known: return line[.order].flatMap(RunOrder.init).map { .known($0) }
         case .report: return line[.report].flatMap(RunReport.init).map { .report($0) }
@@ -244,7 +244,7 @@ extension RunnerNews {
     }
 }
 
-extension SpokenVersions {
+extension ProtocolVersions {
     /// Release 0.1.0 looks at `version` alone, and wants it to be its own.
     fileprivate var members: Line { [.version: .integer(oldest), .newest: .integer(newest)] }
 

@@ -22,7 +22,7 @@ struct ServerIdentity: Equatable, Sendable {
 }
 
 /// A new connection, while it is checked and its schema is prepared.
-struct ServerGreeting {
+struct ConnectionSetup {
     /// The oldest server whose behaviour is known to be what the store needs.
     private static let oldestVersion = 130_000
 

@@ -1,7 +1,7 @@
 // How two programs of different releases find words that both know.
 
 /// The versions of some protocol that one side speaks, all from the oldest to the newest.
-package struct SpokenVersions: Equatable, Sendable, CustomStringConvertible {
+package struct ProtocolVersions: Equatable, Sendable, CustomStringConvertible {
     package let oldest: Int64
     package let newest: Int64
 

@@ -3,7 +3,7 @@
 /// Knows the variables by which a harmless program can be made to run something else.
 ///
 /// No such list is ever whole; an owner who lists programs knows those best that run scripts.
-enum VariableCaution {
+enum UnsafeVariables {
     private static let prefixes = ["LD_", "BASH_FUNC_", "DYLD_", "GIT_"]
     private static let names: Set = [
         // The loader, the C library, and where programs are found.

@@ -5,7 +5,7 @@ internal import Vocabulary
 /// Knows statements that define something, before which MySQL, MariaDB, Oracle and others commit.
 ///
 /// - SeeAlso: MySQL 8.0, "Statements That Cause an Implicit Commit".
-enum DefinitionWords {
+enum DDLKeywords {
     private static let words: Set = [
         "ALTER", "ANALYZE", "COMMENT", "CREATE", "DROP", "FLUSH", "GRANT", "LOCK", "OPTIMIZE",
         "RENAME", "REPAIR", "REVOKE", "TRUNCATE",

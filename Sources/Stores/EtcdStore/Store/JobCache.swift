@@ -7,7 +7,7 @@ internal import Vocabulary
 ///
 /// Nothing is ever answered from here: what is decided by it is written under the conditions that
 /// it is still true, so a stale entry costs a second attempt and no more.
-struct RoomCache {
+struct JobCache {
     /// A calendar's state, without its body.
     struct Calendar {
         let record: ObjectRecord
@@ -15,7 +15,7 @@ struct RoomCache {
     }
 
     private struct Known {
-        var room: EtcdSlice.Room
+        var room: EtcdSlice.StoredJob
         /// Changes when somebody else has written the job since.
         var lineage: Int
     }
@@ -37,10 +37,10 @@ struct RoomCache {
     /// The keys of the quotas that there were at the last look.
     var quotas: Set<String> = []
 
-    subscript(uid: UID) -> EtcdSlice.Room? { jobs[uid]?.room }
+    subscript(uid: UID) -> EtcdSlice.StoredJob? { jobs[uid]?.room }
 
     /// An open run that was written here, and its job, if nobody else has written that since.
-    subscript(run: RunID) -> (run: StoredRun, room: EtcdSlice.Room)? {
+    subscript(run: RunID) -> (run: StoredRun, room: EtcdSlice.StoredJob)? {
         guard let known = runs[run], let job = jobs[known.run.record.key.job],
             job.lineage == known.lineage
         else { return nil }
@@ -48,7 +48,7 @@ struct RoomCache {
     }
 
     /// Takes in a room that was read.
-    mutating func remember(_ room: EtcdSlice.Room, of uid: UID) {
+    mutating func remember(_ room: EtcdSlice.StoredJob, of uid: UID) {
         guard room.gate != nil, room.cursor != nil else {
             jobs[uid] = nil
             return
@@ -60,7 +60,7 @@ struct RoomCache {
         }
     }
 
-    private mutating func begin(_ room: EtcdSlice.Room, of uid: UID) {
+    private mutating func begin(_ room: EtcdSlice.StoredJob, of uid: UID) {
         if jobs.count >= Self.limit { jobs = [:] }
         lineages += 1
         jobs[uid] = Known(room: room, lineage: lineages)

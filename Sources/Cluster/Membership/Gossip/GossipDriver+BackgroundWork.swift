@@ -6,8 +6,8 @@ internal import Platform
 internal import Vocabulary
 
 extension GossipDriver {
-    func perform(_ errand: Errand) async {
-        switch errand {
+    func perform(_ backgroundWork: BackgroundWork) async {
+        switch backgroundWork {
         case .passOn(let position):
             // Without the changes, the others hear of the position and pull them.
             let new = await ifAvailable {
@@ -24,15 +24,15 @@ extension GossipDriver {
             } else {
                 await exchange(number, request, with: peer)
             }
-            shelf.endAsking()
+            sharedState.endAsking()
         case .install(let number, let peer, let above):
             await install(number, from: peer, above: above)
-            shelf.endAsking()
+            sharedState.endAsking()
         case .catchUp: await catchUp()
         case .tend: await tend()
         case .serve(let socket):
             await serve(socket)
-            shelf.endServing()
+            sharedState.endServing()
         case .keepMembers(let members):
             guard let error = await streamService.keep(members: members, at: settings.membersFile)
             else {
@@ -51,7 +51,7 @@ extension GossipDriver {
         let have = machine.position.revision
         guard position.revision > have else { return }
         guard hasStarted, let new = list.recent(after: have, limit: Self.passedOnCount + 1) else {
-            errands.post(.passOn(position))
+            backgroundQueue.post(.passOn(position))
             return
         }
         passOn(new, to: position)
@@ -208,7 +208,7 @@ extension GossipDriver {
                 comparing: { await self.compare($0, from: guest) },
                 me: { await self.sender }
             )
-            shelf.count { $0.streamsServed += 1 }
+            sharedState.count { $0.streamsServed += 1 }
         } catch {
             countFault(error, with: guest?.description ?? "guest")
         }

@@ -6,7 +6,7 @@ internal import Synchronization
 ///
 /// A piece that is on its way already may still come. Use one for each transfer, or for several
 /// one after the other.
-package final class TransferValve: Sendable {
+package final class TransferFlowControl: Sendable {
     private struct State {
         var isClosed = false
         var reopen: (@Sendable () -> Void)?

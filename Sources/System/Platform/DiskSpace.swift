@@ -4,7 +4,7 @@ internal import CLinux
 internal import Glibc
 
 /// Output of tasks gives way first: the list, the journal and the store need the last of a disk.
-package enum DiskRoom {
+package enum DiskSpace {
     /// What is kept free of output: a quarter of a small disk, and never more than this.
     package static let reserve: Int64 = 64 << 20
 

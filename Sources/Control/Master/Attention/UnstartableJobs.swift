@@ -14,7 +14,7 @@ internal import Operations
 internal import Vocabulary
 
 /// Finds jobs whose time has come and that nobody will start as things stand.
-struct WaitingInVain: Sendable {
+struct UnstartableJobs: Sendable {
     private struct Waiting {
         let name: String
         /// The first instant that nobody started.

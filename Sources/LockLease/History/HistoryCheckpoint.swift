@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// How far the history of a store had gone when somebody looked.
-package struct HistoryMark: Equatable, Sendable {
+package struct HistoryCheckpoint: Equatable, Sendable {
     package let storeID: String
     /// Of the list's head.
     package let revision: Revision
@@ -51,7 +51,7 @@ package struct HistoryMark: Equatable, Sendable {
     }
 }
 
-extension HistoryMark: CustomStringConvertible {
+extension HistoryCheckpoint: CustomStringConvertible {
     /// The three parts with a space between them, as a file keeps them.
     package var description: String { "\(storeID) \(revision) \(writes)" }
 

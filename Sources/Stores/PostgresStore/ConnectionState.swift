@@ -9,7 +9,7 @@ internal import Synchronization
 /// Once any of them has lost the server, none is used until somebody has asked who the store is:
 /// what answers then may be a restored one. And a lane never works with another server than the
 /// one that was identified.
-final class StoreLine: Sendable {
+final class ConnectionState: Sendable {
     private struct State {
         var severedBy: String?
         var server: ServerIdentity?
@@ -94,7 +94,7 @@ final class StoreLine: Sendable {
             let writes = state.withLock { $0.writes }
             var settings = settings
             if server != nil { settings.makesStore = false }
-            let greeting = try ServerGreeting(url, settings, until: deadline)
+            let greeting = try ConnectionSetup(url, settings, until: deadline)
             let found = try greeting.identify()
             // A snapshot of a running machine comes back with the same identity.
             if try greeting.writes() < writes || server ?? found != found {

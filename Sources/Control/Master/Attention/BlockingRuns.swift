@@ -10,7 +10,7 @@ internal import Operations
 internal import Vocabulary
 
 /// Finds runs on whose account starts of their job were left out.
-struct HoldUps: Sendable {
+struct BlockingRuns: Sendable {
     /// So many skips are looked at: while the run goes on, nearly all of them are its own.
     private static let skipLimit = 10
 
