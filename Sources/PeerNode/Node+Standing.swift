@@ -146,7 +146,10 @@ extension NodeParts {
 
     private func lookAtDisk() async {
         let folder = settings.member.dataFolder
-        let isScarce = DiskSpace.isScarce(at: folder, owing: DiskSpace.owed(by: "\(folder)/logs.db"))
+        let isScarce = DiskSpace.isScarce(
+            at: folder,
+            owing: DiskSpace.owed(by: "\(folder)/logs.db")
+        )
         if await !dispatcher.isDiskWritable { await probeDisk(at: folder) }
         let isFull = await !dispatcher.isDiskWritable || isScarce
         guard health.change({ $0.isDiskFull = isFull }).isDiskFull != isFull else { return }

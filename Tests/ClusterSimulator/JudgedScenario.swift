@@ -88,7 +88,8 @@ package struct JudgedScenario {
 
     /// The alerts that have arrived or are on their way, and whose end has not been sent.
     private var alerts: [String] {
-        let messages = (world.alerting?.arrivals.map(\.message) ?? []) + world.recoveredState.messages
+        let messages =
+            (world.alerting?.arrivals.map(\.message) ?? []) + world.recoveredState.messages
         let all = messages.filter { $0.address.channel == Alerting.hook }.compactMap(\.alert)
         let over = Set(all.filter(\.isRecovery).map(\.incident))
         return all.filter { !over.contains($0.incident) }.map { "\($0.kind) \($0.subject)" }

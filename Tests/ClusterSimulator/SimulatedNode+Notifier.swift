@@ -135,7 +135,8 @@ extension World {
         var input = RoundInput(rules: alerting?.rules ?? MessageRules())
         let events = alerting?.events ?? []
         let first = look.place.position.flatMap { seen in events.lastIndex { $0.position <= seen } }
-        input.batches = events[(first.map { $0 + 1 } ?? 0)...].prefix(RoundInput.batchLimit).map { batch in
+        input.batches = events[(first.map { $0 + 1 } ?? 0)...].prefix(RoundInput.batchLimit).map {
+            batch in
             RoundInput.Batch(
                 batch.events.map { fact($0, at: batch.at) },
                 position: batch.position,

@@ -95,7 +95,8 @@ final class TimerClients {
                 return
             }
             world.say("\(key): \(answer.result)")
-            let isMistaken = world.mutant == .cancelByEarlierLook && options == .cancel && wasWaiting
+            let isMistaken =
+                world.mutant == .cancelByEarlierLook && options == .cancel && wasWaiting
             if answer.result == .cancelled || isMistaken { cancelled.insert(key) }
             acknowledged.insert(key)
             world.tell(outcome, of: uid, from: nil)

@@ -38,7 +38,14 @@ extension World {
             uid,
             timers in
             guard let key = timers.name, let job = job(key)?.job else { return nil }
-            var snapshot = JobSnapshot(key, uid: uid, job, unclaimed: nil, starts: [], at: storeClock)
+            var snapshot = JobSnapshot(
+                key,
+                uid: uid,
+                job,
+                unclaimed: nil,
+                starts: [],
+                at: storeClock
+            )
             snapshot.timers = TimerTrouble(timers, of: job, at: storeClock)
             return snapshot
         }

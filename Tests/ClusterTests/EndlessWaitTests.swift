@@ -36,7 +36,8 @@ import Testing
         #expect(result.code == 6 && result.err.contains("its start was cancelled"), "\(result.err)")
     }
 
-    @Test func `for a run's message that no notifier saw before the last channel went`() async throws
+    @Test func `for a run's message that no notifier saw before the last channel went`()
+        async throws
     {
         let cluster = try await TestCluster(nodes: 2, term: "10s")
         try await addChannel(to: cluster)

@@ -138,7 +138,9 @@ extension FakeStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome { throw .unavailable("no timers here") }
     package func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] { [] }
-    package func timerSummary() async throws(StoreError) -> TimerSummary { TimerSummary(at: .epoch) }
+    package func timerSummary() async throws(StoreError) -> TimerSummary {
+        TimerSummary(at: .epoch)
+    }
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]

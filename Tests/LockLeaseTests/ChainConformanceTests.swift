@@ -129,7 +129,9 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         var flow = try await FlowBench(backEnd, pay)
-        for due in [Bench.at(60), Bench.at(120)] { flow.snapshot.lastDue[due] = [UID("uid-a"): due] }
+        for due in [Bench.at(60), Bench.at(120)] {
+            flow.snapshot.lastDue[due] = [UID("uid-a"): due]
+        }
         try await flow.tick("pay")
         #expect(try await flow.due() == [])
         try await flow.end(flow.tick("a"))

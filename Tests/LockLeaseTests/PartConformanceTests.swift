@@ -49,7 +49,9 @@ import Vocabulary
         try await flow.end(parts.dropFirst())
         let batches = try #require(try await flow.bench.other.events(after: start, limit: 20))
         var consequences: [RunConsequence] = []
-        for case .ended(_, let consequence) in batches.flatMap(\.events) { consequences.append(consequence) }
+        for case .ended(_, let consequence) in batches.flatMap(\.events) {
+            consequences.append(consequence)
+        }
         #expect(consequences == [.attempt, .parts, .parts, .over(.failed)])
     }
 

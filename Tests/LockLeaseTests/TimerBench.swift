@@ -55,7 +55,10 @@ struct TimerBench {
     }
 
     @discardableResult
-    func change(_ options: TimerChange.Request, _ key: String = "k") async throws -> TimerAnswer.Result? {
+    func change(
+        _ options: TimerChange.Request,
+        _ key: String = "k"
+    ) async throws -> TimerAnswer.Result? {
         try await change(options, [key]).first
     }
 

@@ -18,7 +18,10 @@ struct TimerBatcher {
         try await Desk.with { batcher in
             try await batcher.yard.put("order", ["shell": "true", "timers": [:]])
             try await work(
-                Self(batcher: batcher, runs: try await TestRuns(batcher.yard, boot: BootIdentity.current))
+                Self(
+                    batcher: batcher,
+                    runs: try await TestRuns(batcher.yard, boot: BootIdentity.current)
+                )
             )
         }
     }

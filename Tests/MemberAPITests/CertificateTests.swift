@@ -136,7 +136,9 @@ import Vocabulary
         #expect(try await echo(from: node, to: node))
         try FileStore.move(second.file("server.key"), over: first.file("server.key"))
         try await node.refresh(at: start, nobody)
-        #expect(try await echo(from: manager { $0.authorityFile = second.file("ca.pem") }, to: node))
+        #expect(
+            try await echo(from: manager { $0.authorityFile = second.file("ca.pem") }, to: node)
+        )
         withExtendedLifetime((first, second)) {}
     }
 }

@@ -30,7 +30,9 @@ import Testing
         // The id means nothing in another form, and an odd one nothing at all.
         #expect(try options(offset: 7, [seen]).offset == 7)
         for odd in ["-1", "x", "", "99999999999999999999"] {
-            #expect(try options(offset: 7, [events, (name: "last-event-id", value: odd)]).offset == 7)
+            #expect(
+                try options(offset: 7, [events, (name: "last-event-id", value: odd)]).offset == 7
+            )
         }
     }
 }

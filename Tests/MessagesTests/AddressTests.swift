@@ -55,7 +55,9 @@ import Vocabulary
             ]),
             language: .english
         )
-        #expect(throws: TaskTemplate.ValidationError.self) { try template.document(["parameters.id": ".."]) }
+        #expect(throws: TaskTemplate.ValidationError.self) {
+            try template.document(["parameters.id": ".."])
+        }
         for id in ["7", ""] {
             let links = try template.document(["parameters.id": id]).links
             #expect(links.map(\.value) == ["https://shop.example/orders/" + id])
@@ -64,6 +66,8 @@ import Vocabulary
 
     @Test func `have no json names, since channels escape by themselves`() {
         #expect(throws: TaskTemplate.ValidationError.self) { try Channel.parse("{{json.job}}") }
-        #expect(throws: TaskTemplate.ValidationError.self) { try MessageTemplate.parse("{{json.job}}") }
+        #expect(throws: TaskTemplate.ValidationError.self) {
+            try MessageTemplate.parse("{{json.job}}")
+        }
     }
 }

@@ -38,7 +38,11 @@ import Vocabulary
         }
 
         /// All that it makes of it is stored, so that a new notifier has it too.
-        mutating func end(_ run: RunRecord, _ consequence: RunConsequence? = nil, schedule: Int? = nil) {
+        mutating func end(
+            _ run: RunRecord,
+            _ consequence: RunConsequence? = nil,
+            schedule: Int? = nil
+        ) {
             second += 100
             var run = run
             run.finishedAt = now
@@ -261,7 +265,9 @@ import Vocabulary
         second.finishedAt = start.advanced(by: .seconds(9))
         let consequences = RunConsequence.of([first, second, other])
         #expect(
-            [first, other, second].map { consequences[$0.id] } == [.attempt, .parts, .over(.failed)]
+            [first, other, second].map { consequences[$0.id] } == [
+                .attempt, .parts, .over(.failed),
+            ]
         )
     }
 }

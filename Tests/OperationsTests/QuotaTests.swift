@@ -262,7 +262,9 @@ extension Workshop {
         _ = try await operations.start("tick", as: admin)
         let options = BackfillOptions(from: first.key.instant, to: first.key.instant)
         #expect(
-            try await operations.backfill("tick", options, as: admin).items.map(\.verdict) == [.hasRun]
+            try await operations.backfill("tick", options, as: admin).items.map(\.verdict) == [
+                .hasRun
+            ]
         )
     }
 
@@ -281,7 +283,8 @@ extension Workshop {
         #expect(problem?.kind == .tooLarge && problem?.detail.contains("notes") == true)
     }
 
-    @Test func `name a notifier that records nothing, and to each its own omissions`() async throws {
+    @Test func `name a notifier that records nothing, and to each its own omissions`() async throws
+    {
         func concerned(_ tenant: String?) async throws -> [String?] {
             try await operations.notifierTroubles(of: tenant).map(\.tenant)
         }

@@ -33,7 +33,9 @@ import Vocabulary
         let refused = try await shop.pass(.failed)
         var options = MarkOptions(.succeeded)
         options.job = "release"
-        #expect(await refusal { try await operations.mark(refused, options, as: bo) }.contains("ada"))
+        #expect(
+            await refusal { try await operations.mark(refused, options, as: bo) }.contains("ada")
+        )
         #expect(await shop.waiting().isEmpty)
         _ = try await operations.mark(refused, options, as: ada)
         #expect(await shop.waiting().map(\.name.name) == ["announce"])

@@ -14,7 +14,9 @@ import Vocabulary
         seconds.filter { second in
             let now = MonotonicInstant(sinceBoot: .seconds(second))
             adoptionPolicy.beginRound(isDraining: isDraining, at: now)
-            guard adoptionPolicy.takes(pod, at: now, Instant(unixSeconds: second)) else { return false }
+            guard adoptionPolicy.takes(pod, at: now, Instant(unixSeconds: second)) else {
+                return false
+            }
             adoptionPolicy.took(pod, as: run, at: now)
             return true
         }

@@ -27,7 +27,11 @@ final class ScriptedRunner: Sendable {
         heard.compactMap { if case .callback(let number, _, _, _) = $0 { number } else { nil } }
     }
 
-    init(in folder: String, on loop: EventLoop, words: ProtocolVersions = runnerProtocolVersions) throws {
+    init(
+        in folder: String,
+        on loop: EventLoop,
+        words: ProtocolVersions = runnerProtocolVersions
+    ) throws {
         self.loop = loop
         state = Mutex(State(words: words))
         try FileStore.makeFolder(RunnerPaths.folder(in: folder))

@@ -31,7 +31,9 @@ import Vocabulary
             .prune(LogRetention(age: .seconds(5), runsPerJob: 3, totalBytes: 9, now: .epoch)),
         ]
         for request in requests { #expect(RunnerRequest(line: request.line) == request) }
-        var news: [RunnerEvent] = [.hello(ProtocolVersions(1...3)), .known(order), .ready, .stopped]
+        var news: [RunnerEvent] = [
+            .hello(ProtocolVersions(1...3)), .known(order), .ready, .stopped,
+        ]
         news.append(.callback(3, isKnown: true))
         for exit in [nil, ExitStatus.code(3), .signal(9), .httpStatus(503)] {
             news.append(
@@ -47,7 +49,9 @@ import Vocabulary
     @Test func `are understood by release 0.1.0, and it by us`() throws {
         let greeting = RunnerRequest.hello(runnerProtocolVersions, address: "h:1")
         #expect(try JSON.parse(greeting.line)["version"]?.integer == 1)
-        #expect(try JSON.parse(RunnerEvent.hello(runnerProtocolVersions).line)["version"]?.integer == 1)
+        #expect(
+            try JSON.parse(RunnerEvent.hello(runnerProtocolVersions).line)["version"]?.integer == 1
+        )
         let old = ProtocolVersions(1...1)
         let node = Array(#"{"address":"h:1","version":1,"word":"hello"}"#.utf8)
         #expect(RunnerRequest(line: node) == .hello(old, address: "h:1"))

@@ -117,7 +117,8 @@ import Workers
         #expect(report.state == .lost)
         #expect(report.reason == "the runner of its node was ended; its handler has stopped")
         #expect(
-            try await next.log(of: order).last == "note \(RunManager.orphanNote(for: report.ending))"
+            try await next.log(of: order).last
+                == "note \(RunManager.orphanNote(for: report.ending))"
         )
         try await requireEventually { next.journal.isEmpty }
     }

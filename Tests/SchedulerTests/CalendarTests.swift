@@ -52,7 +52,9 @@ import Vocabulary
             #expect(node.at(10, .deadlineReached).hasPrefix("claim c1: job 1→10 +10"))
             let digest = Digest(high: 3, low: 0)
             #expect(
-                node.items(of: "c1").map(\.calendars) == [[CalendarVersion(name: "c", digest: digest)]]
+                node.items(of: "c1").map(\.calendars) == [
+                    [CalendarVersion(name: "c", digest: digest)]
+                ]
             )
         }
     }

@@ -42,8 +42,12 @@ import Vocabulary
         let text = String(repeating: "a", count: 20_000)
         #expect(try !isFound("^(a+)+$", in: text + "b"))
         #expect(try !isFound("^(a|aa)*$", in: text + "b"))
-        #expect(throws: BytePattern.ValidationError.self) { try BytePattern("((a{100}){100}){100}") }
-        #expect(throws: BytePattern.ValidationError.self) { try BytePattern("((((){1000}){1000}b){1000}){9}") }
+        #expect(throws: BytePattern.ValidationError.self) {
+            try BytePattern("((a{100}){100}){100}")
+        }
+        #expect(throws: BytePattern.ValidationError.self) {
+            try BytePattern("((((){1000}){1000}b){1000}){9}")
+        }
         let deep = String(repeating: "(", count: 50) + String(repeating: ")", count: 50)
         #expect(throws: BytePattern.ValidationError.self) { try BytePattern(deep) }
     }

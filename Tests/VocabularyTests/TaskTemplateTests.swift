@@ -61,7 +61,9 @@ import Vocabulary
         #expect(template.names == ["after.load.rows", "node"])
         #expect(template.inputs == ["after.load.rows"])
         #expect(template.secrets == ["S"])
-        let validationError = #expect(throws: TaskTemplate.ValidationError.self) { try template.filled(with: [:]) }
+        let validationError = #expect(throws: TaskTemplate.ValidationError.self) {
+            try template.filled(with: [:])
+        }
         #expect(validationError?.detail.hasSuffix("print it with ::set") == true)
     }
 

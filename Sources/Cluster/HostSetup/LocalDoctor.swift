@@ -68,7 +68,10 @@ package enum LocalDoctor {
         _ program: MemberProgram
     ) async throws -> [Written<FindingView>] {
         let name = settings.name.text
-        let manager = try CertificateManager.of(settings, log: DaemonLog(name: name, lowest: .error))
+        let manager = try CertificateManager.of(
+            settings,
+            log: DaemonLog(name: name, lowest: .error)
+        )
         let keys = GossipKeys(
             try KeyFiles.ring(given: settings.keyRing, folder: settings.dataFolder)
         )

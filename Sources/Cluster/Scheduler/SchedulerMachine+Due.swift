@@ -383,7 +383,9 @@ extension SchedulerMachine {
                 wakes.append(now.wall)
             }
         }
-        if !pendingReads.isEmpty, let until = readBackoff.until, until > now.monotonic { add(until) }
+        if !pendingReads.isEmpty, let until = readBackoff.until, until > now.monotonic {
+            add(until)
+        }
         // While reads are held up, so is the audit.
         if pendingReads.isEmpty, unreadSlot == nil, auditSlot != nil, let auditAt { add(auditAt) }
         return wakes.min().map { max($0, now.wall.advanced(by: .milliseconds(1))) }

@@ -44,7 +44,9 @@ extension CrontabPlan {
         do throws(SavedTextError) {
             file = try CrontabFile(reading: text.utf8, layout: layout) { line in
                 var bytes = Self.bytesOfLine + line.text.utf8.count
-                if case .entry(let entry) = line.content { bytes += entry.inheritedBytes + requested }
+                if case .entry(let entry) = line.content {
+                    bytes += entry.inheritedBytes + requested
+                }
                 if !budget.spend(bytes) { excess = line.number }
                 return excess == nil
             }

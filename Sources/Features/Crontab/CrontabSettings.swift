@@ -93,7 +93,9 @@ package struct CrontabSettings: Equatable, Sendable {
         _ name: String,
         to value: String
     ) throws(CrontabRefusal) -> String {
-        if let validationError = ShellTask.validationError(ofVariable: name) { throw CrontabRefusal(validationError) }
+        if let validationError = ShellTask.validationError(ofVariable: name) {
+            throw CrontabRefusal(validationError)
+        }
         guard value.utf8.count <= ShellTask.Limits.variableBytes else {
             throw CrontabRefusal(
                 "it has more than \(ShellTask.Limits.variableBytes) bytes; put it into a file"

@@ -143,7 +143,8 @@ extension ImportedJob {
                 spec["after"]?[parent].map { .object([prefixed: $0]) } ?? .string(prefixed)
         }
         if members["schedule"] != nil, !spec.text("schedule").contains("TZ=") {
-            members[SpecPath.timeZone] = members[SpecPath.timeZone] ?? options.zone.map(Value.string)
+            members[SpecPath.timeZone] =
+                members[SpecPath.timeZone] ?? options.zone.map(Value.string)
         }
         accepted = options.accepted
         // The person has said where it runs.

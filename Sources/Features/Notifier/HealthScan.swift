@@ -94,8 +94,9 @@ struct HealthScan {
         _ alerts: AlertMachine
     ) -> [Member] {
         let cutOff = members.filter { !$0.flags.isDisjoint(with: Self.wantsOfStore) }
-        scansCutOff = Dictionary(cutOff.map { ($0.name, scansCutOff[$0.name, default: 0] + 1) })
-        { $1 }
+        scansCutOff = Dictionary(cutOff.map { ($0.name, scansCutOff[$0.name, default: 0] + 1) }) {
+            $1
+        }
         return members.map { member in
             var member = member
             let isKnown = [Incident.Kind.sessionLost, .endsLate, .listDiverged].contains {
@@ -149,7 +150,8 @@ struct HealthScan {
         }
     }
 
-    private func troubles(of job: JobSnapshot, _ rules: MessageRules, at now: Instant) -> [Incident] {
+    private func troubles(of job: JobSnapshot, _ rules: MessageRules, at now: Instant) -> [Incident]
+    {
         guard let due = job.due else { return [] }
         var found: [Incident] = []
         if let overdue = job.overdue {

@@ -273,7 +273,8 @@ package struct NotifierMachine {
         let leaves = isLeaving(at: now)
         leaderTerm?.step(mayStart: !leaves, at: now.wall)
         guard leaves, isLeaving(at: now), leaderTerm?.outbox.isSending == false else {
-            return leaderTerm?.committer.pending.hasWrites == true || leaderTerm?.deliveries.isEmpty == false
+            return leaderTerm?.committer.pending.hasWrites == true
+                || leaderTerm?.deliveries.isEmpty == false
         }
         // Nobody may begin before all that this shift knows is stored.
         guard leaderTerm?.committer.pending.hasWrites == false else { return true }

@@ -114,6 +114,10 @@ actor NotifierReader {
         let now = SystemClock.wall
         round.begin()
         let ends = try await facts.ends(try await facts.lastEnds(of: look.watched))
-        return RoundInput.Batch(ends.filter(\.isVerdict).map(RunFact.ended), position: head, at: now)
+        return RoundInput.Batch(
+            ends.filter(\.isVerdict).map(RunFact.ended),
+            position: head,
+            at: now
+        )
     }
 }

@@ -124,7 +124,9 @@ struct NotifierTerm {
             checks?.append(.notifier(on: NodeName(Incident.eventsSubject), loss))
         }
         healthScan.take(members, failing: checks, into: &alerts, at: now)
-        if let snapshot = input.snapshot { healthScan.take(snapshot, members, into: &alerts, at: now) }
+        if let snapshot = input.snapshot {
+            healthScan.take(snapshot, members, into: &alerts, at: now)
+        }
     }
 
     /// Answers whether these were all that the store has.

@@ -64,7 +64,9 @@ struct ScanReader: Sendable {
         watching watched: Set<ObjectKey>
     ) async throws -> ScanSnapshot {
         var snapshot = ScanSnapshot()
-        for incident in incidents { snapshot.subjects[incident.id] = try await subject(of: incident) }
+        for incident in incidents {
+            snapshot.subjects[incident.id] = try await subject(of: incident)
+        }
         snapshot.refusals = try await refusals()
         snapshot.dropped = try await host.operations.droppedWork()
         let summary = try await host.store.timerSummary()
@@ -177,7 +179,8 @@ struct ScanReader: Sendable {
     }
 
     /// The oldest open runs of some jobs' timers, the newest first; short ones cost no read.
-    private func longRunningTimers(in summary: TimerSummary) async throws(StoreError) -> [RunRecord] {
+    private func longRunningTimers(in summary: TimerSummary) async throws(StoreError) -> [RunRecord]
+    {
         let cutoff = summary.clock.advanced(by: .zero - NotifierMachine.beat)
         var runs: [RunRecord] = []
         let busy = summary.jobs.filter { $1.oldest[.running] ?? .endOfTime <= cutoff }.keys
@@ -317,7 +320,9 @@ struct ScanReader: Sendable {
                 at: now
             )
             snapshot.timers = timers[record.key]
-            if snapshot.due != nil || watched.contains(record.key) { snapshot.place(among: members) }
+            if snapshot.due != nil || watched.contains(record.key) {
+                snapshot.place(among: members)
+            }
             snapshots.append(snapshot)
         }
         return snapshots

@@ -201,7 +201,9 @@ extension LeaseStore {
         let sums = news.map { key, events in
             LedgerWrite.put(key, events.reduce(into: RunTotals(known[key])) { $0.add($1) }.bytes)
         }
-        try await post([.expect(TotalsCheckpoint.key, stored), .put(TotalsCheckpoint.key, mark.bytes)] + sums)
+        try await post(
+            [.expect(TotalsCheckpoint.key, stored), .put(TotalsCheckpoint.key, mark.bytes)] + sums
+        )
         return batches != [] && mark.added < head
     }
 }

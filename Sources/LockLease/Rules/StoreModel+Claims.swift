@@ -121,7 +121,15 @@ extension StoreModel {
         guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
         pending[trigger.id] = nil
         return .won([
-            open(run, trigger.key, trigger.cause, waiting.lineage, of: job.uid, snapshot, for: claim)
+            open(
+                run,
+                trigger.key,
+                trigger.cause,
+                waiting.lineage,
+                of: job.uid,
+                snapshot,
+                for: claim
+            )
         ])
     }
 
@@ -150,7 +158,15 @@ extension StoreModel {
                 postpone(key, planned.cause, of: job, snapshot, at: claim.now)
             case .start:
                 grants.append(
-                    open(planned.run, key, planned.cause, Lineage(), of: job.uid, snapshot, for: claim)
+                    open(
+                        planned.run,
+                        key,
+                        planned.cause,
+                        Lineage(),
+                        of: job.uid,
+                        snapshot,
+                        for: claim
+                    )
                 )
             case .wait(let cause):
                 _ = add(key, of: job.name, cause, Lineage(), notBefore: claim.now)

@@ -55,7 +55,8 @@ extension RunEvent {
         }
         return switch self {
         case .claimed(let run): run.values.isEmpty ? self : .claimed(bare(run))
-        case .ended(let run, let consequence): run.values.isEmpty ? self : .ended(bare(run), consequence)
+        case .ended(let run, let consequence):
+            run.values.isEmpty ? self : .ended(bare(run), consequence)
         case .skipped: self
         }
     }

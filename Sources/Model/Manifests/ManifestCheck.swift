@@ -126,12 +126,16 @@ package struct ManifestCheck {
         case .job: try check(job: name, spec)
         case .channel:
             if let validationError = Channel(spec)?.errorInHost {
-                throw .fault(.relaying(validationError.detail), at: "#/spec/\(validationError.field)")
+                throw .fault(
+                    .relaying(validationError.detail),
+                    at: "#/spec/\(validationError.field)"
+                )
             }
         case .pool, .secret, .template, .policy: break
         }
         for reference in references where reference.kind == .channel {
-            guard let validationError = specs[reference.title].flatMap(reference.errorInRecipients) else {
+            guard let validationError = specs[reference.title].flatMap(reference.errorInRecipients)
+            else {
                 continue
             }
             throw .fault(.relaying(validationError), at: "#/spec")

@@ -31,7 +31,9 @@ struct BytePatternReader {
             place = 4
         }
         let tree = try alternatives(depth: 0)
-        guard place == bytes.count else { throw validationError("a ) too many; write \\) for the sign") }
+        guard place == bytes.count else {
+            throw validationError("a ) too many; write \\) for the sign")
+        }
         var steps: [Step] = []
         try emit(tree, into: &steps)
         steps.append(.match)
@@ -81,7 +83,9 @@ struct BytePatternReader {
                 }
             }
             let inner = try alternatives(depth: depth + 1)
-            guard accept(")") else { throw validationError("a ( has no ) behind it; write \\( for the sign") }
+            guard accept(")") else {
+                throw validationError("a ( has no ) behind it; write \\( for the sign")
+            }
             return inner
         case "[": return .bytes(cased(try set()))
         case ".": return .bytes(ByteSet([0x0A]).inverted)
@@ -120,7 +124,9 @@ struct BytePatternReader {
     }
 
     private mutating func counted(_ atom: Tree) throws(ValidationError) -> Tree {
-        guard let least = number() else { throw validationError("write counts such as {3}, {2,} or {2,5}") }
+        guard let least = number() else {
+            throw validationError("write counts such as {3}, {2,} or {2,5}")
+        }
         var most: Int? = least
         if accept(",") { most = number() }
         guard accept("}"), most ?? least >= least else {
@@ -140,7 +146,9 @@ struct BytePatternReader {
     }
 
     private mutating func escaped() throws(ValidationError) -> ByteSet {
-        guard let byte = next else { throw validationError("a \\ at the end; write \\\\ for the sign") }
+        guard let byte = next else {
+            throw validationError("a \\ at the end; write \\\\ for the sign")
+        }
         place += 1
         switch Character(Unicode.Scalar(byte)) {
         case "d": return .digits
@@ -155,7 +163,9 @@ struct BytePatternReader {
         case _:
             guard !ByteSet.wordBytes.contains(byte), byte < 0x80 else {
                 place -= 1
-                throw validationError("there is no such escape; letters are d w s and D W S, n, r, t")
+                throw validationError(
+                    "there is no such escape; letters are d w s and D W S, n, r, t"
+                )
             }
             return ByteSet([byte])
         }
@@ -170,7 +180,9 @@ struct BytePatternReader {
             guard let byte = next else { throw validationError("a [ has no ] behind it") }
             if byte == UInt8(ascii: "]"), !isFirst { break }
             isFirst = false
-            guard byte < 0x80 else { throw validationError("a set can hold ASCII only; write (ä|ö) instead") }
+            guard byte < 0x80 else {
+                throw validationError("a set can hold ASCII only; write (ä|ö) instead")
+            }
             place += 1
             if byte == UInt8(ascii: "\\") {
                 set.formUnion(try escaped())

@@ -118,7 +118,9 @@ private struct ConnectionReader {
             (0x61...0x7A).contains($0) || (0x30...0x39).contains($0) || $0 == 0x5F || $0 == 0x2D
         }
         guard !key.isEmpty, isPlain, written.endIndex < rest.endIndex, rest[written.endIndex] == "="
-        else { throw validationError("each part is KEY=VALUE, a key has letters, digits, _ and - only") }
+        else {
+            throw validationError("each part is KEY=VALUE, a key has letters, digits, _ and - only")
+        }
         rest = rest[rest.index(after: written.endIndex)...]
         guard !pairs.contains(where: { $0.key == key }) else {
             throw validationError("\(key) stands twice; which one counts differs between drivers")
@@ -126,13 +128,17 @@ private struct ConnectionReader {
         pairs.append(ConnectionString.Pair(key: key, value: try readValue(of: key)))
     }
 
-    private mutating func readValue(of key: String) throws(ConnectionString.ValidationError) -> String {
+    private mutating func readValue(
+        of key: String
+    ) throws(ConnectionString.ValidationError) -> String {
         rest = rest.drop { $0 == " " }
         guard rest.first == "{" else {
             let value = rest.prefix { $0 != ";" }
             rest = rest[value.endIndex...]
             guard !value.contains(where: { "{}".contains($0) }) else {
-                throw validationError("the value of \(key) has braces within; write { before and } behind it")
+                throw validationError(
+                    "the value of \(key) has braces within; write { before and } behind it"
+                )
             }
             return value.trimmed
         }

@@ -7,7 +7,8 @@ extension JobSpec {
     /// of messages are bounded where they are filled, together with their rows and recipients.
     ///
     /// - Complexity: O(bytes of the templates + the limit) if all have their values.
-    package func checkFilledSize(with values: [String: String]) throws(TaskTemplate.ValidationError) {
+    package func checkFilledSize(with values: [String: String]) throws(TaskTemplate.ValidationError)
+    {
         // A node holds the payloads of many runs, and sends up to a thousand in one answer.
         let limit = task.app == nil ? TaskTemplate.byteLimit : WorkerTask.filledPayloadBytes
         var budget = ByteBudget(limit)

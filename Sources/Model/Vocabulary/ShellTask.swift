@@ -111,5 +111,7 @@ package struct ShellTask: Hashable, ProcessTask {
 
 extension JobSpec {
     /// The script and the files of its task.
-    package var attached: [TaskFile] { if case .shell(let task) = task { task.attached } else { [] } }
+    package var attached: [TaskFile] {
+        if case .shell(let task) = task { task.attached } else { [] }
+    }
 }

@@ -20,7 +20,8 @@ extension TaskTemplate {
     /// it, so only the values that `mayBeEmpty` allows, by name, can make it so.
     ///
     /// - SeeAlso: RFC 3986, sections 5.2.4 and 6.2.2.
-    package func checkSegments(of url: String, mayBeEmpty: (String) -> Bool) throws(ValidationError) {
+    package func checkSegments(of url: String, mayBeEmpty: (String) -> Bool) throws(ValidationError)
+    {
         // No encoded value has a slash, so the segments are those of the template's own text.
         for (segment, names) in zip(Self.pathSegments(of: url), namesBySegment) {
             if Self.hasDotSegment(segment), let name = names.first {

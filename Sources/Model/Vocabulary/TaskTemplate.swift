@@ -37,7 +37,9 @@ package struct TaskTemplate: Hashable, Sendable {
             try append(place.written.filter { $0 != " " }, more)
         }
         guard rest.firstRange(of: "{{") == nil else {
-            throw ValidationError(detail: "{{ has no }} behind it; write {{open}} where two braces are meant")
+            throw ValidationError(
+                detail: "{{ has no }} behind it; write {{open}} where two braces are meant"
+            )
         }
         append(text: rest)
     }

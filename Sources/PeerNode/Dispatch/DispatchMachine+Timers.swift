@@ -162,7 +162,8 @@ extension DispatchMachine {
         timers.summaryCount += 1
         let hasDoubts = hasDoubts(at: now)
         let through =
-            hasDoubts ? summary.clock : summary.clock.advanced(by: .zero - TimerQueues.summaryInterval)
+            hasDoubts
+            ? summary.clock : summary.clock.advanced(by: .zero - TimerQueues.summaryInterval)
         let own = Set(timers.runs.values)
         var actions: [Action] = []
         for (job, found) in summary.jobs.sorted(by: { $0.key < $1.key }) {

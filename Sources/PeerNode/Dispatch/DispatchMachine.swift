@@ -330,7 +330,12 @@ package struct DispatchMachine: Sendable {
             guard let job = found[item.job] else { return nil }
             var item = item
             if job.hasFlow || catchingUp.contains(item.job) {
-                item.snapshot = scheduler.snapshot(for: item, job.spec, job.links, births: job.births)
+                item.snapshot = scheduler.snapshot(
+                    for: item,
+                    job.spec,
+                    job.links,
+                    births: job.births
+                )
                 item.snapshot?.tenant = job.name.tenant
             }
             if job.spec.flow.shards == .executors {

@@ -60,7 +60,8 @@ struct TimerQueues: Sendable {
     mutating func read(_ clock: Instant, askedAt time: MonotonicInstant) { reading = (clock, time) }
 
     /// Takes in when the oldest timer of `job` may start, as of `clock`.
-    mutating func count(_ job: UID, oldest: Instant, at clock: Instant, _ standing: TimerAssignment) {
+    mutating func count(_ job: UID, oldest: Instant, at clock: Instant, _ standing: TimerAssignment)
+    {
         let isFirst = !standing.lanes.isEmpty
         let limit = clock.advanced(by: isFirst ? TimerClaim.horizon : .zero - Self.longPatience)
         guard oldest <= limit else { return }

@@ -48,10 +48,14 @@ package struct AddressRule: Equatable, Sendable {
                 words.removeFirst()
             }
             guard let verb else {
-                throw ValidationError(description: "\"\(part)\" has no verb; write deny or allow before it")
+                throw ValidationError(
+                    description: "\"\(part)\" has no verb; write deny or allow before it"
+                )
             }
             guard !words.isEmpty else {
-                throw ValidationError(description: "\(verb.rawValue) says nothing; write a network behind it")
+                throw ValidationError(
+                    description: "\(verb.rawValue) says nothing; write a network behind it"
+                )
             }
             for word in words {
                 for network in try Self.networks(word) {

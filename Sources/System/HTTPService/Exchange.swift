@@ -44,7 +44,8 @@ final class Exchange: Sendable {
 
     /// The headers are there; `version` is the first line's.
     func begin(_ version: String) -> MHD_Result {
-        if let validationError = RequestFraming.validationError(in: head.headers, version: version) {
+        if let validationError = RequestFraming.validationError(in: head.headers, version: version)
+        {
             return send(.ambiguous(validationError))
         }
         guard connection.headerSize <= service.settings.maximumHeader else {

@@ -149,7 +149,12 @@ struct `Changing keys` {
             let sealed = SealedValues.seal(["v": value], for: key, by: old.vault)
             let body = Array(#"{"sealed":"\#(sealed)","spec":{}}"#.utf8)
             let change = ObjectEdit.Change.put(body: body, gate: nil)
-            return ObjectEdit(key: key, expecting: .absent, uid: KeyManager.newUID(), change: change)
+            return ObjectEdit(
+                key: key,
+                expecting: .absent,
+                uid: KeyManager.newUID(),
+                change: change
+            )
         }
         let written = try await yard.store.commit(edits, id: RequestID("r"), author: "li")
 

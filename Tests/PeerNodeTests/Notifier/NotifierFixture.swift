@@ -66,7 +66,9 @@ final class NotifierFixture {
         }
         for member in members {
             let name = member.name.text
-            machines[name] = NotifierMachine(member.name, life: name, at: moment.monotonic) { _, _ in
+            machines[name] = NotifierMachine(member.name, life: name, at: moment.monotonic) {
+                _,
+                _ in
                 0
             }
         }
@@ -158,8 +160,10 @@ final class NotifierFixture {
         }
     }
 
-    private func perform(_ action: NotifierMachine.Action, on node: String) -> NotifierMachine.Event?
-    {
+    private func perform(
+        _ action: NotifierMachine.Action,
+        on node: String
+    ) -> NotifierMachine.Event? {
         switch action {
         case .note: return nil
         case .commit(let writes): return .committed(commit(writes))
@@ -221,7 +225,9 @@ final class NotifierFixture {
             } else if key.hasPrefix(MessageKeys.outbox) {
                 let id = String(key.dropFirst(MessageKeys.outbox.count))
                 let text = document(at: MessageKeys.document(id))
-                recoveredState.messages.append(Message(document(at: MessageKeys.state(id)), document: text))
+                recoveredState.messages.append(
+                    Message(document(at: MessageKeys.state(id)), document: text)
+                )
             }
         }
         return recoveredState

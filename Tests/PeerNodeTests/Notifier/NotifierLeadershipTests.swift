@@ -108,8 +108,8 @@ import Vocabulary
         fixture.pass(seconds: 20)
         let standbys = fixture.questions.filter { $1 > 1 }.map(\.key)
         fixture.stalled = Set(standbys)
-        for place in fixture.members.indices where standbys.contains(fixture.members[place].name.text)
-        {
+        for place in fixture.members.indices
+        where standbys.contains(fixture.members[place].name.text) {
             fixture.members[place].flags = .sessionLost
         }
         fixture.end(.failed)
@@ -271,7 +271,9 @@ import Vocabulary
         fixture.end(.failed)
         fixture.pass(seconds: 3)
         fixture.isStoreAway = true
-        for place in fixture.members.indices { fixture.members[place].flags[.sessionLost] = isAlone }
+        for place in fixture.members.indices {
+            fixture.members[place].flags[.sessionLost] = isAlone
+        }
         fixture.pass(seconds: 600)
         #expect(fixture.arrived.count == (isAlone ? 11 : 1))
     }

@@ -147,7 +147,9 @@ import Vocabulary
 
     @Test(arguments: [1, 2])
     func `is not left out for a cause that nobody hears of`(after: Int) {
-        let fixture = NotifierFixture(policy: ["when": ["failed", "not-started"], "after": .of(after)])
+        let fixture = NotifierFixture(policy: [
+            "when": ["failed", "not-started"], "after": .of(after),
+        ])
         fixture.end(.failed, of: "sync")
         fixture.pass(seconds: 5)
         var job = NotifierFixture.job
@@ -335,7 +337,10 @@ import Vocabulary
     }
 
     @Test func `is sent to Alertmanager every minute, taken on or not, and stored once`() {
-        let fixture = NotifierFixture(channels: ["hook": "alertmanager"], policy: ["when": "failed"])
+        let fixture = NotifierFixture(
+            channels: ["hook": "alertmanager"],
+            policy: ["when": "failed"]
+        )
         fixture.end(.failed)
         fixture.pass(seconds: 1)
         fixture.acknowledgeAll()
@@ -357,7 +362,8 @@ import Vocabulary
 
     @Test func `of a run that was killed comes if it is asked for, also after a refusal`() {
         let fixture = NotifierFixture(policy: ["when": ["killed", "failed"]])
-        fixture.answer = { [unowned fixture] _, _ in Attempt(fixture.second < 3 ? .refused : .sent, "")
+        fixture.answer = { [unowned fixture] _, _ in
+            Attempt(fixture.second < 3 ? .refused : .sent, "")
         }
         for state in [RunState.killed, .succeeded] { fixture.end(state) }
         fixture.pass(seconds: 10)
@@ -460,7 +466,8 @@ import Vocabulary
         fixture.members[1].standing.state = .failed
         fixture.pass(seconds: 300)
         #expect(
-            fixture.arrived.map(\.message.alert?.kind) == [.nodeDown] && fixture.incidents.count == 13
+            fixture.arrived.map(\.message.alert?.kind) == [.nodeDown]
+                && fixture.incidents.count == 13
         )
         for number in 1..<12 { fixture.end(.succeeded, of: "job\(number)") }
         fixture.members[1].standing.state = .alive
@@ -567,7 +574,13 @@ import Vocabulary
         )
         fixture.tell(
             .skipped(
-                .init(range, of: run.name, uid: run.key.job, job: NotifierFixture.job, at: fixture.now)
+                .init(
+                    range,
+                    of: run.name,
+                    uid: run.key.job,
+                    job: NotifierFixture.job,
+                    at: fixture.now
+                )
             )
         )
         fixture.pass(seconds: 4)

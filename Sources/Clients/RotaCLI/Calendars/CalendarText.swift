@@ -80,7 +80,8 @@ struct YearPage {
         var line = String(repeating: "   ", count: place)
         for day in 1...31 {
             guard let date = CivilDate(year: year, month: month, day: day) else { break }
-            line += days.contains(date) ? (day < 10 ? " " : "") + "\(day)" : styler.apply(.dim, " ·")
+            line +=
+                days.contains(date) ? (day < 10 ? " " : "") + "\(day)" : styler.apply(.dim, " ·")
             place += 1
             if place == 7 {
                 lines.append((line, Self.monthWidth))

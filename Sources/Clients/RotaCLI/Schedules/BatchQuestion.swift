@@ -74,7 +74,9 @@ struct BatchQuestion {
             let plain = name.lowercased()
             let like = names.first { $0.count > 3 && plain.editDistance(to: $0) == 1 }
             if let meant = synonyms[plain] ?? (names.contains(plain) ? plain : like) {
-                throw ValidationError("there is no \(name.showingTheInvisible): did you mean \(meant)?")
+                throw ValidationError(
+                    "there is no \(name.showingTheInvisible): did you mean \(meant)?"
+                )
             }
         }
         return unknown
@@ -95,7 +97,10 @@ struct BatchQuestion {
         }
     }
 
-    private static func rules(jitter: String?, _ dst: Value?) throws(ValidationError) -> ScheduleRules {
+    private static func rules(
+        jitter: String?,
+        _ dst: Value?
+    ) throws(ValidationError) -> ScheduleRules {
         var rules = ScheduleRules.standard
         if let text = jitter {
             guard let jitter = DurationText.parse(text), jitter <= ScheduleRules.jitterLimit else {
@@ -107,7 +112,9 @@ struct BatchQuestion {
         guard let members = dst.object else { throw wrongKind("dst") }
         if let word = members["gap"], word != .null {
             rules.clockChanges.gap = word.string.flatMap(ClockChangePolicy.Gap.init(rawValue:))
-            guard rules.clockChanges.gap != nil else { throw ValidationError("dst.gap is next or skip") }
+            guard rules.clockChanges.gap != nil else {
+                throw ValidationError("dst.gap is next or skip")
+            }
         }
         if let word = members["overlap"], word != .null {
             rules.clockChanges.overlap =

@@ -77,7 +77,8 @@ package struct Settings: Sendable {
         guard invocation.path != Dev.command.path else { return world.without(["ROTA_CONTEXT"]) }
         let named = invocation.text(GlobalOption.context) ?? world.variable("ROTA_CONTEXT")
         // Whoever asks for a cluster to play with must not get the one that their shell is set to.
-        let isSetElsewhere = named == DevContextFile.contextName && world.variable("ROTA_URL") != nil
+        let isSetElsewhere =
+            named == DevContextFile.contextName && world.variable("ROTA_URL") != nil
         return isSetElsewhere ? world.without(clusterVariables) : world
     }
 

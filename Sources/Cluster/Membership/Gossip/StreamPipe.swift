@@ -162,7 +162,9 @@ struct StreamPipe {
             throw .otherCluster(client.clusterFingerprint)
         }
         guard let key = view[client.key] else {
-            try await raw.write(StreamHandshake.refusal(.unknownKey, key: used, cluster: mark).bytes)
+            try await raw.write(
+                StreamHandshake.refusal(.unknownKey, key: used, cluster: mark).bytes
+            )
             throw .unknownKey(client.key)
         }
         let own = EphemeralKey()

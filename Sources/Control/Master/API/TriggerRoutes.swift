@@ -45,7 +45,11 @@ struct TriggerRoutes: Sendable {
         var page = ListPage<Written<TriggerView>>(limit: limit)
         var snapshot = BlockerFinder(master)
         for trigger in found {
-            let view = try await snapshot.view(of: trigger, isDue: due.contains(trigger.id), at: now)
+            let view = try await snapshot.view(
+                of: trigger,
+                isDue: due.contains(trigger.id),
+                at: now
+            )
             guard page.add(view, cursor: "") else { break }
         }
         // The stores read starts from the first on only, so there is no cursor.

@@ -51,7 +51,11 @@ struct TroubleList {
         filter.tenant = tenant
         let open = Dictionary(grouping: try await master.openRuns(filter), by: \.name.tenant)
         for tenant in try await master.tenants(tenant) {
-            let snapshot = try await TenantSnapshot(master, tenant: tenant, open: open[tenant] ?? [])
+            let snapshot = try await TenantSnapshot(
+                master,
+                tenant: tenant,
+                open: open[tenant] ?? []
+            )
             seen += snapshot.entries
             hasMoreHomeless = hasMoreHomeless || snapshot.hasMoreHomeless
             for (run, job) in snapshot.running { alerts.saw(open: run, of: job, at: now) }

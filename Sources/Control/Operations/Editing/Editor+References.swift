@@ -54,7 +54,9 @@ extension Editor {
             {
                 throw Problem(
                     .fieldInvalid,
-                    Reasons.faults.oneFault(Reasons.faults.atField(title, .relaying(validationError)))
+                    Reasons.faults.oneFault(
+                        Reasons.faults.atField(title, .relaying(validationError))
+                    )
                 )
             }
         }

@@ -58,9 +58,15 @@ extension PartedSpec {
         if let validationError = Channel(written.with(hidden))?.errorInHost {
             // One that stays as it is must not keep the rest of an export out.
             guard spec == body["spec"], !isChanged else {
-                throw Self.refusal(of: validationError.field, .relaying(validationError.detail), at: pointer)
+                throw Self.refusal(
+                    of: validationError.field,
+                    .relaying(validationError.detail),
+                    at: pointer
+                )
             }
-            warnings = [Reasons.faults.atField(validationError.field, .relaying(validationError.detail))]
+            warnings = [
+                Reasons.faults.atField(validationError.field, .relaying(validationError.detail))
+            ]
         }
         if !hidden.isEmpty {
             sealed = SealedValues.seal(hidden, for: key, by: vault)

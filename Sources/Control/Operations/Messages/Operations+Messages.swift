@@ -43,7 +43,9 @@ extension Operations {
             )
         } catch { throw Refusals.messages.nothingSent(error.detail) }
         for index in made.indices {
-            if let validationError = mailing.channel.validationError(ofRecipient: made[index].address.recipient) {
+            if let validationError = mailing.channel.validationError(
+                ofRecipient: made[index].address.recipient
+            ) {
                 throw .field("to", .relaying(validationError))
             }
             made[index].isTest = isTest

@@ -193,7 +193,9 @@ struct ServiceCommands {
                 continue
             }
             let name = String(rest.dropFirst(2).prefix { $0 != "}" })
-            guard ShellTask.validationError(ofVariable: name) == nil, rest.starts(with: "${\(name)}") else {
+            guard ShellTask.validationError(ofVariable: name) == nil,
+                rest.starts(with: "${\(name)}")
+            else {
                 return nil
             }
             done += (literal.isEmpty ? "" : literal.shellQuoted) + "\"${\(name)}\""

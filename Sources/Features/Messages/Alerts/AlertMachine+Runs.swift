@@ -14,7 +14,12 @@ package struct RunEnd: Sendable {
     /// Whether the deadline of a drain has killed it, which nobody has asked of this very run.
     package var isDrained = false
 
-    package init(_ run: RunRecord, _ consequence: RunConsequence, job: JobSpec?, schedule: Int? = nil) {
+    package init(
+        _ run: RunRecord,
+        _ consequence: RunConsequence,
+        job: JobSpec?,
+        schedule: Int? = nil
+    ) {
         self.run = run
         self.consequence = consequence
         self.job = job
@@ -46,7 +51,9 @@ package struct RunEnd: Sendable {
     }
 
     /// Whether its whole instant is over, and was killed.
-    var isKill: Bool { consequence == .over(.killed) || consequence == .untold && run.state == .killed }
+    var isKill: Bool {
+        consequence == .over(.killed) || consequence == .untold && run.state == .killed
+    }
 
     /// Only where a member of 0.2.0 has not said; after a failure and a loss it may be one early.
     private var seemsRetried: Bool {

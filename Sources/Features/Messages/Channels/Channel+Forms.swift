@@ -47,7 +47,10 @@ extension Channel {
 
     func generic(_ message: Message) -> ChannelRequest {
         if let validationError = errorInHost {
-            return ChannelRequest(url: "", refusal: "\(validationError.field): \(validationError.detail)")
+            return ChannelRequest(
+                url: "",
+                refusal: "\(validationError.field): \(validationError.detail)"
+            )
         }
         let request = filledRequest(message)
         do throws(TaskTemplate.ValidationError) {

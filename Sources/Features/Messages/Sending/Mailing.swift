@@ -138,7 +138,9 @@ package struct Mailing {
         )
     }
 
-    private static func distinct(_ messages: [Message]) throws(TaskTemplate.ValidationError) -> [Message] {
+    private static func distinct(
+        _ messages: [Message]
+    ) throws(TaskTemplate.ValidationError) -> [Message] {
         var (kept, documents): ([Message], [String: MessageDocument]) = ([], [:])
         for message in messages {
             switch documents.updateValue(message.document, forKey: message.id) {

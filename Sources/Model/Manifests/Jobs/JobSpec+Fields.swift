@@ -342,6 +342,8 @@ extension JobSpec: Document {
     }
 
     private static func checkMailboxes(_ addresses: [String], at place: Place) {
-        for validationError in addresses.compactMap(Channel.sendmail.validationError) { place.fault(.relaying(validationError)) }
+        for validationError in addresses.compactMap(Channel.sendmail.validationError) {
+            place.fault(.relaying(validationError))
+        }
     }
 }

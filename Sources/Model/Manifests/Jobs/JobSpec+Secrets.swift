@@ -15,7 +15,9 @@ extension Format<[String: SecretReference]> {
             },
             count: Limits.secrets
         ) { name, _ in
-            if let validationError = ShellTask.validationError(ofVariable: name) { return validationError }
+            if let validationError = ShellTask.validationError(ofVariable: name) {
+                return validationError
+            }
             guard environment[name] != nil else { return nil }
             return "the environment sets \(name) as well; write one of the two"
         }

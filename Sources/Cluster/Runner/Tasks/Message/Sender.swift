@@ -23,7 +23,9 @@ struct Sender: Sendable {
     func send(_ delivery: Delivery) async -> Attempt {
         var delivery = delivery
         let message = delivery.message
-        if let validationError = delivery.channel.validationError(ofRecipient: message.address.recipient) {
+        if let validationError = delivery.channel.validationError(
+            ofRecipient: message.address.recipient
+        ) {
             return Attempt(.refused, validationError)
         }
         var identity = HTTPIdentity()
