@@ -1,6 +1,6 @@
-// What a program can be asked to do, as values: commands, their arguments, options and examples.
+// Value types that describe a program's commands, arguments, options and examples.
 
-/// One thing a program can be asked to do.
+/// The definition of one command of a program.
 package struct Command: Equatable, Sendable {
     /// The words that name it, such as `["job", "add"]`; empty for a program with one command.
     package let path: [String]
@@ -37,7 +37,7 @@ package struct Command: Equatable, Sendable {
         self.visibility = visibility
     }
 
-    /// Which of the options of `invocation` stands where it does not apply, as a sentence.
+    /// Returns an error message if an option conflicts with another or lacks one it requires.
     package func misplacedOption(in invocation: Invocation) -> String? {
         func isGiven(_ name: String) -> Bool { invocation.options[name] != nil }
         for option in options where isGiven(option.name) {
@@ -65,7 +65,7 @@ package struct CommandGroup: Equatable, Sendable {
 
 /// A command line shown in help; a test parses every one of them.
 package struct Example: Equatable, Sendable {
-    /// As typed into a shell, the program's name first.
+    /// The command line as typed into a shell, starting with the program's name.
     package let line: String
     package let purpose: String
 
@@ -81,11 +81,11 @@ package enum ValueSource: Equatable, Sendable {
     /// One of these; anything else is refused.
     case choices([String])
     case files
-    /// Names that the program looks up when completion asks, such as those of its `job`s.
+    /// Object names of the given kind, such as `job`, looked up during completion.
     case names(of: String)
 }
 
-/// A word after the command's own that is not an option.
+/// A positional argument of a command.
 package struct Argument: Equatable, Sendable {
     package enum Count: Equatable, Sendable {
         case one
@@ -96,7 +96,7 @@ package struct Argument: Equatable, Sendable {
         case several
     }
 
-    /// In capitals, as in the usage line.
+    /// The name in capitals, as shown in the usage line.
     package let name: String
     package let summary: String
     package let count: Count
@@ -133,28 +133,32 @@ package struct Option: Equatable, Sendable {
         case flag
         case text
         case number(ClosedRange<Int>)
-        /// As ``DurationText`` reads it: `90s`, `1h30m`.
+        /// A duration in the syntax of ``DurationText``, such as `90s` or `1h30m`.
         case duration
     }
 
     package enum Count: Equatable, Sendable {
-        /// A second one is a fault, since nobody could know which counts. Of a program's global
-        /// options the last counts, so that one in an alias can be overridden.
+        /// Repeating the option is an error, because it would be ambiguous.
+        ///
+        /// Global options are exempt: the last value wins, so that a value in a shell alias can be
+        /// overridden.
         case once
-        /// All count. Where the values are choices, one may hold several, divided by commas.
+        /// Every value is kept.
+        ///
+        /// An option with fixed choices also accepts a comma-separated list.
         case repeated
     }
 
-    /// Without the dashes.
+    /// The long name, without the leading dashes.
     package let name: String
     package let short: Character?
     package let kind: Kind
     package let count: Count
-    /// In capitals, for help; empty for a flag.
+    /// The value's placeholder in help, in capitals; empty for a flag.
     package let valueName: String
     package let summary: String
     package let source: ValueSource
-    /// The options of which it needs one, if any.
+    /// If not empty, at least one of these options must be given with this one.
     private(set) var companions: [String] = []
     private(set) var excluded: [String] = []
 
@@ -240,34 +244,34 @@ package struct Option: Equatable, Sendable {
         Self(name: name, short: short, kind: .duration, valueName: valueName, summary: summary)
     }
 
-    /// The same option, which is refused unless one of `others` is given too.
+    /// Returns a copy of the option that requires at least one of `others`.
     package func only(with others: String...) -> Self {
         var option = self
         option.companions = others
         return option
     }
 
-    /// The same option, which is refused beside any of `others`.
+    /// Returns a copy of the option that cannot be combined with any of `others`.
     package func excluding(_ others: String...) -> Self {
         var option = self
         option.excluded = others
         return option
     }
 
-    /// Its companions in words; `nil` if it needs none.
+    /// The required options, formatted as `--a or --b`; `nil` if there are none.
     var company: String? {
         companions.isEmpty ? nil : companions.map { "--" + $0 }.joined(separator: " or ")
     }
 
     var takesValue: Bool { kind != .flag }
 
-    /// The values in what was given once.
+    /// Splits `text` at commas if the option is repeated and has fixed choices.
     func values(in text: String) -> [String] {
         guard count == .repeated, case .choices = source else { return [text] }
         return text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
 
-    /// `-o, --output FORMAT`, the short form's place kept free where there is none.
+    /// The help label, such as `-o, --output FORMAT`, padded if there is no short form.
     var usage: String {
         let start = short.map { "-\($0), " } ?? "    "
         return start + "--\(name)" + (takesValue ? " \(valueName)" : "")

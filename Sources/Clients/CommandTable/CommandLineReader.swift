@@ -1,4 +1,4 @@
-// Reads one command line against the table.
+// Parses one command line against the command table.
 
 internal import Vocabulary
 
@@ -191,7 +191,7 @@ struct CommandLineReader {
 }
 
 extension Option {
-    /// What `value` should have been, or `nil` if it is fine.
+    /// Returns a description of the expected value, or `nil` if `value` is valid.
     func expectation(unmetBy value: String) -> String? {
         switch kind {
         case .flag: return nil

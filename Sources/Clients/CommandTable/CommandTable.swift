@@ -2,25 +2,25 @@
 
 internal import Vocabulary
 
-/// All that one program can be asked to do.
+/// All commands and options of one program.
 ///
-/// A ``Command`` with an empty path is what the program does unless its first word names another.
+/// A ``Command`` with an empty path is the default: it runs unless the first word names another.
 package struct CommandTable: Equatable, Sendable {
     package let program: String
     package let version: String
     package let summary: String
     package let groups: [CommandGroup]
     package let commands: [Command]
-    /// Understood before and after any command's words.
+    /// Options that every command accepts, before or after the command's name.
     package let globalOptions: [Option]
-    /// For a word of a command or an option, what other programs call it; these are only suggested.
+    /// Maps a command word or option to its names in other programs; used only for suggestions.
     let synonyms: [String: [String]]
-    /// The line to type for a command or option that does not exist, such as `job add --notify`.
+    /// Maps a nonexistent command or option, such as `job add --notify`, to a line to suggest.
     ///
-    /// Under the words of a command that exists, it is the line for an argument too many.
+    /// If the key is an existing command, the line is suggested when it gets an extra argument.
     let options: [String: String]
 
-    /// - Precondition: No two commands share a path, and no words are the beginning of others.
+    /// - Precondition: Command paths are unique, and no nonempty path is a prefix of another.
     package init(
         program: String,
         version: String,
@@ -52,15 +52,15 @@ package struct CommandTable: Equatable, Sendable {
         }
     }
 
-    /// What a command line asks for, by the GNU rules.
+    /// Parses a command line by the GNU conventions.
     ///
-    /// `--long value`, `--long=value`, `-s value`, `-svalue`, flags together as in `-fv`, `--`
-    /// before words that only look like options, and `-` as an ordinary word. Options and arguments
-    /// may be mixed. `-h` and `-V` win over everything after them.
+    /// Accepts `--long value`, `--long=value`, `-s value`, `-svalue`, combined flags as in `-fv`,
+    /// `--` to end the options, and `-` as an ordinary word. Options and arguments may be mixed.
+    /// Everything after `-h` or `-V` is ignored.
     ///
     /// - Parameter words: The command line without the program's own name.
-    /// - Returns: A command to run, or what the user asked to see instead.
-    /// - Throws: ``UsageError`` for the first word that cannot be followed.
+    /// - Returns: A command to run, or a request for help or the version.
+    /// - Throws: ``UsageError`` for the first invalid word.
     package func parse(_ words: [String]) throws(UsageError) -> Request {
         var reader = CommandLineReader(table: self)
         return try reader.read(words)
@@ -90,8 +90,8 @@ package struct CommandTable: Equatable, Sendable {
         known.first { synonyms[$0]?.contains(word) == true }
     }
 
-    /// The command that an unknown `word` after `path` may mean: by its meaning, by the same verb
-    /// under another noun, or by its spelling.
+    /// Suggests a command for an unknown `word` after `path`, trying synonyms, the same verb under
+    /// another noun, and similar spellings.
     func suggestion(for word: String, after path: [String]) -> String? {
         let known = words(after: path).map(\.word)
         if let meant = meaning(of: word, among: known) { return meant }
@@ -100,13 +100,13 @@ package struct CommandTable: Equatable, Sendable {
             paths.first { $0.last == word }
             ?? paths.first { meaning(of: word, among: $0.suffix(1)) != nil }
         if let elsewhere { return name(of: elsewhere) }
-        // `rota run JOB` has the verb of another noun.
+        // In `rota run JOB`, the noun `run` is meant as the verb of another noun.
         let asVerb = paths.first { $0.count == 2 && [$0[1]] == path }
         return word.nearest(among: known)
             ?? asVerb.map { name(of: $0 + [word.showingTheInvisible]) }
     }
 
-    /// Whether some command's path goes on after `path`.
+    /// Whether `path` has subcommands.
     func isGroup(_ path: [String]) -> Bool {
         commands.contains { $0.path.count > path.count && $0.path.starts(with: path) }
     }
@@ -115,13 +115,13 @@ package struct CommandTable: Equatable, Sendable {
         command(at: path)?.summary ?? groups.first { $0.path == path }?.summary ?? ""
     }
 
-    /// `rota job add`: the program and the words of a command.
+    /// Returns the full name of a command, such as `rota job add`.
     func name(of path: [String]) -> String {
         ([program] + path).joined(separator: " ")
     }
 }
 
-/// What a command line asks for.
+/// The result of parsing a command line.
 package enum Request: Equatable, Sendable {
     case run(Invocation)
     /// Help for the command or group with this path.
@@ -132,13 +132,13 @@ package enum Request: Equatable, Sendable {
 /// One command with the values it was given.
 package struct Invocation: Equatable, Sendable {
     package let path: [String]
-    /// By the argument's name, in the order given.
+    /// The values of each argument in the order given, keyed by argument name.
     let arguments: [String: [String]]
-    /// By the option's name; a flag has one empty value.
+    /// The values of each option, keyed by option name; a flag has one empty value.
     let options: [String: [String]]
     var reads = OptionReads()
 
-    /// The names of the options that were given and that nothing has asked for so far.
+    /// The names of the options that were given but have not been read yet.
     package var unreadOptions: [String] { options.keys.filter { !reads.contains($0) }.sorted() }
 
     package func flag(_ name: String) -> Bool { !texts(name).isEmpty }

@@ -1,6 +1,6 @@
-// Completion: what may come next on a command line, and the scripts that ask.
+// Shell completion: computes the candidates and generates the shell scripts.
 
-/// One word that may come next.
+/// One completion candidate.
 package struct CompletionWord: Equatable, Sendable {
     package let word: String
     package let summary: String
@@ -11,12 +11,12 @@ package struct CompletionWord: Equatable, Sendable {
     }
 }
 
-/// What may come next.
+/// The candidates for the word being completed.
 package enum Completion: Equatable, Sendable {
     case words([CompletionWord])
     case files
 
-    /// As the scripts read it: a word, a tab and its summary a line; or `:files`.
+    /// The output for the scripts: one tab-separated word and summary per line, or `:files`.
     package var lines: [String] {
         switch self {
         case .files: [":files"]
@@ -34,9 +34,9 @@ package enum Shell: String, CaseIterable, Sendable {
 }
 
 extension CommandTable {
-    /// What may stand in place of the last of `words`, which is what has been typed of it.
+    /// Returns the completions for the last of `words`, which may be partly typed.
     ///
-    /// `lookUp` answers the names of a kind, for ``ValueSource/names(of:)``.
+    /// `lookUp` returns the object names of a kind, for ``ValueSource/names(of:)``.
     package func complete(
         _ words: [String],
         names lookUp: (String) -> [CompletionWord] = { _ in [] }
@@ -48,7 +48,7 @@ extension CommandTable {
         return state.finish(last, names: lookUp)
     }
 
-    /// A script for `shell` that asks the program itself, by its hidden command `__complete`.
+    /// Returns a completion script for `shell` that calls the hidden command `__complete`.
     package func completionScript(_ shell: Shell) -> String {
         let function = "_" + program.map { $0 == "-" ? "_" : $0 }
         return switch shell {
@@ -109,7 +109,7 @@ extension CommandTable {
     }
 }
 
-/// How far the words before the cursor have been understood; wrong ones are passed over.
+/// The parser state after the words before the cursor; invalid words are not reported.
 private struct CompletionState {
     let table: CommandTable
     private var path: [String] = []

@@ -1,6 +1,6 @@
-// The words of a command line that name something: which they are, and others in their place.
+// Finds and replaces the object names in a command line.
 
-/// A word that names an object, and of which kind the object is.
+/// A command-line word that names an object, with the object's kind.
 package struct NamingWord: Hashable, Sendable {
     package let kind: String
     package let word: String
@@ -17,7 +17,7 @@ extension Invocation {
         return found
     }
 
-    /// The same invocation with what `name` makes of each word that names an object.
+    /// Returns a copy in which each object name is replaced by the result of `name`.
     package func mappingNames(
         in table: CommandTable,
         _ name: (NamingWord) -> String

@@ -6,9 +6,9 @@ extension CommandTable {
     /// The first word of a command line that asks for ``manualPage(section:topics:)``.
     package static let manualWord = "__manual"
 
-    /// The manual page of the whole program, in the macros of man(7).
+    /// The manual page of the whole program, in man(7) macros.
     ///
-    /// It has no date, so that every build gives the same. `topics` are laid out already.
+    /// It has no date, to keep builds reproducible. `topics` must be preformatted.
     package func manualPage(section: Int, topics: [(title: String, text: String)] = []) -> String {
         var lines = [
             ".TH \(program.uppercased()) \(section) \"\" \"Rota \(version)\" \"Rota Manual\"",
@@ -45,7 +45,7 @@ extension CommandTable {
 }
 
 extension StringProtocol {
-    /// One line of text that groff prints as it stands, so that commands can be copied.
+    /// The line, escaped so that groff prints it verbatim and commands can be copied.
     ///
     /// - SeeAlso: groff_char(7).
     fileprivate var roff: String {

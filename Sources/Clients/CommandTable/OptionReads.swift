@@ -1,8 +1,8 @@
-// Which options a command has looked at.
+// Tracks which options a command has read.
 
 private import Synchronization
 
-/// Shared by all copies of an ``Invocation``; it has no say in whether two are equal.
+/// The options read so far, shared by all copies of an ``Invocation`` and ignored by `==`.
 final class OptionReads: Equatable, Sendable {
     private let names = Mutex<Set<String>>([])
 

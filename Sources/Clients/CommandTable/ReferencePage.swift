@@ -1,11 +1,11 @@
-// A program's page of the reference, laid out from the table.
+// Generates a program's Markdown reference page from the command table.
 
 internal import Vocabulary
 
 extension CommandTable {
     /// Every listed command in Markdown, with its arguments, options and examples.
     ///
-    /// `introduction`: Paragraphs before the commands. `notes`: Those that end a command's section.
+    /// `introduction` precedes the commands. `notes` returns each command's closing paragraphs.
     package func referencePage(
         introduction: [String],
         notes: (Command) -> [String] = { _ in [] }
@@ -23,7 +23,7 @@ extension CommandTable {
         return parts.joined(separator: "\n\n") + "\n"
     }
 
-    /// `options` as a file of settings has them, in Markdown.
+    /// Returns a Markdown table of `options` in settings file syntax.
     package static func settingsTable(of options: [Option]) -> String {
         MarkdownTable.text(
             ["setting", "what it is"],
@@ -52,7 +52,7 @@ extension CommandTable {
         )
     }
 
-    /// What help says of an option, and the bounds for which it has no room.
+    /// Returns an option's help text, plus the constraints that help omits for lack of space.
     private static func meaning(of option: Option) -> String {
         var parts = [summary(of: option)]
         if case .number(let range) = option.kind, range.upperBound != .max {
@@ -68,7 +68,7 @@ extension CommandTable {
 
 /// Tables in Markdown.
 package enum MarkdownTable {
-    /// The cells are Markdown already; a `|` in one stays text.
+    /// Returns a table whose cells are already Markdown, escaping any `|` in them.
     package static func text(_ headings: [String], _ rows: [[String]]) -> String {
         let line = { (cells: [String]) in
             "| " + cells.map { $0.replacing("|", with: "\\|") }.joined(separator: " | ") + " |"
@@ -79,7 +79,7 @@ package enum MarkdownTable {
 }
 
 extension String {
-    /// Plain text that Markdown shows as it stands.
+    /// The string, escaped so that Markdown renders it verbatim.
     fileprivate var markdown: String {
         map { "\\`*_<[".contains($0) ? "\\\($0)" : String($0) }.joined()
     }

@@ -1,4 +1,4 @@
-// Files of settings as programs write them for people.
+// Generates and edits settings files.
 
 internal import Vocabulary
 
@@ -18,10 +18,9 @@ extension SettingsFile {
             }.joined()
     }
 
-    /// `text` with `name` set to `value`; all other lines stay as they are.
+    /// Returns `text` with `name` set to `value` and all other lines unchanged.
     ///
-    /// The setting takes the place of the line that sets it, or else of the one that shows it in a
-    /// comment.
+    /// Replaces the line that sets `name` or, failing that, its commented-out example.
     package static func setting(_ name: String, to value: String, in text: String) -> String {
         var lines = SavedText.lines(in: text)
         if lines.last == "" { lines.removeLast() }

@@ -1,36 +1,36 @@
-// Options in a file: `name = value`, each under the name of its flag.
+// Parses settings files, whose `name = value` lines use the names of command-line flags.
 
 internal import Vocabulary
 
-/// The settings in one file, checked against the options of a command.
+/// The settings in one file, validated against the options of a command.
 ///
-/// A line is `name = value`, a comment behind `#`, or empty. A value runs to the end of its line,
-/// or to a `#` behind a blank; quotes around it are dropped and keep such a `#`.
+/// A line is `name = value`, a `#` comment, or empty. A value ends at the end of the line, or at a
+/// `#` that follows whitespace. A quoted value may contain such a `#`; the quotes are removed.
 package struct SettingsFile: Equatable, Sendable {
     /// One line that sets something.
     package struct Setting: Equatable, Sendable {
         package let name: String
         package let value: String
-        /// Counted from 1.
+        /// The line number, starting at 1.
         package let line: Int
     }
 
-    /// A file is refused beyond this many bytes.
+    /// The maximum size of a settings file, in bytes.
     package static let byteLimit = 256 << 10
 
     package let path: String
     package fileprivate(set) var settings: [Setting] = []
 
-    /// Reads `text`, which is that of the file at `path`.
+    /// Parses `text`, the contents of the file at `path`.
     ///
-    /// - Throws: ``SettingsError`` with every line that is wrong.
+    /// - Throws: ``SettingsError`` listing every invalid line.
     package init(_ text: String, path: String, options: [Option]) throws(SettingsError) {
         self.path = path
         var faults: [String] = []
         for (number, line) in zip(1..., SavedText.lines(in: text).map(\.trimmed))
         where !line.isEmpty && line.first != "#" {
             guard let (name, value) = Self.split(line) else {
-                // Not shown: it may hold a password.
+                // Do not quote the line: it may contain a password.
                 faults.append("\(path):\(number): this line sets nothing. Write NAME = VALUE")
                 continue
             }
@@ -43,14 +43,14 @@ package struct SettingsFile: Equatable, Sendable {
         guard faults.isEmpty else { throw SettingsError(faults: faults) }
     }
 
-    /// Forgets all settings but those of `options`.
+    /// Removes every setting that is not one of `options`.
     package mutating func keep(_ options: [Option]) {
         settings.removeAll { setting in !options.contains { $0.name == setting.name } }
     }
 
-    /// Where this file sets the option that `complaint` is about, as in `node.conf:3`.
+    /// Returns the location of the setting that an error message is about, as in `node.conf:3`.
     ///
-    /// A complaint names its option as `--name`, or begins with `name:`.
+    /// `complaint` must mention its option as `--name`, or begin with `name:`.
     package func place(of complaint: String) -> String? {
         let words = complaint.split { !$0.isLetter && $0 != "-" }
         let named =
@@ -61,7 +61,7 @@ package struct SettingsFile: Equatable, Sendable {
         }
     }
 
-    /// The name and value in a line; `nil` if it has not that form.
+    /// Splits a line into name and value; returns `nil` if it is not `name = value`.
     static func split(_ line: Substring) -> (name: String, value: String)? {
         guard let equals = line.firstIndex(of: "=") else { return nil }
         let (name, rest) = (line[..<equals].trimmed, line[equals...].dropFirst())
@@ -98,7 +98,7 @@ package struct SettingsFile: Equatable, Sendable {
     }
 }
 
-/// What is wrong with a file of settings: a sentence for each line, as in `node.conf:3: …`.
+/// The errors in a settings file, one message per invalid line, as in `node.conf:3: …`.
 package struct SettingsError: Error, Equatable, Sendable, CustomStringConvertible {
     package let faults: [String]
 
@@ -106,10 +106,10 @@ package struct SettingsError: Error, Equatable, Sendable, CustomStringConvertibl
 }
 
 extension Invocation {
-    /// This invocation with the file's settings for all options that it was not given itself; the
-    /// others are taken out of `file`.
+    /// Returns a copy that takes unset options from `file`, and removes the overridden settings
+    /// from `file`.
     ///
-    /// `--store` also stands in for `store-file`, and the other way round; so do all such pairs.
+    /// `--store` also overrides `store-file` and vice versa, as do all other such pairs.
     package func completed(by file: inout SettingsFile) -> Invocation {
         func stem(_ name: String) -> Substring { name.dropLast(name.hasSuffix("-file") ? 5 : 0) }
         let given = Set(options.keys.map(stem))

@@ -1,8 +1,8 @@
-// A command line that cannot be followed, in at most three lines.
+// The error for an invalid command line, printed in at most three lines.
 
 internal import Vocabulary
 
-/// Why a command line cannot be followed; a program that gets one exits with 2.
+/// The reason a command line is invalid; programs exit with 2 on this error.
 package struct UsageError: Error, Equatable, Sendable {
     package enum Problem: Equatable, Sendable {
         case commandMissing([String])
@@ -12,17 +12,17 @@ package struct UsageError: Error, Equatable, Sendable {
         case valueUnexpected(option: String, value: String)
         case badValue(of: String, value: String, expected: String)
         case givenTwice(option: String)
-        /// The argument's name and what it is.
+        /// A missing argument, with its name and summary.
         case argumentMissing(String, String)
         case argumentUnexpected(String)
-        /// What the table cannot express, such as two options that exclude each other.
+        /// Any other error, such as two mutually exclusive options.
         case other(String)
     }
 
-    /// The program and the command's words as far as they were understood: `rota job add`.
+    /// The command's full name, as far as it was parsed, such as `rota job add`.
     package let command: String
     package let problem: Problem
-    /// A command line that would have been right.
+    /// An example of a valid command line.
     package let example: String?
 
     package init(command: String, problem: Problem, example: String? = nil) {
@@ -33,7 +33,7 @@ package struct UsageError: Error, Equatable, Sendable {
 }
 
 extension UsageError: CustomStringConvertible {
-    /// What is wrong, then an example where it helps, then where to read on.
+    /// The error message, an example if one is useful, and a pointer to the help.
     package var description: String {
         var lines = ["\(command): \(sentence)"]
         if showsExample, let example { lines.append("  Example: \(example)") }

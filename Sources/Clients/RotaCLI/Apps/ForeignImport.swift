@@ -1,4 +1,4 @@
-// Takes over the jobs of another scheduler: told field by field first, then applied.
+// Imports the jobs of another scheduler: reports on each field, then applies the jobs.
 
 internal import API
 internal import ClusterAccess
@@ -9,7 +9,7 @@ internal import CronEval
 internal import Imports
 internal import Vocabulary
 
-/// The commands `job import KIND`, but for crontabs.
+/// The `job import KIND` commands, except the one for crontabs.
 enum ForeignImport {
     static let acceptOption = Option.repeated(
         "accept",
@@ -28,7 +28,7 @@ enum ForeignImport {
         if format.isForPeople, isPlan || session.settings.verbosity != .quiet {
             session.print(report.text(withTaken: true))
         } else {
-            // Programs get manifests that they can apply; nobody may miss what these lack.
+            // Keep stdout to manifests that can be applied, but still report what they omit.
             session.world.terminal.write(Array(report.text(withTaken: false).utf8), to: .errors)
         }
         var code = ExitCode.done
@@ -46,7 +46,7 @@ enum ForeignImport {
         return manifests.count < plan.jobs.count ? .failed : code
     }
 
-    /// The session's tenant without its jobs; a new one has no defaults.
+    /// Returns the session's tenant as an import target, without jobs; a new one has no defaults.
     static func target(_ session: Session) async throws(Failure) -> ImportTarget {
         do throws(Failure) {
             var name = session.settings.cluster.tenant
@@ -67,7 +67,7 @@ enum ForeignImport {
         let given = session.invocation
         let kind = kind(session)
         var target = try await target(session)
-        // The ids of XXL-JOB count across all names.
+        // XXL-JOB ids must be checked against all jobs, whatever their prefix.
         let query = JobsQuery(containing: kind == .xxlJob ? "" : given.text("prefix") ?? "")
         for job in try await session.api.list(Endpoints.jobs(query: query)) {
             target.add(job.head.name, spec: job.spec.value, pause: job.status.pause?.content.pause)
@@ -85,10 +85,10 @@ enum ForeignImport {
         ImportKind(rawValue: session.invocation.path[2]) ?? .systemd
     }
 
-    /// Refuses the jobs that the cluster would, as for a quota, lest they keep the others out.
+    /// Marks jobs that the cluster would reject, say over a quota, so that the rest can be applied.
     ///
-    /// Also leaves out the pause of each job that is there already with the same task on the same
-    /// nodes. Such a job is still paused, or somebody has resumed it, and either is to stay so.
+    /// Also omits the pause from each job that already exists with the same task on the same nodes.
+    /// Such a job is either still paused or was resumed by a user, and must keep that state.
     private static func consultCluster(
         about jobs: inout [ImportedJob],
         _ session: Session
@@ -134,7 +134,7 @@ enum ForeignImport {
             files.text = { path in ifSuccessful { try SavedText.read(disk.read(path)) } }
             files.names = { disk.names(in: $0) ?? (disk.isFolder($0) ? nil : []) }
         }
-        // An instance has no file of its own.
+        // An instance of a systemd template unit has no file of its own.
         let isInstance =
             path.hasSuffix(".timer") && path.split(separator: "/").last?.contains("@") == true
         let isInPlace = kind == .systemd && (disk.isFolder(path) || isInstance)
@@ -164,11 +164,11 @@ enum ForeignImport {
         return plan
     }
 
-    /// Whether a folder is one of systemd's shows only in its whole path; links of units stay.
+    /// Makes `path` absolute so systemd's folders can be recognized; unit symlinks stay unresolved.
     private static func whole(_ path: String) -> String {
         let name = path.hasSuffix(".timer") ? path.split(separator: "/").last ?? "" : ""
         let folder = String(path.dropLast(name.count))
-        // A user's folder is often a link, whose target does not tell whose units it has.
+        // A user's unit folder is often a symlink whose target does not identify the user.
         let steps = folder.split(separator: "/")
         if steps.suffix(2) == ["systemd", "user"] {
             let above =
@@ -190,7 +190,7 @@ enum ForeignImport {
             throw .usage("there is no time zone \(zone.quoted). Write one like Asia/Shanghai")
         }
         if options.zone == nil {
-            // Timers are of this machine; the others' servers are elsewhere.
+            // systemd timers run on this machine; the other schedulers run on remote servers.
             let own = kind == .systemd ? MachineZone(of: session.world, session.zones).name : nil
             // Even UTC is written out, or the tenant's zone would take its place.
             options.zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
@@ -224,7 +224,7 @@ enum ForeignImport {
 }
 
 extension Failure {
-    /// Whether fewer manifests may be taken, where these were not.
+    /// Whether the manifests caused the failure, so that a subset of them might be accepted.
     fileprivate var isAboutManifests: Bool {
         newTenant == nil
             && (!faults.isEmpty || [400, 404, 409, 422].contains(answer?.count("status"))
@@ -233,7 +233,7 @@ extension Failure {
 }
 
 extension AppliedView.Result {
-    /// Whether the job is there, and stays the same in what it runs, with what, and where.
+    /// Whether the job already exists and keeps its task, secrets and node selector.
     fileprivate var keepsTask: Bool {
         let changed = diff.map { line in line.prefix { $0 != "." && $0 != ":" } }
         let decisive = TaskKind.allCases.map(\.rawValue) + ["secrets", "where"]

@@ -1,21 +1,21 @@
-// What an import says of its jobs, the worst first.
+// The report on imported jobs, with the most serious cases first.
 
 internal import Imports
 internal import Vocabulary
 
-/// The account of every field, and a last line that counts.
+/// A report of how each field is imported, ending with a line of totals.
 struct ImportReport {
     let plan: ImportKind.Plan
-    /// Whether nothing is imported yet.
+    /// Whether this is a dry run.
     let isPlan: Bool
     let styler: Styler
 
-    /// Empty if there are no `things`.
+    /// Returns a sentence that lists the skipped `things`, or an empty string if there are none.
     static func sentence(passingOver things: [String]) -> String {
         things.isEmpty ? "" : "Passed over: \(things.map(\.plain).listed(atMost: 10))."
     }
 
-    /// `withTaken`: Whether it is for people, who also see what needs no attention.
+    /// Returns the report; `withTaken` adds the fields that need no attention, for human readers.
     func text(withTaken: Bool) -> String {
         func rank(_ job: ImportedJob) -> Int {
             job.refusal != nil ? 1 : job.differences.isEmpty ? 2 : 0

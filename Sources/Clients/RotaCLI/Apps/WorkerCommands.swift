@@ -1,4 +1,4 @@
-// Workers, for their operators.
+// Commands for operating workers.
 
 internal import API
 internal import CommandTable
@@ -47,7 +47,7 @@ enum WorkerCommands {
         return .done
     }
 
-    /// `pause` or `resume`.
+    /// Runs `worker pause` or `worker resume`.
     static func setPause(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("APP") ?? ""
         let verb = session.invocation.path[1]
@@ -62,7 +62,7 @@ enum WorkerCommands {
         return .done
     }
 
-    /// `drain` or `undrain`.
+    /// Runs `worker drain` or `worker undrain`.
     static func setDrain(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("HOST") ?? ""
         let drains = session.invocation.path[1] == "drain"

@@ -1,21 +1,21 @@
-// The file of a backup: its version, a line of JSON for each page, and a checksum.
+// The backup file format: a version line, one line of JSON per page, and a checksum.
 
 internal import API
 internal import Fields
 internal import Platform
 internal import Vocabulary
 
-/// What writer and reader agree on.
+/// Format constants shared by the writer and the reader.
 private enum BackupFile {
     static let title = "rota-backup "
     static let firstLine = Array("\(title)1\n".utf8)
-    /// Longer than any page that a master answers.
+    /// The maximum line length in bytes, which exceeds any page that a master returns.
     static let lineLimit = 8 << 20
-    /// A longer page of the list or the ledger is there for one large object or entry.
+    /// A page of objects or ledger entries exceeds this many bytes only if one item is large.
     static let usualLineLimit = 512 << 10
 }
 
-/// FNV-1a of 64 bits over all lines but the last; it shows damage, not forgery.
+/// A 64-bit FNV-1a hash of all lines but the last, which detects corruption but not forgery.
 ///
 /// - SeeAlso: <http://www.isthe.com/chongo/tech/comp/fnv/>
 private struct Checksum {
@@ -28,7 +28,7 @@ private struct Checksum {
     }
 }
 
-/// Writes a backup; whatever is at its path stays until ``finish()``.
+/// Writes a backup; an existing file at the path is not replaced until ``finish()``.
 struct BackupWriter {
     private let draft: DraftFile
     private var checksum = Checksum()
@@ -64,24 +64,24 @@ struct BackupWriter {
     }
 }
 
-/// Reads a backup that is known to be whole; it holds one page at a time.
+/// Reads a verified backup, keeping one page in memory at a time.
 struct BackupReader {
     /// The first page, which names the backup.
     private(set) var head = Written<BackupHead>(reading: .null)
-    /// What all pages hold.
+    /// The totals over all pages.
     private(set) var summary = BackupSummary()
-    /// Where the other pages begin, in the order of a restore.
+    /// The file offsets of the pages after the first, in restore order.
     ///
-    /// The list comes late, since a job starts as soon as it is there; only its timers follow.
+    /// The job list comes last but for timers, because a job can start as soon as it is restored.
     private(set) var offsets: [Int] = []
-    /// Where those of them begin that a store may refuse for their size.
+    /// The offsets of the pages that may be too large for a store.
     private(set) var largeOffsets: [Int] = []
     private let path: String
     private let file: LineFile
 
-    /// Reads the whole file once.
+    /// Reads the whole file once to verify it.
     ///
-    /// - Throws: That it is no backup, of a newer release, cut or damaged.
+    /// - Throws: If the file is not a backup, is from a newer release, or is truncated or corrupt.
     init(path: String) throws(Failure) {
         self.path = path.plain
         do throws(SystemError) { file = try LineFile(path: path) } catch {

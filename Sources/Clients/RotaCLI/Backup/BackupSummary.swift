@@ -1,17 +1,17 @@
-// What a backup holds and what it lacks, for people and for programs.
+// Summarizes what a backup contains and lacks, in human- and machine-readable form.
 
 internal import API
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Adds up what the pages of a backup say of themselves.
+/// Adds up the counts that the pages of a backup report.
 struct BackupSummary {
     /// The kinds of object that tenants have.
     private static let kinds = ObjectKind.allCases.filter { $0.owner != .cluster }
-    /// What it holds of their past.
+    /// The kinds of history that a backup contains.
     private static let past = ["run", "log"]
-    /// So many missing logs are named to programs and to people; the file names all of them.
+    /// How many missing logs machine and human output list; the backup file lists all of them.
     private static let (namedLimit, shownLimit) = (1_000, 3)
 
     private var mark = BackupMarkView()
@@ -27,9 +27,9 @@ struct BackupSummary {
         missing += (page.contents.missing ?? []).prefix(Self.namedLimit - missing.count)
     }
 
-    /// As in `3 jobs, 0 calendars, 1 pool, 2 tokens, 40 runs, 40 logs`.
+    /// The counts, as in `3 jobs, 0 calendars, 1 pool, 2 tokens, 40 runs, 40 logs`.
     ///
-    /// What only serves a tenant's work is left out where there is none.
+    /// Kinds that belong to a tenant's setup are omitted when their count is zero.
     var words: String {
         let objects = Self.kinds.filter { $0.owner != .tenantsSetup || count(of: $0) > 0 }
             .map { kind in
@@ -51,7 +51,7 @@ struct BackupSummary {
             + more
     }
 
-    /// What becomes of timers; `nil` if it has none.
+    /// A note on how timers are restored; `nil` if the backup has none.
     var noteOnTimers: String? {
         guard counts["timers", default: 0] > 0 else { return nil }
         return
@@ -59,7 +59,7 @@ struct BackupSummary {
             + "Retry or cancel them: rota timer list JOB --state failed"
     }
 
-    /// What becomes of sealed values; `nil` if it has no object that may have some.
+    /// A note on restoring encrypted values; `nil` if no object in the backup can have any.
     var noteOnSealedValues: String? {
         let kinds = ManifestKind.allCases.filter {
             $0.hasSealedValues && count(of: $0.objectKind) > 0
@@ -71,7 +71,7 @@ struct BackupSummary {
             + "see \(lists)."
     }
 
-    /// The members of the document that programs read.
+    /// Returns the fields of the machine-readable summary.
     func members(file: String) -> [String: Value] {
         var members: [String: Value] = [
             "file": .string(file), "id": .string(id), "made": .of(made),

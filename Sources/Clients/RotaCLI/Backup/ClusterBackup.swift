@@ -5,17 +5,17 @@ internal import CommandTable
 internal import Platform
 internal import Vocabulary
 
-/// Commands that carry a whole cell; only masters know what is in a page.
+/// Commands that back up and restore a whole cell; only masters interpret the pages.
 enum ClusterBackup {
-    /// How often a page is tried while masters, store or nodes are away, and the pause between.
+    /// The attempts per page while masters, store or nodes are unavailable, and the retry delay.
     private static let attemptLimit = 4
     private static let pause = Duration.seconds(1)
-    /// So many of the objects that are too large are named.
+    /// The maximum number of oversized objects that an error lists.
     private static let namedLimit = 20
 
     static func backUp(_ session: Session) async throws(Failure) -> ExitCode {
         let path = try path(session)
-        // Whoever meant to type restore would lose the backup.
+        // A user who meant to type `restore` would overwrite the backup.
         if FileStore.exists(path) { try session.confirm("Replace \(path) by a new backup") }
         let summary = try await fetch(into: path, session)
         session.report(
@@ -90,7 +90,7 @@ enum ClusterBackup {
         return .done
     }
 
-    /// Refuses a backup with objects that the cluster's store does not take, by their names.
+    /// Throws an error that names any objects in the backup that are too large for the store.
     private static func checkSizes(in file: BackupReader, _ session: Session) async throws(Failure)
     {
         var names: [String] = []
@@ -120,7 +120,7 @@ enum ClusterBackup {
         )
     }
 
-    /// Sends every page and ends the restore; answers the names that the cluster had given away.
+    /// Sends every page and finishes the restore; returns the names already in use in the cluster.
     private static func send(
         _ file: BackupReader,
         at path: String,
@@ -138,7 +138,7 @@ enum ClusterBackup {
                 taken, try await post(Endpoints.finishRestore(id), session).revision.description
             )
         } catch {
-            // After such a refusal the same command alone would fail alike.
+            // After a rejection, rerunning the command without the fix would fail the same way.
             let remedy = error.code == .failed && !error.next.isEmpty ? "\(error.next); then " : ""
             throw Failure(
                 error.code,
@@ -167,7 +167,7 @@ enum ClusterBackup {
         }
     }
 
-    /// Asks again after a short outage, which must not cost the work of an hour.
+    /// Retries `request`, so that a brief outage does not abort a long backup or restore.
     private static func persisting<Answer>(
         _ session: Session,
         _ request: () async throws(Failure) -> Answer

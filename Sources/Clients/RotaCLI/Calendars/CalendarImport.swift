@@ -1,4 +1,4 @@
-// Calendars from iCalendar files: holidays, and the days on which they are made up for.
+// Imports calendars from iCalendar files, including holidays and make-up workdays.
 
 internal import API
 internal import CommandTable
@@ -9,7 +9,7 @@ internal import Vocabulary
 
 /// The command `calendar import`.
 enum CalendarImport {
-    /// So many notes on a file are told one by one.
+    /// The maximum number of notes about a file that are printed individually.
     private static let shownNotes = 10
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
@@ -96,7 +96,7 @@ enum CalendarImport {
         return source
     }
 
-    /// What the calendar says now; nothing if there is none.
+    /// Returns the calendar's current spec, or an empty spec if the calendar does not exist.
     private static func current(
         _ name: String,
         _ session: Session

@@ -1,4 +1,4 @@
-// What calendars have beyond the verbs of every kind, or in their place.
+// The calendar commands that extend or replace the generic object commands.
 
 internal import API
 internal import CommandTable

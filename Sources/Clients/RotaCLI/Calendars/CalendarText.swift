@@ -1,4 +1,4 @@
-// A calendar's document as days, and days as people look at them.
+// Converts a calendar's spec to a set of days, and renders a year of them.
 
 internal import API
 internal import CronEval
@@ -7,14 +7,14 @@ internal import Manifests
 internal import Vocabulary
 
 extension SpecTree<CalendarSpec> {
-    /// One of its lists as it is written, with what only a later release knows.
+    /// Returns one of the spec's lists as written, including entries from newer releases.
     func entries(_ path: PartialKeyPath<DayCalendar>) -> [String] {
         value.texts(DayCalendar.name(of: path))
     }
 
-    /// The days that are in.
+    /// Returns the days that the calendar includes.
     ///
-    /// - Throws: If a newer master says something of them that this program does not know.
+    /// - Throws: If a newer master returned an entry that this release cannot parse.
     func days() throws(Failure) -> DaySet {
         let spec = read()
         let understood = Self(spec.written)
@@ -31,7 +31,7 @@ extension SpecTree<CalendarSpec> {
     }
 }
 
-/// Twelve months, three in a row; days that are out are dots.
+/// Renders twelve months, three per row, with dots for days outside the calendar.
 struct YearPage {
     private static let months = [
         "January", "February", "March", "April", "May", "June", "July", "August", "September",
@@ -43,7 +43,7 @@ struct YearPage {
     let days: DaySet
     let styler: Styler
 
-    /// All dates of the year that are in.
+    /// The dates of the year that the calendar includes.
     var dates: [CivilDate] {
         guard let first = CivilDate(year: year, month: 1, day: 1) else { return [] }
         let length = CivilDate.isLeap(year) ? 366 : 365
@@ -68,7 +68,7 @@ struct YearPage {
         return text
     }
 
-    /// Each line with the columns it takes.
+    /// Returns the lines of one month, each with its display width.
     private func lines(ofMonth month: Int) -> [(String, Int)] {
         let title = Self.months[month - 1]
         let heading = "Mo Tu We Th Fr Sa Su"
