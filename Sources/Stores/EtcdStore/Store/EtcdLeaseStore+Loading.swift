@@ -4,7 +4,7 @@ internal import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Loads `jobs` with their open runs and everything that waits for them.
+    /// Loads `jobs`, and with `isWhole` also their open runs and waiting triggers.
     func load(
         _ jobs: [UID],
         everythingOf isWhole: Bool,
@@ -22,7 +22,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Takes in jobs that were read as `answers`, and remembers them for later claims.
+    /// Adds the jobs read as `answers` to `slice`, and caches them for later claims.
     func add(
         _ jobs: [UID],
         _ answers: [RangeAnswer],
@@ -51,7 +51,8 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// The ids of a job's open runs: from its cursor, or, of too many, from the index of all.
+    /// Returns the ids of a job's open runs, from its cursor or, if there are too many for that,
+    /// from the index of all open runs.
     func openRuns(
         of uid: UID,
         in slice: EtcdSlice,
@@ -87,8 +88,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Loads one waiting trigger of each of `jobs` for which any waits: that there is one is all
-    /// that most calls ask.
+    /// Loads at most one waiting trigger per job, since most calls only ask whether any exists.
     func load(
         aWaitingOf jobs: [UID],
         at revision: Int64,
@@ -112,12 +112,11 @@ extension EtcdLeaseStore {
 
     // MARK: Remembered requests
 
-    /// The two keys under which a request of this moment may be remembered, this one's first.
+    /// The two keys under which a recent request may be recorded, the current time bucket first.
     ///
-    /// Requests are kept by stretches of time as long as they are remembered, so that old ones
-    /// can be removed without reading them. No lease of etcd's: 3.4.23 may revoke one too early
-    /// (etcd 15247), and a claim forgotten between two attempts would stay open with nobody to
-    /// start it.
+    /// Requests are grouped in buckets as long as their retention period, so old ones can be
+    /// deleted without being read. Leases are not used: etcd 3.4.23 may revoke one too early (etcd
+    /// 15247), and a claim forgotten between two attempts would stay open with no node to start it.
     func requestKeys(_ id: RequestID) -> [EtcdKey] {
         let bucket = requestBucket
         return [bucket, bucket - 1].map { keys.request(id, in: $0) }
@@ -128,7 +127,7 @@ extension EtcdLeaseStore {
         return gateway.clock.unixMilliseconds / length
     }
 
-    /// What is remembered of a request, if it was answered before.
+    /// Returns the recorded result of a request, if it was already handled.
     func remembered(
         _ places: [EtcdKey],
         _ answers: ArraySlice<RangeAnswer>,

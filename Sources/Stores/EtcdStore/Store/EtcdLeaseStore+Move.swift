@@ -14,7 +14,7 @@ extension EtcdLeaseStore: MoveTarget {
         )
         let own: [EtcdKey: [UInt8]] = [
             keys.identity: IdentityValue(id: ticket).bytes,
-            // It keeps the nodes of every release from opening a session.
+            // This key keeps nodes of any release from opening a session.
             keys.accepting: [],
             keys.head: head.bytes,
             keys.counters: CounterValue(triggers: header.counters.triggers).bytes,
@@ -73,7 +73,7 @@ extension EtcdLeaseStore: MoveTarget {
             case .requests: keys.requests
             }
         let count = Int(try await read([.all(under: prefix, .countOnly)]).answers[0].count)
-        // A job has a gate and a cursor.
+        // Each job has two keys: a gate and a cursor.
         return kind == .jobs ? count / 2 : count
     }
 

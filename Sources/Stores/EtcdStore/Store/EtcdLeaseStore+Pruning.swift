@@ -1,10 +1,10 @@
-// How long things are kept.
+// Deleting data that is past its retention period.
 
 package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Goes through the store page by page; nothing that it removes can be needed meanwhile.
+    /// Deletes expired data page by page, which is safe because no concurrent call can need it.
     package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
         try await ready()
         let now = gateway.clock
@@ -18,7 +18,8 @@ extension EtcdLeaseStore {
         try await forgetRequests()
         try await forgetReservations()
         do throws(StoreError) { try await updateRunIndex() } catch {
-            // A full etcd takes deletions and no index; every claim reports that it is full.
+            // A full etcd accepts deletions but no index writes. Claims already report that it is
+            // full.
             guard case .full = error else { throw error }
         }
         return count
@@ -44,7 +45,7 @@ extension EtcdLeaseStore {
         return rooms
     }
 
-    /// Removes `keys` some at a time; each group in one transaction.
+    /// Sends the deletions in transactions of up to 100 operations.
     private func remove(_ operations: [KeyOperation]) async throws(StoreError) {
         for start in stride(from: 0, to: operations.count, by: 100) {
             let part = operations[start..<min(start + 100, operations.count)]
@@ -52,7 +53,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Removes closed runs beyond what their job keeps: the index has them by job, newest first.
+    /// Deletes closed runs past their job's retention, using the newest-first index by job.
     private func pruneRuns(
         _ jobs: [UID: EtcdSlice.StoredJob],
         at now: Instant
@@ -99,7 +100,7 @@ extension EtcdLeaseStore {
         return removed
     }
 
-    /// Removes sessions that ended long ago and left nothing open; they stay that way.
+    /// Deletes sessions that ended long ago and have no open runs, a state that cannot change.
     private func pruneSessions(at now: Instant) async throws(StoreError) -> Int {
         let oldest = now.advanced(by: .zero - deadSessionMemory)
         var old: [KeyEntry] = []
@@ -152,7 +153,7 @@ extension EtcdLeaseStore {
         }
         var removed = 0
         for entry in gone {
-            // Nobody has taken the name up meanwhile: a commit would have written the key.
+            // Delete only if the name has not been reused: a commit would have rewritten the key.
             let transaction = EtcdTransaction(
                 conditions: [.modified(entry.key, at: entry.modified)],
                 success: [.delete(entry.key), .touch(keys.head)]
@@ -162,13 +163,14 @@ extension EtcdLeaseStore {
         return removed
     }
 
-    /// Removes what is left of a deleted job, once its fence is kept for whoever takes its name.
+    /// Deletes a deleted job's remaining data, and saves its fencing token for any job that reuses
+    /// the name.
     private func bury(
         _ uid: UID,
         _ room: EtcdSlice.StoredJob,
         fence: Fence
     ) async throws(StoreError) -> Bool {
-        // Its records first: without its keys nobody would find them.
+        // Delete the records first: they cannot be found once the job's keys are gone.
         for index in [keys.closed(of: uid), keys.skips(of: uid), keys.waiting(of: uid)] {
             try await pages(under: index, size: 500) { entries throws(StoreError) in
                 var operations: [KeyOperation] = []

@@ -1,13 +1,13 @@
-// The pulses in etcd: they move with a commit, and no commit fails for them.
+// Pulses (change counters) in etcd, which advance with a commit but never make it fail.
 
 package import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// A pulse is its number in ``StoreKeys/counters`` plus the version of a key of its own.
+/// A pulse is its number in ``StoreKeys/counters`` plus the version of a dedicated key.
 ///
-/// Members of 0.2.0 know only the number. Their commits of flows also rely on every other such
-/// commit writing the counters, so one that cannot raise the number still touches them.
+/// Members running 0.2.0 read only the number. Their flow commits also rely on every other flow
+/// commit writing the counters, so a commit that cannot raise the number still touches that key.
 extension EtcdLeaseStore {
     package func pulse() async throws(StoreError) -> StorePulse {
         try await ready()
@@ -31,10 +31,10 @@ extension EtcdLeaseStore {
         return (pulse, reading.revision)
     }
 
-    /// How long a call waits that etcd tells nothing: a watch may be refused, or break.
+    /// How long to wait before polling when a watch is refused or breaks.
     private static let pollInterval = Duration.milliseconds(200)
 
-    /// Has etcd tell when a key moves; if that breaks, what is there is asked for all the same.
+    /// Watches for a change of the pulse, then reads it again even if the watch failed.
     package func pulse(
         after seen: StorePulse,
         within limit: Duration
@@ -50,10 +50,11 @@ extension EtcdLeaseStore {
         return try await readPulse().pulse
     }
 
-    /// Sends `transaction`, which has the ``EtcdSlice/pulseWrite(to:_:)`` of `model` if there is
-    /// one.
+    /// Sends `transaction`, which must include the ``EtcdSlice/pulseWrite(to:_:)`` of `model`, if
+    /// any.
     ///
-    /// Where that could not raise the numbers, they are raised afterwards, for members of 0.2.0.
+    /// If that step could not raise the counters, they are raised afterwards for members running
+    /// 0.2.0.
     func send(
         _ transaction: EtcdTransaction,
         movingPulsesOf slice: EtcdSlice,
@@ -67,10 +68,10 @@ extension EtcdLeaseStore {
         return answer
     }
 
-    /// Sees to it that the numbers are `wanted` at least, whoever raises them.
+    /// Raises the counters to at least `wanted`, unless another process already has.
     private func raiseCounters(from found: CounterValue, to wanted: CounterValue) async {
         var known = found
-        // Each round that is lost is another's rise of one of the two.
+        // Each lost round means that another process raised one of the two counters.
         for _ in 0..<settings.attemptLimit {
             var raised = known
             raised.triggerPulse = max(known.triggerPulse, wanted.triggerPulse)
@@ -98,7 +99,7 @@ extension EtcdSlice {
 
     func movesPulses(_ after: StoreModel) -> Bool { raising(counters, as: after) != counters }
 
-    /// The step that moves the pulses as a call has; `nil` if it has not.
+    /// The operation that advances the pulses to match `after`, or `nil` if they are unchanged.
     func pulseWrite(to after: StoreModel, _ keys: StoreKeys) -> KeyOperation? {
         let raised = raising(counters, as: after)
         guard raised != counters else { return nil }
@@ -115,7 +116,7 @@ extension EtcdSlice {
         return .nested(write)
     }
 
-    /// `value` with its pulses moved as far as a call has moved them.
+    /// Returns `value` with its pulses advanced by as much as they advanced in `after`.
     func raising(_ value: CounterValue, as after: StoreModel) -> CounterValue {
         var value = value
         value.triggerPulse += after.counters.triggerPulse - model.counters.triggerPulse
@@ -125,7 +126,7 @@ extension EtcdSlice {
 }
 
 extension [OperationAnswer] {
-    /// What a read of `key` has found, at any depth.
+    /// The entry returned by a read of `key`, at any nesting depth.
     fileprivate func entry(of key: EtcdKey) -> KeyEntry? {
         for answer in self {
             switch answer {

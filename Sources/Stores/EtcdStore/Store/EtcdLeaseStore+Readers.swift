@@ -1,16 +1,18 @@
-// How far compaction may go without taking events from those who have yet to read them.
+// Limits compaction so that it does not discard unread events.
 
 internal import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Where the notifier and the statistics keep their places; any member may compact.
+    /// The ledger keys with the event positions of the notifier and the statistics, which any
+    /// member reads before compacting.
     private static let notifierKey = "local/courier"
     private static let totalsKey = "local/totals"
 
-    /// `wanted`, or the revision behind which a reader has unread events, if that is earlier.
+    /// Returns `wanted`, or the position of a reader with unread events if that is earlier.
     ///
-    /// Events are spared until etcd is known to lack room: a full one stops all.
+    /// Events are kept only until etcd is known to be short of space, because a full etcd stops
+    /// everything.
     func revisionToCompact(upTo wanted: Int64) async throws(StoreError) -> Int64 {
         let reading = try await read([.one(keys.head), .all(under: keys.events, .keysOnly)])
         let epoch = try epoch(reading.answers[0])
@@ -22,14 +24,16 @@ extension EtcdLeaseStore {
         let status = await ifSuccessful { try await gateway.status() }
         guard Self.sparesEvents(at: status, quota: settings.quotaBytes) else { return wanted }
         for reader in behind.sorted() {
-            // One whose events are gone already gains nothing by the wait. In doubt, it is spared.
+            // Waiting does not help a reader whose events are already gone. If unsure, wait.
             let isGone = await ifSuccessful { try await events(after: reader, limit: 1) == nil }
             if isGone != true { return max(1, reader.commit) }
         }
         return wanted
     }
 
-    /// Up to a quarter of the quota: the file never shrinks, and at half of it people are warned.
+    /// Whether unread events are kept, which they are while usage is under a quarter of the quota.
+    ///
+    /// The database file never shrinks, and a warning is raised at half the quota.
     static func sparesEvents(at status: GatewayStatus?, quota: Int64) -> Bool {
         guard let status else { return true }
         return status.sizeInUse < (status.quota > 0 ? status.quota : quota) / 4

@@ -1,4 +1,4 @@
-// Records: what ran and what was skipped.
+// Reading the records of runs and skips.
 
 package import LockLease
 package import Vocabulary
@@ -11,7 +11,7 @@ extension EtcdLeaseStore {
         return slice.model.runs[id]?.record
     }
 
-    /// By an index where one covers the filter, else through the records from the newest on.
+    /// Lists matching runs, using an index if one covers the filter, or else scanning newest first.
     package func runs(_ filter: RunFilter) async throws(StoreError) -> [RunRecord] {
         try await ready()
         let limit = bounded(filter.limit)
@@ -125,7 +125,7 @@ extension EtcdLeaseStore {
         return Array(found.prefix(limit))
     }
 
-    /// The records of `ids`, in their order, that match.
+    /// Returns the records of `ids` that match `filter`, in the order of `ids`.
     func records(
         _ ids: [RunID],
         _ filter: RunFilter,
@@ -169,7 +169,7 @@ extension EtcdLeaseStore {
 }
 
 extension RunFilter {
-    /// Whether a record is among those that the filter asks for, its limit aside.
+    /// Whether `run` matches the filter, ignoring its limit.
     func matches(_ run: RunRecord) -> Bool {
         (tenant.map { $0 == run.name.tenant } ?? true)
             && (job.map { $0 == run.key.job } ?? true)

@@ -1,10 +1,10 @@
-// The runs and skips of a backup in etcd.
+// Restoring a backup's runs and skips into etcd.
 
 package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Records of one transaction: each may need a condition, and these take from its width.
+    /// Records per transaction; each may need a condition, which counts against the width limit.
     private static let restoredAtOnce = 64
 
     package func restore(past: [RunEvent]) async throws(StoreError) {
@@ -19,7 +19,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Answers whether it was written; if not, one of its jobs has arrived meanwhile.
+    /// Writes `past`, or returns `false` if one of its jobs was created concurrently.
     private func write(past: [RunEvent]) async throws(StoreError) -> Bool {
         var slice = slice()
         try await load(past.jobs, everythingOf: false, into: &slice)

@@ -3,9 +3,9 @@
 internal import LockLease
 internal import Vocabulary
 
-/// What has happened to the records of runs since the index was updated.
+/// The changes to run records since the index was last updated.
 struct RunChanges {
-    /// Beyond this many, reading all records is no worse.
+    /// The number of changes above which scanning all records is no slower.
     static let limit = 200_000
 
     /// The revision of the index.
@@ -22,7 +22,8 @@ struct RunChanges {
 }
 
 extension EtcdLeaseStore {
-    /// What the index lacks now; `nil` if it cannot be used, so that all records must be read.
+    /// Returns the changes missing from the index, or `nil` if it is unusable and all records must
+    /// be read.
     func unindexedChanges() async throws(StoreError) -> RunChanges? {
         let now = try await read([.one(keys.runIndexState)])
         let state = RunIndexState(now.answers[0])
@@ -30,10 +31,11 @@ extension EtcdLeaseStore {
         return await ifSuccessful { try await runChanges(since: state, through: now.revision) }
     }
 
-    /// Reads the changes from etcd's history; `nil` if that is compacted or too long.
+    /// Reads the changes from etcd's history, or returns `nil` if it is compacted or too long.
     ///
-    /// A watch does not say when it has caught up. So each one starts at a revision that is known
-    /// to have a change, and its first answer is taken, until an answer has nothing later.
+    /// A watch does not signal that it has caught up. So each watch starts at a revision known to
+    /// have a change, and only its first response is used. This repeats until a response has
+    /// nothing newer.
     func runChanges(
         since state: RunIndexState,
         through revision: Int64
@@ -72,7 +74,7 @@ extension EtcdLeaseStore {
         return nil
     }
 
-    /// The newest runs of `filter` by the index; `nil` if the index cannot answer.
+    /// Looks up the newest runs matching `filter` in the index; `nil` if the index cannot be used.
     func indexedRuns(_ filter: RunFilter, _ limit: Int) async throws(StoreError) -> [RunRecord]? {
         guard let list = RunList.covering(filter), let changes = try await unindexedChanges()
         else { return nil }

@@ -1,4 +1,4 @@
-// Sessions: one key each, whose version is the beat; that it is there is that it lives.
+// Sessions in etcd: each has one key, which exists while it is alive and whose version is the beat.
 
 package import LockLease
 package import Vocabulary
@@ -20,7 +20,8 @@ extension EtcdLeaseStore {
             }
             if let entry = reading.answers[0].entries.first {
                 let view = try await view(ofLiving: entry, at: reading.revision)
-                // Our own, if an earlier attempt of this very call was applied and not answered.
+                // The session is ours if an earlier attempt of this call was applied but its
+                // response was lost.
                 if let (view, value) = view {
                     if value.nonce == nonce { return view.id }
                     throw .nodeNameInUse(view)
@@ -74,7 +75,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// The session that has a node's name; `nil` if it has ended meanwhile.
+    /// The session that holds a node name, or `nil` if it has since ended.
     private func view(
         ofLiving name: KeyEntry,
         at revision: Int64
@@ -144,13 +145,14 @@ extension EtcdLeaseStore {
         guard !answer.isSuccess, let dead = answer.ranges.first?.entries.first else {
             return answer.isSuccess
         }
-        // libcurl sends once more by itself when a kept connection breaks before any answer.
+        // The expiry may be ours: libcurl resends when a reused connection breaks before any
+        // response.
         return try self.reading("session \(session)") { () throws(UnreadableValue) in
             try SessionValue(dead.value).end?.nonce == nonce
         }
     }
 
-    /// What ends a session, whatever becomes of its runs.
+    /// Returns the operations that end a session, without touching its runs.
     func end(
         _ session: SessionID,
         _ value: SessionValue,

@@ -1,13 +1,14 @@
-// Orders for timers in etcd: each is written if nothing has changed that it was decided by.
+// Timer operations in etcd, each written only if the data it was based on is unchanged.
 
 package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Timers of one transaction: each is a condition, and three steps at most.
+    /// Timers per transaction; each needs one condition and up to three operations.
     private static let timersPerWrite = 48
 
-    /// etcd holds all in memory, 2 GiB by default, and counts by walking.
+    /// The maximum number of timers, since etcd keeps everything in memory (2 GiB by default) and
+    /// counts by scanning.
     package nonisolated var timerLimit: Int? { 100_000 }
 
     package func timers(
@@ -26,7 +27,7 @@ extension EtcdLeaseStore {
         guard let (first, second) = halves else { preconditionFailure("one item is never split") }
         var outcome = try await timers(first, posting: writes)
         guard outcome.obstacle == nil else { return outcome }
-        // They go with the first change, and only with one.
+        // Post the ledger writes only once, with the first change.
         let unposted = outcome.hasChanged ? [] : writes
         do throws(StoreError) {
             outcome.append(try await timers(second.following(outcome), posting: unposted))
@@ -67,14 +68,14 @@ extension EtcdLeaseStore {
                 } catch {
                     guard case .tooLarge = error, order.ids.isEmpty, limit > 1 else { throw error }
                 }
-                // The fewer timers, the less likely that another changes one of them.
+                // A smaller batch is less likely to conflict with another writer.
                 limit = max(1, limit / 2)
                 try await wait(for: &turn)
             }
         }
     }
 
-    /// Two round trips; answers also the timers whose keys it has read.
+    /// Loads the slice for `order` in two round trips, and returns it with the timer ids it read.
     private func load(
         for order: TimerOrder,
         limit: Int,
@@ -192,7 +193,7 @@ extension EtcdLeaseStore {
 /// Which of the timers at the head of a job's queue a claim reads.
 private struct TimerChoice {
     private var page: [(id: TimerID, at: Instant)]
-    /// The time of the page's last, if more wait behind it.
+    /// The time of the page's last timer, if more timers follow the page.
     private let end: Instant?
 
     init(_ page: [(id: TimerID, at: Instant)], isCut: Bool) {
@@ -200,7 +201,7 @@ private struct TimerChoice {
         end = isCut ? page.last?.at : nil
     }
 
-    /// The oldest; after a lost race those of its own lanes, if it has any.
+    /// Takes the oldest due timers; after a lost race, only those in the claim's lanes, if any.
     mutating func take(
         _ limit: Int,
         for claim: TimerClaim,
@@ -215,7 +216,8 @@ private struct TimerChoice {
         return taken.sorted()
     }
 
-    /// What it has left; behind the page, any lane may have its next.
+    /// The positions of the timers not taken, assuming that any lane may have one just past the
+    /// page.
     var rest: [TimerPlace] {
         let unseen = end.map { end in
             (0..<TimerLanes.count).map { TimerPlace(at: end, mark: TimerHash(Int64($0))) }

@@ -1,4 +1,4 @@
-// Triggers and kills: runs by hand, what waits to be claimed, and orders to end.
+// Triggers and kills: manual starts, triggers waiting to be claimed, and kill orders.
 
 package import LockLease
 package import Vocabulary
@@ -57,8 +57,8 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Loads a job with all that a new trigger must not collide with: what waits, what is open, and
-    /// the closed runs whose instants are not over.
+    /// Loads a job with everything a new trigger could collide with: waiting triggers, open runs,
+    /// and closed runs scheduled at or after `now`.
     private func load(
         for uid: UID,
         at now: Instant,

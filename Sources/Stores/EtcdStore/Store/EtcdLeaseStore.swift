@@ -1,4 +1,4 @@
-// The store of several hosts in etcd, through its JSON gateway.
+// The multi-host store on etcd, accessed through its JSON gateway.
 
 package import LockLease
 internal import Platform
@@ -8,15 +8,15 @@ package import Vocabulary
 
 /// The store in an etcd cluster, under one prefix.
 ///
-/// No decision is made here: a call reads the slice of the store that it needs, has
-/// ``StoreModel`` decide by it, and writes the difference under the condition that what was read
-/// still holds (`docs/decisions/0030-etcd-layout.md`). If that fails, it reads and decides again.
-/// What is written is one transaction of etcd's, with one inside of it for each job or
-/// ``JobGroup``, so that they do not stand in each other's way.
+/// This type makes no decisions. A call reads the slice of the store that it needs, lets
+/// ``StoreModel`` decide, and writes the difference on the condition that the data read is
+/// unchanged (`docs/decisions/0030-etcd-layout.md`). On a conflict it reads and decides again. Each
+/// write is one etcd transaction, with a nested one per job or ``JobGroup`` so that they fail
+/// independently.
 ///
-/// Nothing here blocks, so it has no thread of its own, which would cost a single claim a sixth
-/// of its speed; renewals have one, and connections of their own. Nothing is sent before the
-/// first call. After a call that could not reach etcd only ``identify()`` is sent.
+/// Nothing here blocks, so the actor has no dedicated thread, which would cost a single claim a
+/// sixth of its speed. Renewals have their own thread and connections. Nothing is sent before the
+/// first call. After a call fails to reach etcd, only ``identify()`` is sent.
 package actor EtcdLeaseStore: LeaseStore {
     let settings: EtcdSettings
     let keys: StoreKeys
@@ -26,13 +26,14 @@ package actor EtcdLeaseStore: LeaseStore {
     var identity: IdentityValue?
     var random = SeededGenerator(seed: SecureRandom.seed())
     var housekeeping = Housekeeping()
-    /// What the last reader has found, so that the next one reads only what has come since.
+    /// The run changes found by the last read, cached so that the next read fetches only newer
+    /// ones.
     var knownRunChanges: RunChanges?
     var backlogs = Backlogs()
     var triggerNumbers = TriggerNumbers()
     private let renewals: EtcdRenewals
 
-    /// A store that is reached at the first call.
+    /// Creates a store that connects on its first call.
     package init(_ settings: EtcdSettings) {
         self.settings = settings
         keys = StoreKeys(prefix: settings.prefix)
@@ -44,7 +45,7 @@ package actor EtcdLeaseStore: LeaseStore {
         try await renewals.renew(session)
     }
 
-    /// Looks at the store afresh, whatever could not be reached before.
+    /// Discards all cached state, so that the store is read afresh after an outage.
     func lookAgain() {
         gateway.forgetHistory()
         renewals.forgetHistory()
@@ -62,7 +63,7 @@ package actor EtcdLeaseStore: LeaseStore {
         let revision: Int64
     }
 
-    /// Reads `ranges` as they are at one revision: at `revision`, or now.
+    /// Reads `ranges` at a single revision: `revision`, or the latest if that is 0.
     func read(_ ranges: [KeyRange], at revision: Int64 = 0) async throws(StoreError) -> Reading {
         var answers: [RangeAnswer] = []
         var revision = revision
@@ -85,9 +86,9 @@ package actor EtcdLeaseStore: LeaseStore {
 
     private static let rangesPerRead = 120
 
-    /// Goes through all keys under `prefix` in order, page by page, as they are at one revision.
+    /// Iterates over all keys under `prefix` in order, page by page, at a single revision.
     ///
-    /// `page` answers whether it wants more.
+    /// `page` returns whether to continue.
     @discardableResult
     func pages(
         under prefix: EtcdKey,
@@ -129,7 +130,7 @@ package actor EtcdLeaseStore: LeaseStore {
         do throws(GatewayError) {
             return try await gateway.transact(transaction)
         } catch .noSuchKey {
-            // One of its `assertions` does not hold.
+            // One of the transaction's `assertions` failed.
             return TransactionAnswer()
         } catch .full(let why) {
             let isDone = await isDone(transaction)
@@ -139,9 +140,10 @@ package actor EtcdLeaseStore: LeaseStore {
         }
     }
 
-    /// Carries out `steps`, which prepare a call: whatever becomes of them, the call is not done.
+    /// Executes `steps` in preparation for a call, so a failure means that the call was not
+    /// applied.
     ///
-    /// - Returns: What their reads have found.
+    /// - Returns: The results of the reads among `steps`.
     func sendAside(_ steps: [KeyOperation]) async throws(StoreError) -> [RangeAnswer] {
         do throws(GatewayError) {
             return try await gateway.transact(EtcdTransaction(success: steps)).ranges
@@ -150,11 +152,10 @@ package actor EtcdLeaseStore: LeaseStore {
         }
     }
 
-    /// Whether a write that etcd had no room for was done all the same, or may have been.
+    /// Whether a write that failed for lack of space was applied anyway, or may have been.
     ///
-    /// etcd looks at its quota, carries the transaction out in any case, and then answers that
-    /// there was no room (`quotaApplierV3.Txn`, 3.4 to 3.6); only from the next one on it refuses
-    /// them.
+    /// etcd checks its quota, applies the transaction regardless, and then reports that it is out
+    /// of space (`quotaApplierV3.Txn`, 3.4 to 3.6). Only later transactions are actually rejected.
     private func isDone(_ transaction: EtcdTransaction) async -> Bool {
         let puts = transaction.puts.prefix(Self.rangesPerRead)
         guard !puts.isEmpty else { return false }
@@ -167,21 +168,21 @@ package actor EtcdLeaseStore: LeaseStore {
         }
     }
 
-    /// A random wait before a decision is made anew, longer the more often others were faster.
+    /// Waits before retrying after a conflict, with randomized exponential backoff.
     func rest(_ attempt: Int, _ what: String) async throws(StoreError) {
         try check(attempt, what)
         let bound = Int64(min(200, 2 << min(attempt, 7)))
         await Task.pause(for: .milliseconds(Int64.random(in: 0...bound, using: &random)))
     }
 
-    /// Throws once others have been faster too often.
+    /// Throws once the number of conflicts reaches the attempt limit.
     func check(_ attempt: Int, _ what: String) throws(StoreError) {
         guard attempt < settings.attemptLimit else {
             throw .unavailable("\(what): others were faster \(attempt) times; try again later")
         }
     }
 
-    /// What `read` makes of stored bytes, or that the store is damaged.
+    /// Runs `read` to decode stored bytes, and reports a failure as store corruption.
     func reading<Value>(
         _ what: @autoclosure () -> String,
         _ read: () throws(UnreadableValue) -> Value
@@ -193,7 +194,7 @@ package actor EtcdLeaseStore: LeaseStore {
         }
     }
 
-    /// `limit`, at least nothing and at most ``EtcdSettings/rowLimit``.
+    /// Clamps `limit` between 0 and ``EtcdSettings/rowLimit``.
     func bounded(_ limit: Int) -> Int {
         min(max(0, limit), settings.rowLimit)
     }
@@ -203,18 +204,18 @@ package actor EtcdLeaseStore: LeaseStore {
     }
 }
 
-/// Whether the store has been reached since it was last looked at; shared with the renewals.
+/// Tracks whether etcd has been unavailable since it was last identified; shared with renewals.
 final class StoreReach: Sendable {
     private let lost = Mutex<String?>(nil)
 
-    /// Throws unless the store may be used without being looked at.
+    /// Throws if the store must be identified again before it is used.
     func check() throws(StoreError) {
         if let why = lost.withLock({ $0 }) {
             throw .unavailable("etcd has to be looked at first, since it was away: \(why)")
         }
     }
 
-    /// The error to throw; from here on ``check()`` throws, if the store was not reached.
+    /// Converts `error`, and makes ``check()`` throw from now on if the store was unreachable.
     func failed(_ error: GatewayError) -> StoreError {
         let error = StoreError(error)
         switch error {

@@ -4,7 +4,7 @@ internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Renews sessions without waiting for what else the same process asks of the store.
+/// Renews sessions without queuing behind the process's other store calls.
 actor EtcdRenewals {
     private let keys: StoreKeys
     private let gateway: EtcdGateway
@@ -30,8 +30,9 @@ actor EtcdRenewals {
         gateway.forgetHistory()
     }
 
-    /// One request: writing the session's key once more raises its version, which is the beat, and
-    /// stands in nobody's way.
+    /// Renews `session` in one request that conflicts with no other call.
+    ///
+    /// Rewriting the session's key raises its version, which is the beat.
     func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
         try reach.check()
         let answer: TransactionAnswer

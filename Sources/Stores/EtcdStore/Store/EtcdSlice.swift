@@ -1,11 +1,11 @@
-// What one call has read of the store: plain values to decide by, and what holds them still.
+// The data that one call has read from the store, and the conditions that detect changes to it.
 
 internal import LockLease
 internal import Vocabulary
 
 /// A slice of the store as it was at one revision, as far as it was read.
 struct EtcdSlice {
-    /// One job with the revisions of its two keys; 0: no such key.
+    /// A job with the revisions of its two keys, which are 0 for a missing key.
     struct StoredJob: Equatable {
         var gate: GateValue?
         var gateRevision: Int64 = 0
@@ -16,15 +16,15 @@ struct EtcdSlice {
     var model: StoreModel
     var rooms: [UID: StoredJob] = [:]
     var sessions: [SessionID: SessionValue] = [:]
-    /// At which its counters were read.
+    /// The revision at which the counters were read.
     var revision: Int64 = 0
     var head = HeadValue()
     var counters = CounterValue()
-    /// When keys that are read one by one were last written; 0: not there.
+    /// The modification revisions of individually read keys, with 0 for a missing key.
     var revisions: [EtcdKey: Int64] = [:]
-    /// What must still be so in the ledger.
+    /// The conditions on the ledger that must still hold at commit.
     var ledgerConditions: [KeyCondition] = []
-    /// Who waits for a turn; read with the first fact of a flow.
+    /// The commits waiting for their turn, read together with the first fact of a flow.
     var reservations: [Reservation] = []
 
     init(storeID: String, settings: EtcdSettings) {
@@ -45,7 +45,7 @@ struct EtcdSlice {
 // MARK: - Taking in what was read
 
 extension EtcdSlice {
-    /// Takes in one key; answers its entry, if it is there.
+    /// Records the revision of `key`, and returns its entry if it exists.
     @discardableResult
     mutating func add(_ key: EtcdKey, _ answer: RangeAnswer) -> KeyEntry? {
         let entry = answer.entries.first
@@ -79,7 +79,7 @@ extension EtcdSlice {
         model.sessions[id] = StoreModel.Session(view: view, endedAt: value.end?.at)
     }
 
-    /// Takes in a job from the range over its two keys.
+    /// Adds a job from the result of a range read over its two keys.
     mutating func add(job uid: UID, _ answer: RangeAnswer) throws(UnreadableValue) {
         var room = StoredJob()
         for entry in answer.entries {
@@ -96,7 +96,7 @@ extension EtcdSlice {
         add(room, of: uid)
     }
 
-    /// Takes in a job, without its runs.
+    /// Adds a job without its runs.
     mutating func add(_ room: StoredJob, of uid: UID) {
         rooms[uid] = room
         guard let gate = room.gate, let cursor = room.cursor else { return }
@@ -109,7 +109,7 @@ extension EtcdSlice {
 
     mutating func add(trigger id: TriggerID, _ entry: KeyEntry) throws(UnreadableValue) {
         let waiting = try PendingTrigger(id, entry.value)
-        // Of a deleted job nothing waits; a race with its deletion may have left one.
+        // Ignore triggers of a deleted job: a race with the deletion may have left one behind.
         guard model.jobs[waiting.trigger.key.job]?.cursor.isDeleted != true else { return }
         model.add(waiting)
     }

@@ -1,9 +1,9 @@
-// How the decisions of flows are put into one transaction of etcd's.
+// Packing the writes of flows into one etcd transaction.
 
 internal import LockLease
 internal import Vocabulary
 
-/// What a call writes of one ``JobGroup``, and all that it has read of it, as conditions.
+/// A call's writes to one ``JobGroup``, with conditions on everything it read from that group.
 struct GroupWrite {
     let group: JobGroup
     let conditions: [KeyCondition]
@@ -11,7 +11,7 @@ struct GroupWrite {
 }
 
 extension EtcdSlice {
-    /// What `delta` writes of each of `groups`, and its writes to the ledger that are none's.
+    /// Splits `delta` into writes per group and the ledger writes that belong to no group.
     func groupWrites(
         _ groups: [JobGroup],
         _ jobs: [JobWrite],
@@ -39,7 +39,7 @@ extension EtcdSlice {
         return (writes.filter { !$0.operations.isEmpty }, others)
     }
 
-    /// The conditions that nobody has changed anything of a job since it was read.
+    /// The conditions that a job is unchanged since it was read.
     func unchanged(job uid: UID, _ keys: StoreKeys) -> [KeyCondition] {
         [
             .modified(keys.cursor(uid), at: rooms[uid]?.cursorRevision ?? 0),
@@ -49,13 +49,13 @@ extension EtcdSlice {
 }
 
 extension EtcdTransaction {
-    /// Conditions of one level of ``assertions(_:width:_:)``.
+    /// The number of conditions in each nested transaction of ``assertions(_:width:_:)``.
     private static let assertionSize = 8
 
-    /// Adds a step for each of `writes`, last of all and in their order.
+    /// Appends one step for each of `writes`, in order, at the end of the transaction.
     ///
-    /// A group that others were faster at is left out, and its step says so. But a group that is
-    /// alone, or too large for its step to compare, fails the whole transaction.
+    /// A group with a conflict is skipped, and its step reports that. But if it is the only group,
+    /// or too large for its own step to check, the conflict fails the whole transaction.
     mutating func add(_ writes: [GroupWrite], _ keys: StoreKeys) {
         if writes.count == 1, conditions.count + writes[0].conditions.count <= Self.width / 2 {
             conditions += writes[0].conditions
@@ -79,11 +79,10 @@ extension EtcdTransaction {
         .nested(Self(success: grouped(operations, width: width)))
     }
 
-    /// A step that fails the whole transaction unless `conditions` hold, however many they are.
+    /// A step that fails the whole transaction unless `conditions` hold, however many there are.
     ///
-    /// etcd compares at most 128 keys on the way to one write. But before it writes anything it
-    /// checks the branches that it will take, and refuses all for a touch of a key that is not
-    /// there.
+    /// etcd compares at most 128 keys on the path to one write. But before writing, it validates
+    /// the branches it will take, and rejects the whole transaction if one touches a missing key.
     private static func assertions(
         _ conditions: [KeyCondition],
         width: Int,

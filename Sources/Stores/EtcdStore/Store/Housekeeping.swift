@@ -1,19 +1,20 @@
-// What etcd needs from whoever fills it: compaction, a look at its quota, and old requests removed.
+// Maintenance of etcd: compaction, quota checks, and deletion of old request records.
 
 package import LockLease
 internal import Platform
 package import Vocabulary
 
-/// When to compact and up to where; a value without clock.
+/// Decides when to compact and up to which revision, without reading a clock.
 struct Housekeeping {
-    /// How often room is looked after while the store is used.
+    /// How often maintenance runs while the store is in use.
     static let interval = Duration.seconds(60)
 
     private var lookedAt: MonotonicInstant?
-    /// Revisions with when they were the newest, oldest first, a minute apart.
+    /// Timestamped samples of the latest revision, oldest first, a minute apart.
     private var marks: [(at: MonotonicInstant, revision: Int64)] = []
     private var fullness: Reason?
-    /// Etcd lets only root compact; nobody who is not needs to be told more than once.
+    /// Whether compaction is permitted; etcd allows only root, and other users get a single
+    /// warning.
     private(set) var mayCompact = true
 
     var warnings: [Reason] {
@@ -22,7 +23,7 @@ struct Housekeeping {
 
     mutating func noteCompaction(isAllowed: Bool) { mayCompact = isAllowed }
 
-    /// Whether it is time to look; the first time is a full interval after the store was opened.
+    /// Whether maintenance is due, which it first is a full interval after the store was opened.
     mutating func isDue(at now: MonotonicInstant) -> Bool {
         guard let last = lookedAt else {
             lookedAt = now
@@ -33,7 +34,7 @@ struct Housekeeping {
         return true
     }
 
-    /// Takes note of the newest revision; answers the one that is `kept` old by now, if any.
+    /// Records the latest revision, and returns the newest one that is at least `kept` old, if any.
     mutating func mark(
         _ revision: Int64,
         at now: MonotonicInstant,
@@ -46,7 +47,7 @@ struct Housekeeping {
         return oldest.revision
     }
 
-    /// Takes note of how full etcd is.
+    /// Records how full etcd is.
     mutating func measure(_ status: GatewayStatus, quota: Int64) {
         let quota = status.quota > 0 ? status.quota : quota
         let percent = quota > 0 ? status.size * 100 / quota : 0
@@ -58,24 +59,24 @@ struct Housekeeping {
 }
 
 extension EtcdLeaseStore {
-    /// Compacts what is old, forgets requests of old, and looks how full etcd is.
+    /// Compacts old history, deletes expired request records, and checks how full etcd is.
     package func examine() async throws(StoreError) -> [Reason] {
         try await ready()
         try await keepHouse()
         do throws(GatewayError) {
             housekeeping.measure(try await gateway.status(), quota: settings.quotaBytes)
         } catch .refused {
-            // Some releases tell their size to root alone.
+            // Some etcd releases report their size only to root.
         } catch {
             throw reach.failed(error)
         }
         return housekeeping.warnings
     }
 
-    /// Looks after etcd's room now and then, beside the calls that fill it.
+    /// Starts maintenance in the background if it is due.
     ///
-    /// Every process that uses the store does so, since nobody may call ``examine()`` as often as a
-    /// full etcd needs it. Failures only mean that it is done later.
+    /// Every process that uses the store does this, since ``examine()`` might not be called often
+    /// enough to keep etcd from filling up. A failure only postpones the work.
     func keepHouseIfDue() {
         guard housekeeping.isDue(at: SystemClock.monotonic) else { return }
         Task { [weak self] in await bestEffort { try await self?.keepHouse() } }
@@ -100,7 +101,7 @@ extension EtcdLeaseStore {
         try await forgetRequests()
     }
 
-    /// Removes the requests of stretches of time that are over.
+    /// Deletes the request records of expired time buckets.
     func forgetRequests() async throws(StoreError) {
         let end = keys.requests(in: requestBucket - 1)
         try await pages(under: keys.requests, size: 500, .keysOnly) { entries throws(StoreError) in

@@ -1,12 +1,12 @@
-// What this process last wrote of jobs, so that its next claim of them need not read them first.
+// A cache of the job state that this process last wrote, so that its next claim can skip a read.
 
 internal import LockLease
 internal import Vocabulary
 
-/// Jobs, sessions and calendars as they were when last read or written here.
+/// Jobs, sessions and calendars as this process last read or wrote them.
 ///
-/// Nothing is ever answered from here: what is decided by it is written under the conditions that
-/// it is still true, so a stale entry costs a second attempt and no more.
+/// Reads are never served from the cache. Decisions based on it are written on the condition that
+/// it is still current, so a stale entry only costs a second attempt.
 struct JobCache {
     /// A calendar's state, without its body.
     struct Calendar {
@@ -16,17 +16,17 @@ struct JobCache {
 
     private struct Known {
         var room: EtcdSlice.StoredJob
-        /// Changes when somebody else has written the job since.
+        /// A generation number that changes when another process has written the job.
         var lineage: Int
     }
 
     private struct KnownRun {
         let run: StoredRun
-        /// The job's when the run was as it is here.
+        /// The job's `lineage` at the time this run was cached.
         let lineage: Int
     }
 
-    /// Jobs remembered at most, and runs.
+    /// The maximum number of cached jobs, and of cached runs.
     private static let limit = 50_000
 
     private var jobs: [UID: Known] = [:]
@@ -34,12 +34,12 @@ struct JobCache {
     private var lineages = 0
     private(set) var calendars: [EtcdKey: Calendar] = [:]
     var sessions: [SessionID: SessionValue] = [:]
-    /// The keys of the quotas that there were at the last look.
+    /// The quota keys that existed at the last read.
     var quotas: Set<String> = []
 
     subscript(uid: UID) -> EtcdSlice.StoredJob? { jobs[uid]?.room }
 
-    /// An open run that was written here, and its job, if nobody else has written that since.
+    /// An open run that this process wrote, with its job, unless another has written the job since.
     subscript(run: RunID) -> (run: StoredRun, room: EtcdSlice.StoredJob)? {
         guard let known = runs[run], let job = jobs[known.run.record.key.job],
             job.lineage == known.lineage
@@ -47,7 +47,7 @@ struct JobCache {
         return (known.run, job.room)
     }
 
-    /// Takes in a room that was read.
+    /// Caches a job that was read.
     mutating func remember(_ room: EtcdSlice.StoredJob, of uid: UID) {
         guard room.gate != nil, room.cursor != nil else {
             jobs[uid] = nil
@@ -66,7 +66,7 @@ struct JobCache {
         jobs[uid] = Known(room: room, lineage: lineages)
     }
 
-    /// Takes in what became of `jobs`; answers those of which others were faster.
+    /// Caches the successful writes among `jobs`, and returns the jobs that had a conflict.
     mutating func remember(
         _ jobs: [JobWrite],
         _ steps: ArraySlice<OperationAnswer>,
@@ -84,7 +84,7 @@ struct JobCache {
         return lost
     }
 
-    /// Takes in a room that was written at `revision`; nobody else has written it before that.
+    /// Caches a job that was written at `revision` with no other write in between.
     private mutating func remember(_ write: JobWrite, at revision: Int64) {
         var room = write.after
         room.cursorRevision = revision
@@ -114,7 +114,7 @@ struct JobCache {
         calendars[key] = nil
     }
 
-    /// Forgets what a write may have failed by as a whole.
+    /// Evicts every entry that could have caused a whole transaction to fail.
     mutating func forget(_ uids: [UID], session: SessionID?) {
         for uid in uids { jobs[uid] = nil }
         calendars = [:]
