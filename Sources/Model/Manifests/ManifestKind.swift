@@ -1,20 +1,21 @@
-// The kinds of object that people write manifests of, each described once.
+// The kinds of object that have manifests, with one description for each.
 
 package import CronEval
 package import Fields
 internal import Messages
 package import Vocabulary
 
-/// A kind of object with a spec; each may refer only to those before it, and to its own.
+/// A kind of object with a spec; each may refer only to its own kind and to earlier cases.
 package enum ManifestKind: String, CaseIterable, Sendable {
     case calendar, pool, secret, channel, template, policy, job
 
-    /// All that code which treats kinds alike has to know of one.
+    /// The properties of a kind that kind-independent code needs.
     struct Description {
         let objectKind: ObjectKind
         let plural: String
         let spec: any ObjectSpec.Type
-        /// What its stored body is read as in full; `nil`: a mapping with a `spec`, leniently.
+        /// The type that fully parses the stored body; `nil` to parse it leniently as a mapping
+        /// with a `spec`.
         let body: (any Document.Type)?
         let owner: ObjectKind.Owner
         let quota: Quota
@@ -104,22 +105,22 @@ package enum ManifestKind: String, CaseIterable, Sendable {
         }
     }
 
-    /// What the list keeps its objects as.
+    /// The kind under which these objects are stored in the job list.
     package var objectKind: ObjectKind { described.objectKind }
-    /// As routes, topics and sentences have it.
+    /// The plural name used in routes, topics and messages.
     package var plural: String { described.plural }
-    /// The kinds that its specs may name.
+    /// The kinds that a spec of this kind may refer to.
     package var referents: [Self] { described.referents }
-    /// Whether notifiers go by its objects.
+    /// Whether objects of this kind configure the notifier.
     package var isMessageRule: Bool { described.isMessageRule }
-    /// What its `spec` is read as.
+    /// The type that parses a `spec` of this kind.
     package var specType: any NamedSpec.Type { described.spec }
-    /// What its `spec` may be.
+    /// The schema of a `spec` of this kind.
     package var shape: Shape { described.spec.shape }
 
-    /// Checks a `spec` that somebody wrote, and answers it as it is stored and shown.
+    /// Validates a user's `spec`, and returns it in the form that is stored and shown.
     ///
-    /// Values that are to be sealed are still in the answer, and in no fault.
+    /// Values that must be encrypted are still in the result, but never appear in a fault.
     ///
     /// - Throws: All faults at once, each below `pointer`.
     package func checked(
@@ -130,12 +131,12 @@ package enum ManifestKind: String, CaseIterable, Sendable {
         let document = try described.spec.init(checking: value, zones: zones, at: pointer)
         return switch self {
         case .calendar, .pool, .secret, .job: document.written
-        // These keep their writer's own form, such as `60s` or a list of one.
+        // These kinds keep the form that the user wrote, such as `60s` or a one-element list.
         case .channel, .template, .policy: .object(value.object?.filter { $1 != .null } ?? [:])
         }
     }
 
-    /// What a `spec` names, as far as this release can read it.
+    /// Returns the objects that `spec` refers to, as far as this release can parse it.
     package func references(in spec: Value) -> [Reference] {
         referents.isEmpty ? [] : described.spec.init(lenient: spec).references
     }
@@ -145,7 +146,7 @@ package enum ManifestKind: String, CaseIterable, Sendable {
 package protocol NamedSpec: Document {}
 
 extension NamedSpec {
-    /// What those manifests are about.
+    /// The subject of the manifests that have this spec type.
     package static var subject: Manifest.Subject {
         ManifestKind.allCases.first { $0.specType == Self.self }.map { .object($0) } ?? .tenant
     }

@@ -1,4 +1,4 @@
-// What is wrong with a manifest.
+// The error messages for invalid manifests.
 
 package import Vocabulary
 

@@ -4,7 +4,7 @@ internal import Fields
 package import Vocabulary
 
 extension TextFields {
-    /// Those of every kind of manifest, and their names.
+    /// The string fields of every kind of manifest, including `name`.
     package static let ofManifests = Self(
         among: (ManifestKind.allCases.map(\.shape) + [TenantSpec.format.shape])
             .flatMap(\.allFields),
@@ -13,13 +13,13 @@ extension TextFields {
 }
 
 extension KeyOrder {
-    /// Objects as people like to read them: what each is, and then its spec by that kind's table.
+    /// The display order of keys: the object's metadata, then its spec in field table order.
     package static let ofManifests = Self(ofObjects + JobSpec.table.names) { key, object in
         guard key == "spec" else { return nil }
         return Self((Manifest.Subject(of: .object(object)) ?? .standard).spec)
     }
 
-    /// What answers have first.
+    /// The keys that come first in responses.
     private static let ofObjects = [
         "kind", "tenant", "name", "id", "job", "uid", "version", "rev", "created", "updated",
         "updated_by", "spec", "status",

@@ -1,16 +1,16 @@
-// Which set an apply puts its objects into, so that several sources can share a tenant.
+// Apply sets, which let several sources of manifests share a tenant.
 
 package import Fields
 package import Vocabulary
 
-/// What one apply does about the sets of its objects.
+/// How one apply assigns its objects to sets.
 ///
-/// An object is in at most one set. Its body names it, so the mark is committed, backed up and
-/// deleted with the object.
+/// An object is in at most one set. The set's name is stored in the object's body, so it is
+/// committed, backed up and deleted with the object.
 package struct Marking: Equatable, Sendable {
-    /// The set that is applied; `nil`: none, and objects stay in theirs.
+    /// The set being applied; with `nil`, objects stay in their current sets.
     package var applySet: String?
-    /// Whether objects leave the sets that they are in.
+    /// Whether objects may be moved out of their current sets.
     package var takesOver = false
 
     package init(_ applySet: String? = nil, takesOver: Bool = false) {
@@ -18,9 +18,10 @@ package struct Marking: Equatable, Sendable {
         self.takesOver = takesOver
     }
 
-    /// The set of the object of `manifest` afterwards; now it is in `present`.
+    /// Returns the set that the manifest's object will be in, given its current set `present`.
     ///
-    /// - Throws: That the manifest at `pointer` names another set, or that the object is in one.
+    /// - Throws: A fault if the manifest at `pointer` names another set, or the object is in
+    ///   another.
     package func set(
         of manifest: Manifest,
         in present: String?,
@@ -39,12 +40,12 @@ package struct Marking: Equatable, Sendable {
         return wanted ?? present
     }
 
-    /// Whether pruning may delete an object that is in `present`.
+    /// Whether pruning may delete an object that is in the set `present`.
     package func prunes(objectIn present: String?) -> Bool { present == applySet }
 }
 
 extension Format<String> {
-    /// The name of a set, which is formed like an object's.
+    /// The format of a set's name, which follows the rule for object names.
     package static var applySet: Self {
         text(bytes: 127).checked { name, place in
             guard !ObjectKey.isValid(name: name) else { return }

@@ -1,4 +1,4 @@
-// What the list says about a node: whether it is to take no more runs.
+// A node's entry in the job list, which records whether it is draining.
 
 internal import Documents
 package import Vocabulary
@@ -7,7 +7,7 @@ package import Vocabulary
 package enum NodeDocument {
     package static let tenant = "system"
 
-    /// Where the wishes about the node called `name` are kept.
+    /// The key of the object that holds the desired state of the node `name`.
     package static func key(of name: NodeName) -> ObjectKey {
         ObjectKey(tenant: tenant, kind: .node, name: name.text)
     }
@@ -18,7 +18,7 @@ package enum NodeDocument {
         return JSON.bytes(.object(fields))
     }
 
-    /// When the runs are killed that a draining node still has; `nil`: never.
+    /// The time at which a draining node's remaining runs are killed; `nil` for never.
     package static func deadline(_ body: [UInt8]) -> Instant? {
         JSON.parseIfValid(body)?["deadline"]?.instant
     }

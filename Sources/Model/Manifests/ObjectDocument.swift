@@ -4,20 +4,20 @@ internal import Documents
 internal import Messages
 package import Vocabulary
 
-/// Turns records into what people and programs read.
+/// Converts stored records to the documents that clients read.
 package enum ObjectDocument {
-    /// What the cluster says of an object; whoever sends back what they got may leave these in.
+    /// The fields that the cluster sets; clients may leave them in when they send an object back.
     package static let readOnlyFields = [
         "uid", "rev", "created", "updated", "updated_by", "status",
     ]
 
-    /// In a channel's `status`: the fields that have to be written before it sends anything.
+    /// The key in a channel's `status` that lists the fields to set before it can send.
     package static let missingSecrets = "missing_secrets"
 
-    /// `{kind, tenant, name, uid, version, rev, created, updated, updated_by, spec, …}`.
+    /// Returns `{kind, tenant, name, uid, version, rev, created, updated, updated_by, spec, …}`.
     ///
-    /// A job's `pause` stands beside its `spec`; its past eras are not shown. A deleted object has
-    /// `"deleted": true` and no spec, and so has one whose body cannot be read.
+    /// A job's `pause` is next to its `spec`; its past eras are not shown. A deleted object has
+    /// `"deleted": true` and no spec. An object whose body cannot be parsed has no spec either.
     package static func value(of record: ObjectRecord) -> Value {
         var fields: [String: Value] = [
             "kind": .string(record.key.kind.rawValue),
@@ -40,15 +40,15 @@ package enum ObjectDocument {
         return .object(fields)
     }
 
-    /// Its spec as it is stored, whether this release understands it or not.
+    /// Returns the record's spec as stored, whether or not this release understands it.
     package static func spec(of record: ObjectRecord) -> Value? { body(of: record)?[.spec] }
 
-    /// The same for a job's pause.
+    /// Returns a job's pause as stored, whether or not this release understands it.
     package static func pause(of record: ObjectRecord) -> Value? { body(of: record)?[.pause] }
 
-    /// The set that the object with this stored `body` is in.
+    /// Returns the apply set named in a stored `body`.
     ///
-    /// - Complexity: O(its bytes), without making a value of them.
+    /// - Complexity: O(the body's bytes); the body is scanned, not parsed into a value.
     package static func applySet(of body: [UInt8]) -> String? {
         var scanner = FieldScanner(body[...])
         var found: Range<Int>?
@@ -60,7 +60,8 @@ package enum ObjectDocument {
         return found.flatMap { JSON.parseIfValid(Array(body[$0]))?.string }
     }
 
-    /// A stored `body` in another set, or in none; all else stays, read or not.
+    /// Returns `body` with its set replaced or removed, keeping all other fields, even unknown
+    /// ones.
     package static func body(_ body: [UInt8], in applySet: String?) -> [UInt8] {
         guard var members = ifValid({ try Value(stored: body) })?.object else { return body }
         members[Manifest.Key.set.rawValue] = applySet.map(Value.string)

@@ -1,17 +1,17 @@
-// Whose each kind of object in the list is, and what counts it.
+// The owner and the quota of each kind of object in the job list.
 
 internal import Documents
 package import Vocabulary
 
 extension ObjectKind {
-    /// Whose the objects of a kind are, and what the removal of a tenant makes of them.
+    /// The owner of a kind's objects, which decides how they affect a tenant's removal.
     package enum Owner: Sendable {
         case cluster
-        /// What a team has made for its own sake: the tenant is not removed while it has one.
+        /// A tenant's primary objects; the tenant cannot be removed while it has any.
         case tenantsWork
-        /// What only serves that work, and is deleted with the tenant.
+        /// A tenant's supporting objects, which are deleted with the tenant.
         case tenantsSetup
-        /// Kept by the cluster for the tenant that its body names, which is not removed meanwhile.
+        /// Cluster-level objects whose body names a tenant; they block that tenant's removal.
         case namedInBody
     }
 
@@ -36,16 +36,16 @@ extension ObjectKind {
         }
     }
 
-    /// `nil` unless people write manifests of it; just those stand under their tenant's name.
+    /// The manifest kind, if any; only objects that have one are keyed by their tenant's name.
     package var manifestKind: ManifestKind? {
         guard case .manifests(let kind) = origin else { return nil }
         return kind
     }
 
-    /// As routes and sentences have it.
+    /// The plural name used in routes and messages.
     package var plural: String { manifestKind?.plural ?? rawValue + "s" }
 
-    /// What the pages of a backup count it under; files of every release have `policys`.
+    /// The key for this kind's count in backup pages; files of every release spell it `policys`.
     package var nameInBackupCounts: String { rawValue + "s" }
 
     package var owner: Owner {
@@ -56,7 +56,7 @@ extension ObjectKind {
         }
     }
 
-    /// The quota that counts objects of this kind; `nil` for those that are the cluster's.
+    /// The quota that counts objects of this kind; `nil` for kinds that the cluster owns.
     package var quota: Quota? {
         switch origin {
         case .manifests(let kind): kind.described.quota
@@ -65,7 +65,7 @@ extension ObjectKind {
         }
     }
 
-    /// The tenant whose object has `key` and `body`; `nil` if it is the cluster's.
+    /// Returns the tenant that owns the object with `key` and `body`, or `nil` if the cluster does.
     package static func tenant(of key: ObjectKey, body: [UInt8]) -> String? {
         switch key.kind.owner {
         case .cluster: return nil

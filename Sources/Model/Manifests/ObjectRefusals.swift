@@ -1,4 +1,4 @@
-// Why the store did not change an object.
+// The error messages for edits that the store did not commit.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Refusals {
     package static let objects = ObjectRefusals()
 }
 
-/// What failures of the store amount to.
+/// The refusals that correspond to store errors.
 package final class ObjectRefusals: Catalogue {
     package let overtaken = PlainRefusal(
         "overtaken",

@@ -1,14 +1,14 @@
-// What masters and the check of files both refuse to prune.
+// The pruning refusals shared by masters and the validation of manifest files.
 
 package import Vocabulary
 
 extension Problem {
-    /// The refusal to delete a whole set, which a folder that is empty by mistake would ask for.
+    /// The refusal to delete a whole set, which guards against applying an empty folder by mistake.
     package static func empties(_ applySet: String) -> Self {
         Refusals.manifests.wouldEmptySet(applySet).at("#/items", Refusals.manifests.noManifest())
     }
 
-    /// Why the kinds `pruned` cannot be pruned where manifests are about `subjects`.
+    /// Returns the refusals for pruning the kinds `pruned`, given the manifests' `subjects`.
     package static func refusals(
         toPrune pruned: Set<ManifestKind>,
         beside subjects: Set<Manifest.Subject>,
@@ -21,7 +21,7 @@ extension Problem {
         return kinds.isEmpty || subjects.contains { $0 != .tenant } ? [] : [empties(applySet)]
     }
 
-    /// The refusal to delete every object of a kind, for want of one that stays.
+    /// The refusal to prune a kind that no manifest names, which would delete all its objects.
     package static func namesNo(_ kind: ManifestKind) -> Self {
         let word = kind.rawValue
         return Refusals.manifests.wouldPruneAll(word, kind.plural).at(

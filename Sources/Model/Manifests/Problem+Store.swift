@@ -1,18 +1,18 @@
-// Why the store did not change an object, as a refusal.
+// Conversion of store errors and edit conflicts to refusals.
 
 package import LockLease
 package import Vocabulary
 
 extension Problem {
-    /// Others have changed what a write to the ledger was decided by.
+    /// The refusal of a ledger write that was based on data that has changed concurrently.
     package static let overtaken = Refusals.objects.overtaken()
 
-    /// The refusal of a run that is not there, or is another tenant's.
+    /// The refusal for a run that does not exist or belongs to another tenant.
     package static func noRun(_ id: RunID) -> Self {
         .noSuch("run", id.text)
     }
 
-    /// The refusal that a failure of the store amounts to.
+    /// Creates the refusal that corresponds to a store error.
     package init(_ error: StoreError) {
         switch error {
         case .unavailable, .unknown, .sessionLost, .nodeNameInUse, .historyRegressed, .anotherStore,
@@ -33,7 +33,7 @@ extension Problem {
     init(_ conflict: EditConflict) {
         let name = conflict.key.name
         let noun = conflict.key.kind.rawValue
-        // Nodes are only ever listed.
+        // Nodes have no `show` or `edit` command, so the hint suggests `list`.
         let isNode = conflict.key.kind == .node
         switch conflict.expected {
         case .absent, .renaming:

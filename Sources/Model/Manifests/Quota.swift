@@ -1,31 +1,31 @@
-// What a tenant may have only so much of.
+// The kinds of tenant quota.
 
 package import Vocabulary
 
-/// Something of which a tenant may have only so much.
+/// A resource that can be limited per tenant.
 package enum Quota: String, CaseIterable, Sendable {
     case jobs
-    /// Runs at once.
+    /// Concurrent runs.
     case running
     /// Starts in any hour.
     case starts
-    /// The room that its jobs may fill with logs: `keep.log` times `keep.runs` of each.
+    /// Log space: `keep.log` times `keep.runs`, summed over the tenant's jobs.
     case logBytes = "log_bytes"
     case tokens, calendars, channels, templates, policies, pools, secrets, users
-    /// Messages in any hour, but for alerts.
+    /// Messages in any hour, excluding alerts.
     case messages
     /// Timers that are kept, in any state.
     case timers
 
-    /// Those that release 0.2.0 knows; it cannot read a tenant that has another.
+    /// The quotas that release 0.2.0 supports; it cannot read a tenant that has any other.
     package static let earliest: Set<Self> = [.jobs, .running, .starts, .logBytes, .tokens]
 
-    /// The kind of object whose edits it holds; `nil` if it counts something else.
+    /// The kind of object whose edits this quota limits; `nil` if it counts something else.
     package var kind: ObjectKind? {
         self == .logBytes ? .job : ObjectKind.allCases.first { $0.quota == self }
     }
 
-    /// What it limits, for the manual and for editors.
+    /// The quota's description, for the manual and for editors.
     var help: String {
         switch self {
         case .running: "How many runs may be under way at once."
@@ -38,7 +38,7 @@ package enum Quota: String, CaseIterable, Sendable {
         }
     }
 
-    /// An amount of it, for people.
+    /// Formats an amount of this resource for display.
     package func words(_ amount: Int) -> String {
         self == .logBytes ? SizeText.format(amount) : "\(amount)"
     }

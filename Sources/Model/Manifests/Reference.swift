@@ -1,14 +1,14 @@
-// What the spec of one object says of others.
+// References from one object's spec to other objects.
 
 internal import Fields
 internal import Messages
 package import Vocabulary
 
-/// An object of the same tenant that a spec names.
+/// A reference from a spec to another object of the same tenant.
 package struct Reference: Hashable, Sendable {
     package let kind: ManifestKind
     package let name: String
-    /// For a channel, who is to be written to; none: those of the channel itself.
+    /// The recipients, if this refers to a channel; empty to use the channel's own.
     package let recipients: [String]
 
     package init(_ kind: ManifestKind, _ name: String, to recipients: [String] = []) {
@@ -17,7 +17,7 @@ package struct Reference: Hashable, Sendable {
         self.recipients = recipients
     }
 
-    /// What the object at `key` names in its stored `body`.
+    /// Returns all references in the stored `body` of the object at `key`.
     package static func all(in body: [UInt8], of key: ObjectKey) -> [Self] {
         guard let kind = key.kind.manifestKind,
             let spec = ifValid({ try Value(stored: body) })?["spec"]
@@ -25,14 +25,14 @@ package struct Reference: Hashable, Sendable {
         return kind.references(in: spec)
     }
 
-    /// As in `channel/ops`.
+    /// The kind and name, as in `channel/ops`.
     package var title: String { "\(kind.rawValue)/\(name)" }
 
     package func key(in tenant: String) -> ObjectKey {
         ObjectKey(tenant: tenant, kind: kind.objectKind, name: name)
     }
 
-    /// Why the channel with this `spec` cannot reach one of the recipients that are written out.
+    /// Returns the first error of a non-templated recipient for the channel with this `spec`.
     package func errorInRecipients(byChannel spec: Value) -> String? {
         guard let channel = Channel(spec) else { return nil }
         return channel.recipients(recipients).filter { !$0.contains("{{") }
@@ -42,7 +42,7 @@ package struct Reference: Hashable, Sendable {
 
 /// The spec of a kind of object.
 protocol ObjectSpec: NamedSpec {
-    /// Every object that it names.
+    /// Every object that the spec refers to.
     var references: [Reference] { get }
 
     /// The fields of the stored `spec` whose values are among the object's ``SealedValues``.

@@ -1,4 +1,4 @@
-// Why a job is not renamed, and what stays with its old name.
+// The errors for job renames, and the warnings about what keeps the old name.
 
 package import Vocabulary
 

@@ -1,17 +1,19 @@
-// The values of an object that only members can read.
+// An object's encrypted values, which only cluster members can read.
 
 internal import Documents
 internal import Fields
 package import Sealing
 package import Vocabulary
 
-/// What a stored body keeps beside its spec: values by the names of their fields, sealed as one.
+/// The secret values stored next to a spec, keyed by field name and encrypted together.
 ///
-/// They open only under the key of their own object, so a copy in another tenant's is of no use.
+/// They are bound to their object's `ObjectKey`, so a copy in another tenant's object cannot be
+/// decrypted.
 package struct SealedValues: Sendable {
-    /// Their place in the body.
+    /// The body field that holds the encrypted values.
     package static let field = "sealed"
-    /// That of the time at which people wrote them; a change of keys edits the object too.
+    /// The body field for the time a user last set the values, as key rotation also edits the
+    /// object.
     package static let timeField = "sealed_at"
 
     private let key: ObjectKey
@@ -22,7 +24,7 @@ package struct SealedValues: Sendable {
         body = ifValid { try Value(stored: record.body) } ?? .null
     }
 
-    /// What the body of `key` holds for `values`.
+    /// Encrypts `values` for storage in the body of the object at `key`.
     package static func seal(
         _ values: [String: Value],
         for key: ObjectKey,
@@ -31,25 +33,25 @@ package struct SealedValues: Sendable {
         vault.seal(JSON.bytes(.object(values)), for: key.description)
     }
 
-    /// As the body holds them; `nil` if it has none.
+    /// The stored ciphertext; `nil` if the body has none.
     package var text: String? { body[Self.field]?.string }
 
-    /// When people last changed them, where the body says it.
+    /// The time at which a user last changed the values, if the body records it.
     package var writtenAt: Instant? { body[Self.timeField]?.instant }
 
-    /// The values; `nil` if there are none, or `vault` has no key for them.
+    /// Decrypts the values; returns `nil` if there are none, or `vault` has no key for them.
     package func opened(by vault: Vault) -> [String: Value]? {
         guard let bytes = text.flatMap({ vault.open($0, for: key.description) }) else { return nil }
         return JSON.parseIfValid(bytes, limit: bytes.count)?.object
     }
 
-    /// The fields that have to be written before the object is of use to those who have `vault`.
+    /// Returns the secret fields that must be set because `vault` cannot decrypt values for them.
     package func missingFields(for vault: Vault) -> [String] {
         guard let kind = key.kind.manifestKind, opened(by: vault) == nil else { return [] }
         return kind.described.spec.sealedFields(in: body[Manifest.Key.spec] ?? .null)
     }
 
-    /// The body with its values sealed by `new`; `nil` unless only `old` opens them.
+    /// Returns the body re-encrypted with `new`, or `nil` unless only `old` can decrypt it.
     package func body(movedFrom old: Vault, to new: Vault) -> [UInt8]? {
         guard opened(by: new) == nil, let values = opened(by: old) else { return nil }
         let text = Self.seal(values, for: key, by: new)
@@ -58,7 +60,7 @@ package struct SealedValues: Sendable {
 }
 
 extension ManifestKind {
-    /// Whether its objects may have ``SealedValues``.
+    /// Whether objects of this kind may have ``SealedValues``.
     package var hasSealedValues: Bool {
         shape.mergedFields.contains { $0.traits.contains(.secret) }
     }

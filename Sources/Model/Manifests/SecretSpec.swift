@@ -4,13 +4,13 @@ package import Fields
 internal import Messages
 internal import Vocabulary
 
-/// What people write about a password or key that the cluster keeps for a tenant.
+/// The spec of a password or key that the cluster stores for a tenant.
 package struct SecretSpec: Equatable, Sendable {
-    /// The most bytes of a value: as many as a secret's file on a node may have.
+    /// The maximum size of a value in bytes, the same as for a secret's file on a node.
     package static let valueBytes = 65_536
 
     package var description = ""
-    /// Only on its way in: it is sealed, and no stored spec has it.
+    /// The plaintext, present only on input; it is encrypted and never stored in the spec.
     package var value: String?
 
     package init() {}

@@ -1,15 +1,16 @@
-// What is committed is read again and again by everybody, so it is read once before.
+// Validation of a body before it is committed, since every member will parse it repeatedly.
 
 internal import Fields
 package import LockLease
 package import Vocabulary
 
-/// Whether whoever reads the list later can read what an edit is to put there.
+/// Checks that readers of the job list will be able to parse the body that an edit stores.
 package enum StoredForm {
-    /// For whom or what a token is: it is shown in tables, and beside everything it changes.
+    /// The size limit for a token's name, which is shown in tables and with every change it makes.
     package static let tokenNameBytes = 256
 
-    /// What the object's own reader has against it, each with its place in the stored document.
+    /// Parses the edit's body and returns the faults, each with its location in the stored
+    /// document.
     package static func faults(of edit: ObjectEdit) -> [DocumentFault] {
         guard case .put(let body, gate: _) = edit.change else { return [] }
         do throws(DocumentFaults) {

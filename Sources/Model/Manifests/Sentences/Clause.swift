@@ -1,8 +1,8 @@
-// One part of a schedule's sentence, and its cron text.
+// One clause of a schedule sentence, and its conversion to cron text.
 
 internal import Vocabulary
 
-/// Days and the times on them, such as "weekdays at 9"; each thing is said at most once.
+/// Days and the times on them, such as "weekdays at 9"; each component may occur only once.
 struct Clause {
     typealias Fault = ScheduleSentence.Fault
 
@@ -14,7 +14,7 @@ struct Clause {
     private var times: [ClockTime]?
     private var window: (from: ClockTime, to: ClockTime)?
     private var minutesPast: [Int]?
-    /// Whether days after a list of times limit an "every day" before it, which is a guess.
+    /// Whether the parser guessed that days after a list of times narrow an earlier "every day".
     private(set) var narrowsEveryDay = false
 
     init(_ phrases: ArraySlice<Phrase>) throws(Fault) {
@@ -57,7 +57,7 @@ struct Clause {
         return named[0] == .every(.init(unit: .day)) && days.count > 3
     }
 
-    /// Whether it has its own time, and leaves nothing open that `other` says.
+    /// Whether this clause has its own time, and omits nothing that `other` specifies.
     func standsAlone(beside other: Self) -> Bool {
         (times != nil || interval != nil) && except == nil && namesDays == other.namesDays
             && (months == nil) == (other.months == nil) && !isSpaced
@@ -72,7 +72,7 @@ struct Clause {
             && (period == nil || period == .init(unit: .day))
     }
 
-    /// One line, or several if its hours have different minutes.
+    /// Returns one cron line, or several if the clause's hours have different minutes.
     func cronLines() throws(Fault) -> [String] {
         if times == nil, window == nil, minutesPast == nil, days == nil, months == nil,
             except == nil
@@ -119,7 +119,7 @@ struct Clause {
         return [interval.unit == .second ? "\(step) * *" : "\(step) *"]
     }
 
-    /// The field for an interval that divides the minute, the hour or the day evenly.
+    /// Returns the cron field for an interval that divides the minute, hour or day evenly.
     private static func step(of interval: Phrase.Every) -> String? {
         let size = interval.unit == .hour ? 24 : 60
         guard size.isMultiple(of: interval.count) else { return nil }
@@ -158,7 +158,7 @@ struct Clause {
         switch days {
         case .weekdays(let named) where !named.isSubset(of: excluded):
             let kept = named.subtracting(excluded)
-            // Whoever names Sunday and Monday without Saturday may begin the week on Sunday.
+            // A user who names Sunday and Monday without Saturday may start the week on Sunday.
             if isSpaced, kept.isSuperset(of: [7, 1]), !kept.contains(6) { throw .unclearDays }
             let names = Self.list(kept) { SentenceWords.weekdays[$0 - 1].prefix(3).uppercased() }
             return "* \(month) \(kept.count == 7 ? "*" : names)\(cycle)"
@@ -170,7 +170,7 @@ struct Clause {
         }
     }
 
-    /// The days that it names, or else those that its period implies.
+    /// Returns the days that the clause names, or else those that its period implies.
     private func chosenDays() throws(Fault) -> Phrase.Days {
         let unit = period?.unit ?? .day
         guard let days else {
@@ -201,7 +201,7 @@ struct Clause {
         return Set(stride(from: fromEnd[0] ? length : 1, through: 12, by: length))
     }
 
-    /// A field of cron, in which three or more consecutive values are a range.
+    /// Formats a cron field, writing three or more consecutive values as a range.
     private static func list(
         _ values: some Sequence<Int>,
         name: (Int) -> String = { "\($0)" }

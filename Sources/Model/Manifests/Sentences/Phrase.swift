@@ -1,8 +1,8 @@
 // The parts that a schedule's sentence is made of.
 
-/// Some words that say one thing about a schedule.
+/// A group of words that specifies one aspect of a schedule.
 enum Phrase: Equatable {
-    /// "Every 2 weeks", "hourly", "of the month".
+    /// A repetition, such as "every 2 weeks", "hourly" or "of the month".
     struct Every: Equatable {
         enum Unit: String {
             case second = "sec"
@@ -17,11 +17,11 @@ enum Phrase: Equatable {
 
     /// Days that are named one by one.
     enum Days: Equatable {
-        /// From 1 for Monday to 7.
+        /// Days of the week, from 1 for Monday to 7 for Sunday.
         case weekdays(Set<Int>)
-        /// As the day of month field has them, such as `15` or `L`.
+        /// Values in the syntax of cron's day of month field, such as `15` or `L`.
         case dates([String])
-        /// As the day of week field has them, such as `MON#2`.
+        /// Values in the syntax of cron's day of week field, such as `MON#2`.
         case weekdaysOfMonth([String])
     }
 
@@ -30,7 +30,7 @@ enum Phrase: Equatable {
     case months(Set<Int>)
     case except(weekdays: Set<Int>, months: Set<Int>)
     case times([ClockTime])
-    /// Both ends are included.
+    /// A time range that includes both ends.
     case window(from: ClockTime, to: ClockTime)
     case minutesPast([Int])
     case and
@@ -55,14 +55,14 @@ enum Phrase: Equatable {
 
 /// A time of day as it was written.
 struct ClockTime: Equatable {
-    /// What tells 9:00 from 21:00.
+    /// The part of the day, which distinguishes 9:00 from 21:00.
     enum Half { case am, pm, evening, night }
 
     let hour: Int
     let minute: Int
     var half: Half?
     var hasLeadingZero = false
-    /// Whether "at" stands right before it, as at the beginning of a clause.
+    /// Whether "at" directly precedes this time, as at the beginning of a clause.
     var hasOwnAt = false
 
     var minuteOfDay: Int {
@@ -70,14 +70,14 @@ struct ClockTime: Equatable {
         return (half == nil ? hour : hour % 12 + (isLate ? 12 : 0)) * 60 + minute
     }
 
-    /// "Friday night at 2" is on Friday to some people, and on Saturday to others.
+    /// Whether the time is past midnight, so its day is ambiguous, as in "Friday night at 2".
     var isAfterMidnight: Bool {
         (half == .night || half == .evening) && hour <= 12 && hour % 12 < (half == .night ? 5 : 1)
     }
 
     private var couldBeLate: Bool { half == nil && !hasLeadingZero && (1...11).contains(hour) }
 
-    /// Whether one of the two may be in the afternoon, as in "9 to 5" and "2 and 5pm".
+    /// Whether this time or `next` might mean the afternoon, as in "9 to 5" and "2 and 5pm".
     func isInDoubt(before next: Self) -> Bool {
         if next.couldBeLate || next.half == nil && next.hour == 12 {
             return hour <= 12 && next.minuteOfDay <= minuteOfDay

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// Reads phrases from left to right, up to the last word.
+/// Parses a whole sentence into phrases, from left to right.
 struct PhraseReader {
     private let sentence: String
     private var words: SentenceWords
@@ -26,7 +26,7 @@ struct PhraseReader {
                 continue reading
             }
             if words.accept("every"), words.ordinal() != nil { throw .unclearDays }
-            // The words may have been respelled or translated, and only what was typed is quoted.
+            // The words may have been normalized or translated, so quote only what the user typed.
             let rest = words.rest.joined(separator: " ")
             let isAsTyped = !rest.isEmpty && sentence.lowercased().hasSuffix(rest)
             throw .init(reason: Reasons.sentences.wordsNotUnderstood(isAsTyped ? rest : sentence))
@@ -42,7 +42,7 @@ extension SentenceWords {
         accept(", and", "and", ";") ? [.and] : accept(",") ? [.comma] : nil
     }
 
-    /// "Every other day", "every second Monday".
+    /// Parses phrases such as "every other day" and "every second Monday".
     fileprivate mutating func alternating() -> [Phrase]? {
         guard accept("every other", "every second"), !rest.contains("of"), next != "weekday" else {
             return nil
@@ -57,7 +57,7 @@ extension SentenceWords {
         }
     }
 
-    /// "Every 5 minutes", "of the month".
+    /// Parses phrases such as "every 5 minutes" and "of the month".
     fileprivate mutating func every() -> [Phrase]? {
         guard accept("every", "of every", "in every", "at every", "on every", "of the", "of") else {
             return nil
@@ -86,7 +86,7 @@ extension SentenceWords {
         return months().map { [.except(weekdays: [], months: $0)] }
     }
 
-    /// "In June", "on March 15", "15 March".
+    /// Parses phrases such as "in June", "on March 15" and "15 March".
     fileprivate mutating func monthsAndDay() -> [Phrase]? {
         accept("on")
         let before = number(in: 1...31)
@@ -98,16 +98,16 @@ extension SentenceWords {
                     ["", "at", ",", "every"].contains(words.next) ? $0 : nil
                 }
             }
-        // "December 20-23" names no hours.
+        // In "December 20-23", the numbers are not hours.
         let after = Array(rest.drop(while: ["from", "between", ","].contains).prefix(2))
         if after.count == 2, Int(after[0]) != nil, ["to", "and"].contains(after[1]) { return nil }
         return [.months(months)] + (date.map { [.days(.dates(["\($0)"]))] } ?? [])
     }
 
-    /// "The 1st and 15th", "the last weekday", "the first and third Monday".
+    /// Parses "the 1st and 15th", "the last weekday" or "the first and third Monday".
     fileprivate mutating func countedDays() -> [Phrase]? {
         let isAfterEvery = accept("on every", "every")
-        // "Every day 9 to 17" names no date.
+        // In "every day 9 to 17", the numbers are not dates.
         guard !isAfterEvery || next != "day" else { return nil }
         guard let counts = list(needsSeparator: true, of: { $0.ordinals() }) else { return nil }
         // "Every third Monday" and "every third day" may be intervals.
@@ -135,7 +135,7 @@ extension SentenceWords {
         return [.days(.dates(dates))]
     }
 
-    /// One ordinal number, or all of "the 1st to the 5th".
+    /// Parses one ordinal number, or a range such as "the 1st to the 5th".
     private mutating func ordinals() -> [Int]? {
         let isRange = accept("from")
         accept("on", "at")
@@ -173,7 +173,7 @@ extension SentenceWords {
         }.map(Set.init)
     }
 
-    /// One of `names` or a range of them, which may wrap around; they are counted from 1.
+    /// Parses one of `names` or a range of them, which may wrap around, into 1-based positions.
     private mutating func range(of names: [String]) -> [Int]? {
         let isBetween = accept("between")
         let isRange = isBetween || accept("from")
@@ -188,7 +188,7 @@ extension SentenceWords {
 // MARK: - Times
 
 extension SentenceWords {
-    /// "At 9 and 17:30", "every evening at 6".
+    /// Parses phrases such as "at 9 and 17:30" and "every evening at 6".
     fileprivate mutating func times() -> [Phrase]? {
         accept("on")
         let isAfterEvery = accept("every")
@@ -197,7 +197,7 @@ extension SentenceWords {
         var isAfterAt = false
         var count = 0
         let times = list { words -> [ClockTime]? in
-            // In "at 9 15", the second number is no hour.
+            // In "at 9 15", the second number is not an hour.
             let hasOwnAt = words.accept("at")
             let isSeparate = hasOwnAt || isAfterAt && words.rest.count < count
             guard var time = words.time(in: half, mayBeBare: isSeparate) else { return nil }
@@ -210,7 +210,7 @@ extension SentenceWords {
         return times.map { (isDaily ? [.every(.init(unit: .day))] : []) + [.times($0)] }
     }
 
-    /// "From 9 to 17", "between 9am and 5pm".
+    /// Parses phrases such as "from 9 to 17" and "between 9am and 5pm".
     fileprivate mutating func window() -> [Phrase]? {
         let isBetween = accept("between")
         accept("from")
@@ -220,7 +220,8 @@ extension SentenceWords {
         return [.window(from: start, to: end)]
     }
 
-    /// "At :15", "at minute 15", "at half past", "5 minutes past every hour", "on the hour".
+    /// Parses "at :15", "at minute 15", "at half past", "5 minutes past every hour" or "on the
+    /// hour".
     fileprivate mutating func minutesPast() -> [Phrase]? {
         if accept("on the hour") { return [.minutesPast([0])] }
         accept("at")
@@ -249,7 +250,7 @@ extension SentenceWords {
         }
     }
 
-    /// `mayBeBare`: Whether a number without minutes and without am or pm is an hour here.
+    /// Parses a time; with `mayBeBare`, a number without minutes, am or pm counts as an hour.
     private mutating func time(in half: ClockTime.Half? = nil, mayBeBare: Bool = true) -> ClockTime?
     {
         if accept("noon") { return ClockTime(hour: 12, minute: 0, half: .pm) }

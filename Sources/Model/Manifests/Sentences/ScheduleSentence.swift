@@ -1,13 +1,13 @@
-// From "weekdays at 9 and weekends at 11" or "每天 9 点" to cron text.
+// Conversion of sentences such as "weekdays at 9 and weekends at 11" or "每天 9 点" to cron text.
 
 internal import CronEval
 package import Vocabulary
 
-/// Reads a schedule in words; pure.
+/// A pure parser for schedules in natural language.
 ///
 /// ``SentenceWords`` splits the text, ``PhraseReader`` finds its phrases, and these are grouped
-/// into clauses here. The schedule is the union of the clauses. No word is skipped, and a sentence
-/// with two readings is refused.
+/// into clauses here. The schedule is the union of the clauses. No word is skipped, and an
+/// ambiguous sentence is refused.
 package enum ScheduleSentence {
     /// Why a sentence is refused, and what to write instead.
     package struct Fault: Error {
@@ -22,8 +22,7 @@ package enum ScheduleSentence {
 
     private static let byteLimit = 500
 
-    /// `text` as ``Schedule`` reads it: each sentence in it is replaced, and cron text stays as it
-    /// is.
+    /// Converts each sentence in `text` to cron text for ``Schedule``, leaving cron text unchanged.
     ///
     /// With `narrowsEveryDay`, the days in "daily at 9am and 5pm mon-fri" apply to both times, as
     /// they did in release 0.3.0. Otherwise that sentence is refused, since it may be two clauses.
@@ -41,7 +40,7 @@ package enum ScheduleSentence {
         return cron
     }
 
-    /// Cron with a mistake in it is not taken for a sentence, so that it is refused as cron.
+    /// Whether `text` is a sentence; invalid cron text is not, so that it gets a cron error.
     private static func isSentence(_ text: String) -> Bool {
         guard !text.utf8.contains(where: "*?=".utf8.contains), !text.trimmed.hasPrefix("@") else {
             return false
@@ -71,9 +70,7 @@ package enum ScheduleSentence {
         return lines
     }
 
-    /// "And" always separates clauses.
-    ///
-    /// A comma does so only where it cannot be mere punctuation.
+    /// Splits `phrases` into clauses at every "and", and at commas that cannot be mere punctuation.
     private static func clauses(of phrases: [Phrase]) throws(Fault) -> [Clause] {
         var clauses: [Clause] = []
         for part in phrases.split(separator: .and) {
@@ -82,7 +79,7 @@ package enum ScheduleSentence {
             for piece in isList ? pieces : [part] { clauses.append(try Clause(piece)) }
         }
         guard let first = clauses.first else { throw .unclearDays }
-        // What only one clause says, such as "in June", might be meant for the others too.
+        // A qualifier in only one clause, such as "in June", might be meant for the others too.
         guard clauses.count == 1 || clauses.allSatisfy({ $0.standsAlone(beside: first) }) else {
             throw .unclearClauses
         }

@@ -1,4 +1,4 @@
-// Why a schedule in words is refused.
+// The error messages for schedules in natural language.
 
 package import Vocabulary
 

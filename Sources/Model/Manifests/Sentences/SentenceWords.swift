@@ -1,6 +1,6 @@
-// The words of a schedule's sentence, each in one spelling.
+// The tokenizer for schedule sentences, which normalizes each word's spelling.
 
-/// A cursor over the words of a sentence; Chinese is put into English word by word.
+/// A cursor over the words of a sentence; Chinese is translated to English word by word.
 struct SentenceWords {
     static let weekdays = [
         "monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday",
@@ -10,7 +10,7 @@ struct SentenceWords {
         "october", "november", "december",
     ]
 
-    /// The words that ``PhraseReader`` knows, and what else people write for each.
+    /// Maps the words that ``PhraseReader`` recognizes to their alternative spellings.
     private static let synonyms: [String: String] = [
         "every": "each", "to": "- – through thru until till", "and": "& plus", "noon": "midday",
         "at": "@",
@@ -52,7 +52,7 @@ struct SentenceWords {
         "on alternating": "every other",
     ]
 
-    /// A word stands before those that it contains.
+    /// Translations of Chinese words; each must be listed before any word that it contains.
     private static let chinese: KeyValuePairs = [
         "工作日": "weekday", "周末": "weekend", "最后一天": "last day", "最后一个": "last",
         "第一个": "first", "第二个": "second", "第三个": "third", "第四个": "fourth",
@@ -85,7 +85,7 @@ struct SentenceWords {
         return false
     }
 
-    /// Moves past the next word if it has a `meaning`.
+    /// Consumes the next word and returns its `meaning`, unless that is `nil`.
     mutating func take<Meaning>(_ meaning: (String) -> Meaning?) -> Meaning? {
         guard let found = rest.first.flatMap(meaning) else { return nil }
         rest = rest.dropFirst()
@@ -96,7 +96,7 @@ struct SentenceWords {
         take { Int($0).flatMap { range.contains($0) ? $0 : nil } }
     }
 
-    /// What `read` finds; the cursor stays where it is if that is nothing.
+    /// Returns the result of `read`, and leaves the cursor unchanged if it is `nil`.
     mutating func attempt<Found>(_ read: (inout Self) -> Found?) -> Found? {
         var copy = self
         guard let found = read(&copy) else { return nil }
@@ -104,9 +104,9 @@ struct SentenceWords {
         return found
     }
 
-    /// One or more of `item`, with commas, "and" or nothing between them.
+    /// Parses one or more of `item`, with commas, "and" or nothing between them.
     ///
-    /// `needsSeparator`: Items side by side would mean something else, as in "second last".
+    /// Set `needsSeparator` where adjacent items would mean something else, as in "second last".
     mutating func list<Item>(
         needsSeparator: Bool = false,
         of item: (inout Self) -> [Item]?
@@ -119,7 +119,7 @@ struct SentenceWords {
         return items
     }
 
-    /// Runs of letters, runs of digits and colons, and single other characters.
+    /// Splits `text` into runs of letters, runs of digits and colons, and single other characters.
     private static func split(_ text: String) -> [Substring] {
         var words: [Substring] = []
         var rest = text.drop(while: \.isWhitespace)
@@ -166,7 +166,8 @@ struct SentenceWords {
         .replacing(/(凌晨|早上|上午|下午|晚上)? *([0-9]+) *[点：:] *(半|[0-9]*) *分?/) { match in
             let (_, half, hour, minute) = match.output
             let digits = minute == "半" ? "30" : "00".dropFirst(minute.count) + minute
-            // The part of the day comes first, so that of a later time never applies to this one.
+            // In Chinese the part of the day precedes its time, so a later one never applies to
+            // this time.
             let isFirst =
                 half == nil && hour.count == 1
                 && !match.0.base[..<match.range.lowerBound].contains(where: "点：:".contains)

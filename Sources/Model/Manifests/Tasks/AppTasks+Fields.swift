@@ -39,7 +39,7 @@ extension WorkerTask: Document {
         ]
     )
 
-    /// What a worker does about a handler that ignores a cancellation beyond its grace.
+    /// The worker's action when a handler ignores a cancellation beyond its grace period.
     private enum Deafness: String, CaseIterable {
         case wait, exit
     }
@@ -85,7 +85,7 @@ extension ExecutorTask: Document {
                 [.writableInApp],
                 help: "Which of the application's executors is asked first."
             ),
-            // Not for an app's token: it may be another job's.
+            // An app's token may not set this, because the ID could belong to another job.
             Field(
                 "id",
                 \.id,
@@ -98,7 +98,8 @@ extension ExecutorTask: Document {
 }
 
 extension FieldTable {
-    /// `app` and `handler`, and `others`, of which nothing is said before these two are right.
+    /// Builds a table of `app`, `handler` and `others`, which are checked only if those two are
+    /// valid.
     fileprivate static func ofHandler(
         app: Field<Owner>.Path<String>,
         handler: Field<Owner>.Path<String>,
@@ -177,7 +178,8 @@ extension PingTask: Document {
 }
 
 extension Format<String> {
-    /// Its zone is the job's, so it can name none of its own; and it sets no parameters.
+    /// The format of a ping schedule, which uses the job's zone and cannot set a zone or
+    /// parameters.
     fileprivate static var pingSchedule: Self {
         let entry = ScheduleList.Entry.table.without([\.parameters]).format.shape
         let schedules = Format<ScheduleList>.schedules.described(

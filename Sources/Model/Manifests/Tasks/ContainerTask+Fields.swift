@@ -9,7 +9,7 @@ extension ContainerTask: Document {
 
     package static let table = FieldTable<Self>(whatRuns, surroundings, pulls, ends)
 
-    /// The mapping, or the image alone where nothing else is said.
+    /// The task's format: a mapping, or just the image name if no other field is set.
     package static let format = table.format.or(Format<ImageName>.image) {
         $0.string != nil
     } expand: {

@@ -1,11 +1,11 @@
-// `{file: PATH}`: a text that `rota` reads from beside the manifest.
+// `{file: PATH}`: a reference to a file that `rota` reads from the manifest's folder.
 
 package import Fields
 package import Vocabulary
 
-/// Stands for a script or a file's text until the command line has put that in its place.
+/// A placeholder for a script or a file's content, which the command line replaces.
 package struct FileReference: Document, Equatable {
-    /// From the manifest's folder.
+    /// The path, relative to the manifest's folder.
     package private(set) var path = ""
 
     package static let blank = Self()
@@ -24,10 +24,11 @@ package struct FileReference: Document, Equatable {
         .required()
     ])
 
-    /// `spec`, that of a job, with what `text` answers in the place of each reference.
+    /// Returns a job's `spec` with each file reference replaced by the result of `text`.
     ///
-    /// What is no proper reference stays, for the reader of specs to tell its faults. Where `text`
-    /// answers `nil`, one without a fault stands in: the rest can be checked then, but not applied.
+    /// Malformed references are kept, so that the spec parser reports them. If `text` returns
+    /// `nil`, a valid placeholder is used: the rest of the spec can then be validated, but not
+    /// applied.
     package static func resolving(in spec: Value, by text: (Self) -> String?) -> Value {
         func resolved(_ value: Value, standIn: String) -> Value {
             guard value.object != nil, let reference = ifValid({ try Self(checking: value) }) else {
@@ -50,7 +51,7 @@ package struct FileReference: Document, Equatable {
 }
 
 extension Format<String> {
-    /// The same, whose shape has a ``FileReference`` too; one that gets here is refused.
+    /// This format with ``FileReference`` added to its shape; an unresolved reference is refused.
     var orFileReference: Self {
         let reference = FileReference.format
         return Self(
@@ -70,7 +71,7 @@ extension Format<String> {
 }
 
 extension Shape {
-    /// What a master takes of it, and of its entries: texts, but no ``FileReference``.
+    /// This shape as a master accepts it: without ``FileReference``, also in map entries.
     package var withoutFileReferences: Shape {
         if case .map(let entry, let count) = self {
             return .map(of: entry.withoutFileReferences, count: count)

@@ -1,10 +1,10 @@
-// Formats that several kinds of task have: templates, and texts that are not blank.
+// Formats shared by several kinds of task: templates and non-blank strings.
 
 internal import Fields
 internal import Vocabulary
 
 extension Place {
-    /// Tells what is wrong with `text` as a template.
+    /// Parses `text` as a template, and records a fault if it is invalid.
     @discardableResult
     func checkTemplate(_ text: String) -> TaskTemplate? {
         do throws(TaskTemplate.ValidationError) {
@@ -15,7 +15,7 @@ extension Place {
         }
     }
 
-    /// The same where a secret's value would not stay out of sight.
+    /// Validates a template that must not use secrets, because their values would be exposed.
     func checkPublicTemplate(_ text: String) {
         guard let secret = checkTemplate(text)?.secrets.min() else { return }
         fault(Reasons.tasks.secretExposed(secret))
@@ -23,12 +23,12 @@ extension Place {
 }
 
 extension Format<String> {
-    /// A text that each run fills in.
+    /// The format of a template string that is filled in for each run.
     static func template(bytes: Int) -> Self {
         text(bytes: bytes).checked { $1.checkTemplate($0) }
     }
 
-    /// A template that keeps a secret only by its name, such as a password.
+    /// The format of a credential, such as a password, which must refer to a secret by name.
     static func secretTemplate(bytes: Int) -> Self {
         text(bytes: bytes).checked { text, place in
             guard place.checkTemplate(text)?.secrets.isEmpty == true else { return }
@@ -38,7 +38,7 @@ extension Format<String> {
         }
     }
 
-    /// The same, but for text that is all blanks, whose fault is `reason`.
+    /// Returns this format, extended to refuse a blank string with `reason`.
     func notBlank(_ reason: Reason) -> Self {
         refined { text, place in place.demand(text.contains { !$0.isWhitespace }, reason) }
     }
