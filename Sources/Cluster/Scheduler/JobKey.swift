@@ -1,13 +1,13 @@
-// Uids as the tables hold them: sixteen bytes, whatever their text.
+// Fixed-size keys of sixteen bytes that stand for uids in the scheduler's tables.
 
 internal import Vocabulary
 
-/// A uid's number, or a number given out for a uid of another form.
+/// A uid as a 128-bit number, or a number assigned to an irregular uid.
 struct JobKey: Hashable, Comparable, Sendable {
     let high: UInt64
     let low: UInt64
 
-    /// No uid of the usual form is held under a number that begins like this.
+    /// The value of `high` that is reserved for irregular uids.
     fileprivate static let odd = UInt64.max
 
     init(high: UInt64, low: UInt64) {
@@ -15,7 +15,7 @@ struct JobKey: Hashable, Comparable, Sendable {
         self.low = low
     }
 
-    /// `nil` for one of the few numbers that are given out.
+    /// Returns `nil` if `bits` is in the range reserved for irregular uids.
     init?(_ bits: UIDBits) {
         guard bits.high != Self.odd else { return nil }
         self.init(high: bits.high, low: bits.low)
@@ -23,7 +23,7 @@ struct JobKey: Hashable, Comparable, Sendable {
 
     var isOdd: Bool { high == Self.odd }
 
-    /// Where a table puts it; uids are random, but nothing relies on it.
+    /// The hash for table lookups, which does not rely on uids being random.
     var hash: UInt64 { SeededGenerator.mixed(high ^ SeededGenerator.mixed(low)) }
 
     static func < (lhs: Self, rhs: Self) -> Bool {
@@ -31,7 +31,7 @@ struct JobKey: Hashable, Comparable, Sendable {
     }
 }
 
-/// What `H`, jitter and the shard of a job go by, in whichever form it is at hand.
+/// A job's uid as bits or as a string, which seeds its `H` fields, jitter and shard.
 enum JobSeed: Sendable {
     case bits(UIDBits)
     case text(String)
@@ -54,7 +54,7 @@ enum JobSeed: Sendable {
     }
 }
 
-/// Numbers for uids that are not 32 hexadecimal digits; in a list of ours there are none.
+/// Assigns numbers to uids that are not 32 hexadecimal digits, which Rota never generates.
 struct IrregularUIDs: Sendable {
     private var texts: [UInt64: String] = [:]
     private var numbers: [String: UInt64] = [:]
@@ -62,13 +62,13 @@ struct IrregularUIDs: Sendable {
 
     var count: Int { texts.count }
 
-    /// The key of `uid`; `nil` for an odd one that was not taken in.
+    /// The key of `uid`; `nil` for an irregular uid that was not interned.
     func key(of uid: UID) -> JobKey? {
         if let key = Self.key(of: uid) { return key }
         return numbers[uid.text].map { JobKey(high: JobKey.odd, low: $0) }
     }
 
-    /// The key of `uid`, which is taken in if it is odd.
+    /// Returns the key of `uid`, assigning one if the uid is irregular and new.
     mutating func intern(_ uid: UID) -> JobKey {
         if let key = key(of: uid) { return key }
         last += 1

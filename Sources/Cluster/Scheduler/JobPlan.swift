@@ -1,9 +1,9 @@
-// What jobs with the same outline share: when they are due, and by which rules.
+// Plans: the compiled schedules and rules shared by jobs with the same outline.
 
 internal import LockLease
 internal import Vocabulary
 
-/// An outline made ready to be asked.
+/// A job outline with its schedules compiled, from which due times are computed.
 struct JobPlan: Sendable {
     typealias Index = Int
 
@@ -13,7 +13,7 @@ struct JobPlan: Sendable {
         let through: Instant
     }
 
-    /// What becomes of instants that nobody started in time.
+    /// The rules for scheduled times at which no run was started in time.
     struct Misfires: Sendable {
         let policy: MisfirePolicy
         let startDeadline: Duration
@@ -28,7 +28,7 @@ struct JobPlan: Sendable {
         }
     }
 
-    /// A copy on the heap, kept only where it is needed again; it is hashed once.
+    /// An outline on the heap with its hash cached, kept only if it will be needed again.
     final class Kept: Hashable, Sendable {
         let outline: JobOutline
         private let hash: Int
@@ -46,50 +46,50 @@ struct JobPlan: Sendable {
     }
 
     let tenant: String
-    /// For its followers, which have it even if the job has no schedule.
+    /// The time zone for the job's followers, set even if the job has no schedule.
     let timeZone: String
     let audience: Ranking.Audience
     let misfires: Misfires
     let pause: Pause?
     let plannedPauses: [Pause]
     let hasTimers: Bool
-    /// For plans that are shared, or read anew when calendars change.
+    /// The outline, if the plan is shared or must be recompiled when calendars change.
     var kept: Kept?
     var spans: [Span]
-    /// Why nothing may be due.
+    /// The error that keeps the plan's jobs from being scheduled.
     var fault: String?
-    /// Whether all its schedules could be read and at least one thing can ever be due.
+    /// Whether all schedules could be parsed and the job can ever be due.
     var hasTimes: Bool
     var lastEraEnd: Instant?
     var uncertainThrough: Instant?
     var worker: WorkerNeed?
-    /// The calendars that its instants are worked out by; a claim names them.
+    /// The calendar versions that scheduled times are computed from, which claims include.
     var calendars: [CalendarVersion]
-    /// How many jobs have it.
+    /// The number of jobs that use this plan.
     var users = 0
 
     /// The pause during which nothing may be claimed at `now`.
     func pause(at now: Instant) -> Pause? { Pause.inForce(pause, planned: plannedPauses, at: now) }
 }
 
-/// All plans; the usual ones are made once and forgotten with their last user.
+/// All plans, shared between jobs and freed when their last job releases them.
 ///
-/// A job that was edited or is paused has a past of its own and so a plan of its own.
+/// A job that was edited or is paused has its own history, and so its own plan.
 struct PlanLibrary: Sendable {
     /// A plan without users is vacant.
     private var plans: [JobPlan] = []
     private var shared: [JobPlan.Kept: JobPlan.Index] = [:]
     private var vacant: [JobPlan.Index] = []
 
-    /// How many of them have timers.
+    /// The number of plans that have timers.
     private(set) var timerCount = 0
 
-    /// How many there are.
+    /// The number of plans in use.
     var count: Int { plans.count - vacant.count }
 
     subscript(index: JobPlan.Index) -> JobPlan { plans[index] }
 
-    /// Answered without a copy of the plan: every job that comes or rests asks.
+    /// Reads `hasTimes` without copying the plan, since every added or resting job needs it.
     func hasTimes(_ index: JobPlan.Index) -> Bool { plans[index].hasTimes }
     func pause(of index: JobPlan.Index, at now: Instant) -> Pause? { plans[index].pause(at: now) }
     func audience(of index: JobPlan.Index) -> Ranking.Audience { plans[index].audience }
@@ -103,7 +103,7 @@ struct PlanLibrary: Sendable {
             && pause(of: index, at: now) != nil
     }
 
-    /// The schedule of a plan that has but one, and was never edited or paused.
+    /// The plan's schedule, if it has exactly one and was never edited or paused.
     func onlySchedule(of index: JobPlan.Index) -> ScheduleLibrary.Index? {
         let plan = plans[index]
         guard plan.hasTimes, plan.pause == nil, plan.lastEraEnd == nil, plan.spans.count == 1,
@@ -112,9 +112,9 @@ struct PlanLibrary: Sendable {
         return plan.spans[0].schedule
     }
 
-    /// The plan of `outline`, for one more user; what it shares with others is not compiled again.
+    /// Retains and returns the plan for `outline`, reusing what is already compiled.
     ///
-    /// `nil`: there are more plans than can be told apart.
+    /// Returns `nil` if all plan indexes are in use.
     mutating func acquire(
         _ outline: JobOutline,
         _ library: inout ScheduleLibrary,
@@ -145,7 +145,7 @@ struct PlanLibrary: Sendable {
             users: 1
         )
         Self.compile(outline, into: &plan, &library, calendars)
-        // What is at fault is read again when there are other time zones.
+        // Keep the outline, to compile a faulty plan again when the time zones change.
         if plan.fault != nil { plan.kept = kept ?? JobPlan.Kept(outline) }
         if plan.hasTimers { timerCount += 1 }
         let index = vacant.popLast() ?? plans.count
@@ -155,12 +155,12 @@ struct PlanLibrary: Sendable {
         return index
     }
 
-    /// One more job has the plan.
+    /// Adds `count` references to the plan.
     mutating func share(_ index: JobPlan.Index, by count: Int = 1) {
         plans[index].users += count
     }
 
-    /// Gives back so many shares; the last takes the plan along.
+    /// Drops `count` references to the plan, and frees it if none remain.
     mutating func release(
         _ index: JobPlan.Index,
         by count: Int = 1,
@@ -184,7 +184,7 @@ struct PlanLibrary: Sendable {
         Self.giveBack(plan.spans, &library)
     }
 
-    /// Those of which nothing may be due, because something in them cannot be read.
+    /// The plans that cannot be scheduled because they failed to compile.
     var faulty: [JobPlan.Index] {
         plans.indices.filter { plans[$0].users > 0 && plans[$0].fault != nil }
     }
@@ -230,7 +230,7 @@ struct PlanLibrary: Sendable {
         }
     }
 
-    /// How many bytes the plans take, but for outlines that are kept to share them.
+    /// The plans' size in bytes, excluding the outlines kept for sharing.
     var footprint: Int {
         let spans = plans.reduce(0) { sum, plan in
             sum + 32 + plan.spans.capacity * MemoryLayout<JobPlan.Span>.stride
@@ -240,7 +240,7 @@ struct PlanLibrary: Sendable {
 }
 
 extension JobOutline {
-    /// The calendars that what the job says now goes by.
+    /// The names of the calendars used by the job's current rules and by its eras.
     fileprivate var calendarNames: [String] {
         ([job.spec.rules] + job.eras.map(\.rules)).flatMap { $0.calendar?.names ?? [] }
     }
@@ -249,7 +249,7 @@ extension JobOutline {
 // MARK: When
 
 extension PlanLibrary {
-    /// When a cursor at `instant` has something to decide next: an instant, or the last era's end.
+    /// The next time a cursor at `instant` must decide: a scheduled time or the last era's end.
     func attention(
         of index: JobPlan.Index,
         for seed: JobSeed,
@@ -261,7 +261,7 @@ extension PlanLibrary {
         return min(due ?? lastEraEnd, lastEraEnd)
     }
 
-    /// The first instant after `instant`, paused or not.
+    /// The first scheduled time after `instant`, whether paused or not.
     func next(
         of index: JobPlan.Index,
         for seed: JobSeed,

@@ -1,21 +1,21 @@
-// What the index holds of one job, in 40 bytes.
+// The 40-byte record that the index keeps for each job.
 
 internal import Vocabulary
 
-/// Where a job lives in the tables of the scheduler.
+/// A job's index in the scheduler's tables.
 typealias JobSlot = Int
 
-/// The words about a job that change with every fire.
+/// The part of a job's scheduling state that changes every time it fires.
 struct JobState: Equatable, Sendable {
     /// What a job waits for.
     enum Phase: UInt8, Sendable {
-        /// An edit, or the end of its pause: nothing can be due.
+        /// Nothing can be due until the job is edited or its pause ends.
         case dormant
-        /// The next instant.
+        /// Waits for the next scheduled time.
         case resting
-        /// Its first instant since this node came, or its cursor, whichever is there first.
+        /// Waits for its cursor or its first scheduled time on this node, whichever comes first.
         case unread
-        /// Something is due, and others go first.
+        /// A run is due, and higher-ranked nodes try first.
         case turn
         /// Its cursor is to be read.
         case wantsRead
@@ -23,12 +23,12 @@ struct JobState: Equatable, Sendable {
         /// Something is due, and a claim may be made.
         case ready
         case claiming
-        /// A newer revision, or a moment: its claim was refused, and something is still due.
+        /// A run is still due after a refused claim; waits briefly, or for a newer revision.
         case held
-        /// The same, but the store says that nothing may run.
+        /// Waits as in `held`, but the store has reported that the job may not run.
         case aside
 
-        /// Whether an instant may be due and without verdict.
+        /// Whether a scheduled time may be due and still undecided.
         var isUndecided: Bool {
             switch self {
             case .resting, .dormant, .aside: false
@@ -37,27 +37,27 @@ struct JobState: Equatable, Sendable {
         }
     }
 
-    /// Instants up to here need no attempt: the cursor, or what a note said is settled.
+    /// The time up to which no claim is needed: the cursor, or a time reported as settled.
     var position = Instant.startOfTime
     var phase = Phase.dormant
-    /// Whether ``position`` is where the cursor is believed to stand, or was until it ``isAhead``.
+    /// Whether ``position`` is believed to equal the cursor, or did before ``isAhead`` was set.
     var knowsCursor = false
-    /// Whether ``position`` was moved beyond the cursor, on the word of others.
+    /// Whether ``position`` was moved past the cursor, based on reports from other nodes.
     ///
-    /// A claim starts from a cursor that was just read or moved; one that lies behind a position is
-    /// never needed, so only this is kept of it.
+    /// A claim starts from a cursor that was just read or moved. A cursor behind the position is
+    /// never needed, so only this flag is kept.
     var isAhead = false
     /// Whether this node's turn has come for what is due.
     var hasTurn = false
 
-    /// The cursor and the position are at `instant`.
+    /// Records that both the cursor and the position are at `instant`.
     mutating func stand(at instant: Instant) {
         position = instant
         isAhead = false
         knowsCursor = true
     }
 
-    /// Instants up to `instant` are left to others.
+    /// Leaves the scheduled times up to `instant` to other nodes.
     mutating func pass(through instant: Instant) {
         guard instant > position else { return }
         position = instant
@@ -65,11 +65,11 @@ struct JobState: Equatable, Sendable {
     }
 }
 
-/// One job, packed.
+/// One job's index entry, packed into bit fields.
 ///
-/// `state`: from the low end, position 44 bits, shard 10, phase 4, four flags, 2 for the queue.
-/// `links`: where the queue has it: its neighbours, or the time of its alarm.
-/// `origin`: plan 28 bits, revision 36: which of 16 beginnings, and how much later.
+/// From the low end, `state` has 44 bits of position, 10 of shard, 4 of phase, four flags, and 2
+/// bits for the queue. `links` holds the job's neighbours in the queue, or its alarm time. `origin`
+/// has 28 bits of plan and 36 of revision: one of 16 bases, and an offset from it.
 struct JobRecord: Sendable {
     /// How the queue holds a slot.
     enum Place: UInt64, Sendable {
@@ -83,9 +83,9 @@ struct JobRecord: Sendable {
 
     private static let positionBits: UInt64 = 44
     private static let positionMask: UInt64 = 1 << positionBits - 1
-    /// 1970 lies in the middle: 278 years before it, and 278 after it.
+    /// The offset that centres the range of positions on 1970, with 278 years on each side.
     private static let bias: Int64 = 1 << 43
-    /// Positions that are no number: the beginning of time, and one that is kept elsewhere.
+    /// Reserved position codes: the start of time, and a position stored outside the record.
     private static let beginning: UInt64 = 0
     private static let elsewhere: UInt64 = 1
     private static let shardShift: UInt64 = 44
@@ -101,7 +101,7 @@ struct JobRecord: Sendable {
         state = UInt64(shard.number) << Self.shardShift
     }
 
-    /// The same of another job, which differs in nothing else.
+    /// Returns a copy of this record with another key and shard.
     func copied(for key: JobKey, shard: VirtualShard) -> Self {
         var copy = self
         copy.key = key
@@ -132,13 +132,13 @@ struct JobRecord: Sendable {
         set { state = state & (1 << Self.placeShift - 1) | newValue.rawValue << Self.placeShift }
     }
 
-    /// Set by the last loading of a list that named the job, or its opposite.
+    /// A flag whose value, true or false, marks the last load of the job list that had this job.
     var mark: Bool {
         get { state & Self.markFlag != 0 }
         set { state = newValue ? state | Self.markFlag : state & ~Self.markFlag }
     }
 
-    /// `odd`: The position if it is kept elsewhere.
+    /// Decodes the job's state, calling `odd` for a position stored outside the record.
     func unpacked(odd: () -> Int64?) -> JobState {
         var job = JobState()
         let code = state & Self.positionMask
@@ -155,7 +155,7 @@ struct JobRecord: Sendable {
         return job
     }
 
-    /// Takes `job` in; answers a position that has to be kept elsewhere.
+    /// Encodes `job`, and returns its position if that does not fit into the record.
     mutating func pack(_ job: JobState) -> Int64? {
         let time = job.position.unixMilliseconds
         var (code, odd): (UInt64, Int64?) = (Self.beginning, nil)

@@ -2,12 +2,12 @@
 
 internal import Vocabulary
 
-/// What the scheduler holds of each job: uid, revision, position, phase, and which plan it has.
+/// The scheduler's table of each job's uid, revision, position, phase and plan.
 ///
-/// What decides when a job is due is in its plan, which it shares with all that have the same; what
-/// it does is on the disk. Records live in pages, so that growing copies nothing.
+/// A job's schedule is in its plan, which jobs with the same outline share; its task stays on disk.
+/// Records are stored in pages, so that growing the table copies nothing.
 struct JobTable: Sendable {
-    /// What does not fit into a record.
+    /// The values that do not fit into a job's record.
     private struct Odd {
         var position: Int64?
         var revision: Revision?
@@ -21,11 +21,11 @@ struct JobTable: Sendable {
     private var table = UIDTable()
     private(set) var uids = IrregularUIDs()
     private var odd: [JobSlot: Odd] = [:]
-    /// Beginnings of revisions; a record says which, and how much later its own is.
+    /// The base revisions; a record stores the index of a base and an offset from it.
     private var revisionBases: [Revision] = []
-    /// The last slot that was vacated; its record's links name the one before.
+    /// The head of the list of free slots, which is chained through the records' `links`.
     private var vacant = nobody
-    /// Slots that were ever taken: all jobs are below.
+    /// One more than the highest slot ever used.
     private(set) var end = 0
     private(set) var count = 0
     /// Jobs whose schedule this node cannot read, with the reason.
@@ -94,7 +94,7 @@ struct JobTable: Sendable {
         self.pages.reserveCapacity((end + more) >> Self.pageBits + 1)
     }
 
-    /// A slot for a job that is not there yet; `nil` if the table is full.
+    /// Allocates a slot for a new job; `nil` if the table is full.
     ///
     /// The job has no plan: ``setPlan(of:to:)`` must follow.
     mutating func insert(_ uid: UID) -> JobSlot? {
@@ -108,17 +108,17 @@ struct JobTable: Sendable {
         return insert(record, hash: key.hash)
     }
 
-    /// Enters a job with its record; `hash` is its key's.
+    /// Inserts `record`, whose key has the hash `hash`.
     mutating func insert(_ record: JobRecord, hash: UInt64) -> JobSlot? {
         guard let slot = enter(hash, at: nil) else { return nil }
         self[record: slot] = record
         return slot
     }
 
-    /// A slot for a new job whose key has that hash; `nil` if the table is full.
+    /// Allocates a slot for a new job whose key has `hash`; `nil` if the table is full.
     ///
-    /// The caller writes its record, before anything else is asked of the table. `vacancy`: where a
-    /// search for the job has just ended.
+    /// The caller must write the record before using the table again. `vacancy` is where a search
+    /// for the job has just ended.
     mutating func enter(_ hash: UInt64, at vacancy: UIDTable.Vacancy?) -> JobSlot? {
         guard let slot = takeSlot() else { return nil }
         count += 1
@@ -147,7 +147,7 @@ struct JobTable: Sendable {
         return end - 1
     }
 
-    /// Forgets a job that no queue holds and that has no plan any more.
+    /// Removes a job, which must be in no queue and have no plan.
     mutating func remove(_ slot: JobSlot) {
         let key = self[record: slot].key
         if !unreadable.isEmpty { unreadable[uid(of: slot)] = nil }
@@ -166,12 +166,12 @@ struct JobTable: Sendable {
 
     private static let planMask: UInt64 = 1 << 28 - 1
     private static let noPlan = planMask
-    /// Which base, in bits 28 to 31; 15 stands for none.
+    /// The index of the base revision is in bits 28 to 31, where 15 means none.
     private static let baseShift: UInt64 = 28
     private static let offsetShift: UInt64 = 32
     private static let noBase: UInt64 = 15
 
-    /// Plans have numbers below this.
+    /// The exclusive upper bound of plan indexes.
     static let planLimit = Int(noPlan)
 
     /// The number of the job's plan; `nil` for a slot that is vacant.
@@ -185,7 +185,7 @@ struct JobTable: Sendable {
         self[record: slot].origin = self[record: slot].origin & ~Self.planMask | number
     }
 
-    /// Both as a record has them; `nil` if that takes a place elsewhere, or a new beginning.
+    /// Packs a plan and a revision as in a record; `nil` if no existing base fits the revision.
     func origin(_ plan: JobPlan.Index, _ revision: Revision) -> UInt64? {
         let base = revisionBases.firstIndex {
             $0.epoch == revision.epoch && $0.sequence == revision.sequence & ~0xFFFF_FFFF
@@ -226,7 +226,7 @@ struct JobTable: Sendable {
 
     // MARK: Size
 
-    /// How many bytes it takes, what was reserved included; schedules and plans are not.
+    /// The size in bytes, including reserved capacity but excluding schedules and plans.
     var footprint: Int {
         let page = Self.pageSize * MemoryLayout<JobRecord>.stride + 32
         let texts = unreadable.count * 128 + uids.count * 128

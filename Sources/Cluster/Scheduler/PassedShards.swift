@@ -1,23 +1,23 @@
-// Who has no slot for what is due, so that the next in the ranking need not wait for it.
+// Tracks nodes with no free slot for due runs, so that the next in the ranking need not wait.
 
 internal import Vocabulary
 
-/// What nodes have passed on, and what this node is about to.
+/// The shards whose due runs other nodes have passed on, or this node is about to pass on.
 struct PassedShards: Sendable {
     private struct Pass: Sendable {
         let node: NodeName
         var through: Instant
     }
 
-    /// Nodes remembered for one shard; more do not stand before this one in a race that matters.
+    /// The most nodes tracked per shard; in a race that matters, no more rank above this node.
     private static let limit = 8
 
     private var passedShards: [VirtualShard: [Pass]] = [:]
     private var ours: [VirtualShard: Instant] = [:]
-    /// Up to when this node has told already.
+    /// The time up to which this node has already announced a pass, for each shard.
     private var told: [VirtualShard: Instant] = [:]
 
-    /// Takes over what `node` says, as far as it does not lie beyond `limit`.
+    /// Records the passes announced by `node`, capping their times at `limit`.
     mutating func hear(_ notes: [SettledNote], by node: NodeName, upTo limit: Instant) {
         for note in notes {
             let through = min(note.through, limit)
@@ -32,7 +32,7 @@ struct PassedShards: Sendable {
         }
     }
 
-    /// Who leaves to others what is due at `instant` in `shard`.
+    /// The nodes that have passed on the runs due at `instant` in `shard`.
     func passing(_ shard: VirtualShard, at instant: Instant) -> [NodeName] {
         guard !passedShards.isEmpty, let known = passedShards[shard] else { return [] }
         return known.filter { $0.through >= instant }.map(\.node)
@@ -42,12 +42,12 @@ struct PassedShards: Sendable {
         ours[shard] = max(ours[shard] ?? through, through)
     }
 
-    /// Whether this node has left to others what is due at `instant`.
+    /// Whether this node has announced that it passes on the runs due at `instant`.
     func hasPassed(_ shard: VirtualShard, at instant: Instant) -> Bool {
         (told[shard] ?? .startOfTime) >= instant
     }
 
-    /// What the others have not been told yet, in order.
+    /// Returns this node's unannounced passes in shard order, and marks them as announced.
     mutating func takeNews() -> [SettledNote] {
         guard !ours.isEmpty else { return [] }
         let news = ours.filter { $0.value > told[$0.key] ?? .startOfTime }

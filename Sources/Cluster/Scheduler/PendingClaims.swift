@@ -1,4 +1,4 @@
-// Claims on their way to the store, the room they have reserved, and whether more may be sent.
+// Claims in flight to the store, the slots they reserve, and whether more may be sent.
 
 internal import LockLease
 internal import Vocabulary
@@ -32,7 +32,7 @@ struct Backoff: Sendable {
     }
 }
 
-/// A claim that was sent and not answered for good.
+/// A claim that was sent and has no final response yet.
 struct ClaimRequest: Sendable {
     enum Subject: Sendable {
         case job(JobSlot, JobKey, to: Instant, catchUpRuns: Int?)
@@ -43,17 +43,18 @@ struct ClaimRequest: Sendable {
     var items: [ClaimItem]
     /// What each item is about, in the items' order.
     var subjects: [Subject]
-    /// The runs it has room reserved for.
+    /// The number of run slots that the request reserves.
     var runs: Int
     let sentAt: Moment
-    /// Those of the runs that need workers.
+    /// The number of the request's runs that need each kind of worker.
     var workers: [WorkerNeed: Int] = [:]
     /// Set while the outcome is unknown and the request waits to be sent again.
     var isUnknown = false
-    /// Whether the store may have taken it, whatever becomes of a repetition; how long that took
-    /// says nothing of the store.
+    /// Whether an earlier attempt may have committed, regardless of a retry's outcome.
+    ///
+    /// The duration of such a request does not measure the store's latency.
     var mayBeTaken = false
-    /// The tenant in whose lane the shell sends it, where it holds up no further claim.
+    /// The tenant in whose lane the shell sends the request, so that it blocks no other claim.
     var lane: String?
 
     var isSetAside: Bool { lane != nil }
@@ -63,16 +64,16 @@ struct ClaimRequest: Sendable {
 struct PendingClaims: Sendable {
     private(set) var requests: [ClaimRequest] = []
     var trustedUntil: MonotonicInstant?
-    /// What the shell said, less what was started since.
+    /// The free slots last reported by the shell, minus the runs started since.
     var free = 0
     var backoff = Backoff()
-    /// Whether the first claim of the present burst is out.
+    /// Whether the first claim of the current burst has been sent.
     var isInBurst = false
 
     /// How many more runs may be planned; negative if there are fewer slots than reservations.
     var available: Int { free - requests.reduce(0) { $0 + $1.runs } }
 
-    /// How many count against ``SchedulerSettings/requestLimit``.
+    /// The number of requests that count against ``SchedulerSettings/requestLimit``.
     var count: Int { requests.count { !$0.isSetAside } }
 
     func reserved(byLaneOf tenant: String) -> Int {
@@ -91,13 +92,13 @@ struct PendingClaims: Sendable {
         requests.append(request)
     }
 
-    /// Takes out a request that was answered; `nil` if it was dropped before.
+    /// Removes and returns a completed request; `nil` if it was already dropped.
     mutating func finish(_ id: RequestID) -> ClaimRequest? {
         guard let index = requests.firstIndex(where: { $0.id == id }) else { return nil }
         return requests.remove(at: index)
     }
 
-    /// Answers whether there is such a request.
+    /// Marks a request's outcome as unknown, and returns whether the request exists.
     mutating func markUnknown(_ id: RequestID) -> Bool {
         guard let index = requests.firstIndex(where: { $0.id == id }) else { return false }
         requests[index].isUnknown = true
@@ -105,7 +106,7 @@ struct PendingClaims: Sendable {
         return true
     }
 
-    /// Takes the items of `jobs` out of a request, and the request with the last one.
+    /// Removes the items of `jobs` from a request, and drops the request if it becomes empty.
     mutating func withdraw(
         _ jobs: Set<UID>,
         from id: RequestID
@@ -162,7 +163,7 @@ struct PendingClaims: Sendable {
         requests.contains { $0.id == id && $0.mayBeTaken }
     }
 
-    /// The oldest request whose outcome is unknown; it counts as sent again.
+    /// Returns the oldest request whose outcome is unknown, and marks it as resent.
     mutating func takeUnknown() -> ClaimRequest? {
         guard let index = requests.firstIndex(where: \.isUnknown) else { return nil }
         requests[index].isUnknown = false

@@ -1,15 +1,15 @@
-// The time by which verdicts are planned, where this node's clock is known to be ahead.
+// The clock used to plan runs and skips, corrected when this node's clock is known to be ahead.
 
 internal import Vocabulary
 
-/// This node's clock, unless something has just shown it to be wrong.
+/// This node's clock, corrected for a short while after it was found to be wrong.
 ///
-/// A claim that reaches into the store's future is refused as a whole, with the store's clock. If
-/// this node's clock is ahead, what is due could never be claimed: there is always something that
-/// is not due yet. So for a while plans end where the store's clock stands, and are judged by it.
+/// The store refuses a whole claim that reaches past its own clock, and returns its time. A node
+/// whose clock is ahead could then never claim a due run, since its claims would always include one
+/// that is not due yet. So for a while, plans end at the store's time and are judged by it.
 ///
-/// And a clock that was set forward may be wrong from now on: until it has been compared with the
-/// others', nothing counts as missed on its word.
+/// A clock that jumped forward may also be wrong. Until it has been compared with the other nodes'
+/// clocks, it causes no run to count as missed.
 struct PlanClock: Equatable, Sendable {
     private struct Reading: Equatable {
         let clock: Instant
@@ -17,25 +17,26 @@ struct PlanClock: Equatable, Sendable {
         let until: MonotonicInstant
     }
 
-    /// How long the store's word counts: meanwhile this node's clock may have been put right, and
-    /// two machines do not count elapsed time alike.
+    /// How long a reading of the store's clock is used.
+    ///
+    /// After that, this node's clock may have been corrected, and the two clocks may have drifted.
     private static let memory = Duration.seconds(10)
-    /// How long it takes at most until a node knows how far its clock is from the others'.
+    /// The longest time a node needs to measure its clock's offset from the other nodes.
     private static let comparison = Duration.seconds(3)
 
     private var reading: Reading?
 
-    /// The store was at `clock` when it sent the answer that is here now.
+    /// Records the store's time from a response that has just arrived.
     mutating func storeIs(at clock: Instant, _ now: MonotonicInstant) {
         reading = Reading(clock: clock, at: now, until: now.advanced(by: Self.memory))
     }
 
-    /// This node's clock was set forward; but for that it would be at `clock`.
+    /// Records that this node's clock jumped forward from `clock`.
     mutating func wasSet(from clock: Instant, _ now: MonotonicInstant) {
         reading = Reading(clock: clock, at: now, until: now.advanced(by: Self.comparison))
     }
 
-    /// Never later than this node's clock.
+    /// The time to plan by, which is never later than this node's clock.
     func time(at now: Moment) -> Instant {
         guard let reading, now.monotonic < reading.until else { return now.wall }
         return min(now.wall, reading.clock.advanced(by: reading.at.duration(to: now.monotonic)))

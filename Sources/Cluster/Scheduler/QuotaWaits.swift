@@ -1,12 +1,12 @@
-// What waits because its tenant is at its quota, and when the store is asked again.
+// Due runs that wait because their tenant is at its quota, and when to retry them.
 
 internal import LockLease
 internal import Vocabulary
 
-/// The tenants whose claims the store refuses, each with all that it has due.
+/// The tenants that are over quota, each with its due items.
 ///
-/// Nobody tells a node when another node's run ends. So it tries a handful of the oldest items:
-/// at once while they win, and ever more seldom while they do not.
+/// A node is not notified when another node's run ends. So it retries a few of the oldest items:
+/// immediately while the claims succeed, and with a growing backoff while they fail.
 struct QuotaWaits: Sendable {
     private struct Lane: Sendable {
         let since: Instant
@@ -25,10 +25,10 @@ struct QuotaWaits: Sendable {
     var count: Int { lanes.values.reduce(0) { $0 + $1.items.count } }
     var nextRetry: MonotonicInstant? { lanes.values.lazy.map(\.retryAt).min() }
 
-    /// Since when `tenant` has had something waiting; `nil` if it has not.
+    /// The time since which `tenant` has had items waiting; `nil` if it has none.
     func since(_ tenant: String) -> Instant? { lanes[tenant]?.since }
 
-    /// Keeps `item` back if its tenant waits; answers whether it did.
+    /// Holds `item` back if its tenant is waiting for quota, and returns whether it did.
     mutating func hold(_ item: ReadyItem) -> Bool {
         guard !item.isReleased, lanes.keys.contains(item.tenant) else { return false }
         var item = item
@@ -37,7 +37,7 @@ struct QuotaWaits: Sendable {
         return true
     }
 
-    /// Learns what one claim has made of the items of `tenant`.
+    /// Updates the backoff of `tenant` from the outcomes of its items in one claim.
     mutating func learn(_ outcomes: [ClaimOutcome], of tenant: String, at now: Moment) {
         guard outcomes.contains(.overQuota) else {
             lanes[tenant]?.pause = Self.shortestPause
@@ -52,7 +52,7 @@ struct QuotaWaits: Sendable {
         lanes[tenant] = lane
     }
 
-    /// The items to try now; a tenant that has none left waits no more.
+    /// Returns the items to retry now, and removes tenants that have none left.
     mutating func release(
         at now: MonotonicInstant,
         where isWanted: (ReadyItem) -> Bool
@@ -64,7 +64,7 @@ struct QuotaWaits: Sendable {
             {
                 if isWanted(item) { released.append(item) }
             }
-            // The store's answer brings this forward.
+            // The store's response moves this retry earlier.
             lanes[tenant]?.retryAt = now.advanced(by: Self.longestPause)
             if released.count == before { lanes[tenant] = nil }
         }

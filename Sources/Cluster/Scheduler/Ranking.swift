@@ -1,10 +1,10 @@
-// Who goes first: this node's place among those that may run a job, worked out when asked for.
+// This node's rank among the nodes that may run a job, computed on demand.
 
 internal import Vocabulary
 
 /// This node's rank for every kind of job, cached until the members change.
 struct Ranking: Sendable {
-    /// Jobs with the same terms and route have the same eligible nodes and the same kind of order.
+    /// Identifies jobs with the same terms and route, which share eligible nodes and ordering.
     typealias Audience = Int
 
     private struct Key: Hashable, Sendable {
@@ -15,11 +15,12 @@ struct Ranking: Sendable {
     private struct Cache: Sendable {
         let key: Key
         var users: Int
-        /// As of `membership`; empty before the first question, and where this node is not in it.
+        /// The eligible nodes as of `membership`; empty before first use or if this node is not
+        /// one.
         var eligible: [Candidate] = []
         var ranks: [Int16] = []
         var membership = 0
-        /// Whether just those take part who would for a job that anybody may run.
+        /// Whether the eligible nodes are the same as for a job that any node may run.
         var isForAll = false
     }
 
@@ -43,7 +44,7 @@ struct Ranking: Sendable {
         shelves = [Cache(key: key, users: 1)]
     }
 
-    /// Takes over the members; answers whether anything but loads and clocks changed.
+    /// Replaces the members, and returns whether anything other than loads and clocks changed.
     mutating func update(_ members: [Candidate]) -> Bool {
         let sorted = members.sorted { $0.name < $1.name }
         guard sorted != candidates else { return false }
@@ -54,7 +55,7 @@ struct Ranking: Sendable {
         return isOther
     }
 
-    /// Loads matter to one route only; the others' ranks stay.
+    /// Invalidates all cached ranks, or only those of the route that depends on load.
     private mutating func dropRanks(all: Bool) {
         membership += 1
         guard !all else { return }
@@ -70,14 +71,14 @@ struct Ranking: Sendable {
 
     var isOwnRunnerSilent: Bool { candidates.contains { $0.name == me && $0.isRunnerSilent } }
 
-    /// How far the clocks of those in the race are apart, this node's included.
+    /// The largest difference between the clocks of the competing nodes, including this one.
     var clockSpread: Duration {
         let others = candidates.filter { !$0.isClockOff && $0.name != me }
         let offsets = others.compactMap(\.clockOffset)
         return max(.zero, offsets.max() ?? .zero) - min(.zero, offsets.min() ?? .zero)
     }
 
-    /// Takes a share of the audience of such jobs; ``release(_:)`` gives it back.
+    /// Retains and returns the audience of jobs like `spec`; balance it with ``release(_:)``.
     mutating func acquire(_ spec: JobSpec, in tenant: String) -> Audience {
         let key = Key(terms: Eligibility.Terms(of: spec, in: tenant), route: spec.route)
         if let index = indexes[key] {
@@ -105,10 +106,10 @@ struct Ranking: Sendable {
         shelves[audience]?.key.route ?? .spread
     }
 
-    /// This node's place for jobs of `audience` in `shard`, from 0; `nil` if it takes no part.
+    /// This node's zero-based rank for jobs of `audience` in `shard`; `nil` if it is not eligible.
     ///
-    /// - Complexity: O(1), but O(members) for the first question after a change, and for every
-    ///   question about a job that stays where it ran if that is elsewhere.
+    /// - Complexity: O(1), but O(members) for the first call after a change, and for every call
+    ///   about a sticky job that last ran on another node.
     mutating func rank(
         _ audience: Audience,
         _ shard: VirtualShard,
@@ -121,7 +122,7 @@ struct Ranking: Sendable {
         }
         var rank = shelves[audience]?.ranks[shard.number] ?? Self.outside
         if rank == Self.unknown {
-            // The rotation of a round robin comes on top.
+            // The round-robin rotation is applied afterwards.
             let plain = RouteQuestion(route: question.route)
             rank =
                 order(audience, shard, plain).firstIndex(of: me).map { Int16(clamping: $0) }
@@ -134,7 +135,7 @@ struct Ranking: Sendable {
         return Int(((Int64(rank) - question.ordinal) % count + count) % count)
     }
 
-    /// All who take part, in order; empty if this node does not.
+    /// The eligible nodes in rank order; empty if this node is not eligible.
     ///
     /// - Complexity: O(members · log members).
     mutating func order(
@@ -146,18 +147,18 @@ struct Ranking: Sendable {
         return shard.ranked(shelves[audience]?.eligible ?? [], under: question)
     }
 
-    /// The nodes that these jobs are meant for, by name, whether or not this one takes part.
+    /// The nodes that the audience's jobs select, by name, whether or not this node is eligible.
     func selected(for audience: Audience) -> [NodeName] {
         shelves[audience].map { Eligibility(of: $0.key.terms, among: candidates).selected } ?? []
     }
 
-    /// How many take part; 0 if this node does not.
+    /// The number of eligible nodes; 0 if this node is not eligible.
     mutating func count(_ audience: Audience) -> Int {
         freshen(audience)
         return shelves[audience]?.eligible.count ?? 0
     }
 
-    /// Whether what is said of a shard holds for these jobs too: the same nodes, in the same order.
+    /// Whether these jobs have the default nodes and order, so that shard notes apply to them.
     mutating func isForAll(_ audience: Audience) -> Bool {
         guard audience != Self.everybody else { return true }
         freshen(audience)

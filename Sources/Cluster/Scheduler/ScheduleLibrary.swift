@@ -3,10 +3,10 @@
 internal import CronEval
 internal import Vocabulary
 
-/// Compiles each schedule once and forgets it with its last user.
+/// A cache that compiles each schedule once and frees it with its last reference.
 ///
-/// A text with `H` is one entry whose schedules are compiled when they are first asked for: jobs
-/// whose hashes set it alike share one. A jitter is put on when it is asked for.
+/// An expression with `H` is one entry, whose schedules are compiled on first use. Jobs that hash
+/// to the same `H` values share one. Jitter is applied at each lookup.
 struct ScheduleLibrary: Sendable {
     typealias Index = Int
 
@@ -17,13 +17,13 @@ struct ScheduleLibrary: Sendable {
         let jitter: Duration
         let jitterChanges: [JitterChange]
         let bounds: ScheduleBounds
-        /// Which state of which calendars; `nil`: it uses none.
+        /// The versions of the calendars in use; `nil` if there are none.
         let calendar: RuleKey?
 
         var hasJitter: Bool { jitter > .zero || !jitterChanges.isEmpty }
     }
 
-    /// A schedule and its last answer, which is that of all jobs that ask for the same.
+    /// A schedule with its last result cached, for other jobs that ask about the same time.
     private struct Compiled {
         let schedule: Schedule
         private var from = Instant.endOfTime
@@ -44,16 +44,16 @@ struct ScheduleLibrary: Sendable {
     private struct Cache {
         let key: Key
         let rule: CalendarRule?
-        /// What tells jobs apart; `nil`: nothing, and the one schedule is compiled.
+        /// The `H` fields that vary by job; `nil` if all jobs share one compiled schedule.
         let dials: SpreadDials?
-        /// Where each setting's schedule is among the compiled ones, or -1.
+        /// The index in `compiled` for each combination of `H` values, or -1.
         ///
-        /// Empty if there are more settings than are worth keeping.
+        /// Empty if there are too many combinations to cache.
         var places: [Int32] = []
         var compiled: [Compiled] = []
         var users = 1
 
-        /// Where the schedule of a job is; `nil`: not compiled, or not kept.
+        /// The index of a job's schedule in `compiled`; `nil` if it is not cached.
         func place(for seed: JobSeed) -> Int? {
             guard let dials else { return 0 }
             guard !places.isEmpty else { return nil }
@@ -69,7 +69,7 @@ struct ScheduleLibrary: Sendable {
         }
     }
 
-    /// States of calendars and what is done with them: equal keys stand for equal rules.
+    /// Identifies a calendar rule by its calendars' versions and how they are applied.
     struct RuleKey: Hashable {
         struct State: Hashable {
             let digest: Digest
@@ -83,17 +83,17 @@ struct ScheduleLibrary: Sendable {
 
     private struct RuleCache {
         let rule: CalendarRule
-        /// How many schedules are made with it.
+        /// The number of schedules that use the rule.
         var users: Int
     }
 
-    /// Texts with more settings are compiled anew whenever they are asked for.
+    /// Expressions with more combinations of `H` values than this are compiled at every lookup.
     private static let settingLimit: UInt64 = 16_384
 
     let zones: ZoneCatalog
     private var indexes: [Key: Index] = [:]
     private var shelves: [Cache?] = []
-    /// A rule is large, and few rules are in use: all schedules of one share its days.
+    /// Calendar rules, shared between schedules because they are large and few.
     private var ruleShelves: [RuleKey: RuleCache] = [:]
     private var vacant: [Index] = []
 
@@ -101,7 +101,7 @@ struct ScheduleLibrary: Sendable {
         self.zones = zones
     }
 
-    /// Compiles everything anew, by what the zones say now; what cannot be read any more stays.
+    /// Recompiles all schedules with the current time zones, keeping those that no longer compile.
     mutating func renew() {
         for index in shelves.indices {
             guard var cache = shelves[index],
@@ -118,12 +118,12 @@ struct ScheduleLibrary: Sendable {
         shelves.reduce(0) { $0 + ($1.map { max(1, $0.compiled.count) } ?? 0) }
     }
 
-    /// How many rules of calendars it keeps.
+    /// The number of cached calendar rules.
     var ruleCount: Int { ruleShelves.count }
 
-    /// Takes a share of the schedule, compiling it if nobody has one.
+    /// Retains a schedule, compiling it on first use.
     ///
-    /// ``release(_:)`` gives it back.
+    /// Balance each call with ``release(_:)``.
     mutating func acquire(
         _ text: String,
         zone: String,
@@ -145,7 +145,7 @@ struct ScheduleLibrary: Sendable {
             return index
         }
         let rule = calendar.map { ruleShelves[$0.key]?.rule ?? $0.rule() }
-        // Whether it can be read does not depend on the seed.
+        // Whether a schedule parses does not depend on the seed.
         let schedule = try compile(key, rule, seed: "")
         var cache = Cache(key: key, rule: rule, dials: try SpreadDials(of: text))
         if let count = cache.dials?.count, count <= Self.settingLimit {
@@ -194,7 +194,7 @@ struct ScheduleLibrary: Sendable {
 
     // MARK: Asking
 
-    /// The schedule as the job of `seed` has it; `nil` if nobody has a share of it.
+    /// The schedule for the job with `seed`; `nil` if the entry has been freed.
     func schedule(_ index: Index, for seed: JobSeed) -> Schedule? {
         guard let cache = shelves[index] else { return nil }
         let schedule =
@@ -205,10 +205,10 @@ struct ScheduleLibrary: Sendable {
             .following(cache.key.jitterChanges, seed: seed.text, in: zones)
     }
 
-    /// When the job of `seed` is next due after `instant`.
+    /// When the job with `seed` is next due after `instant`.
     ///
-    /// - Complexity: A few nanoseconds for what was asked before, some 50 more with `H`; a search,
-    ///   and for a jitter or a setting that is new a compilation of about 1 µs, otherwise.
+    /// - Complexity: A few nanoseconds for a cached result, and about 50 more with `H`. Otherwise a
+    ///   search, plus a compilation of about 1 µs for jitter or new `H` values.
     mutating func next(
         _ index: Index,
         for seed: JobSeed,
@@ -237,15 +237,16 @@ struct ScheduleLibrary: Sendable {
         return cache.places.isEmpty ? .other : .hash
     }
 
-    /// For ``Spreading/hash``: a number below ``settings(of:)``, the same for jobs that are always
-    /// due at the same time; `hash` is the seed's.
+    /// Maps a seed's `hash` to a number below ``settings(of:)``, for ``Spreading/hash``.
+    ///
+    /// Jobs with the same number are always due at the same time.
     func setting(_ index: Index, for hash: StableHash) -> Int {
         shelves[index]?.dials.map { Int($0.setting(after: hash)) } ?? 0
     }
 
     func settings(of index: Index) -> Int { shelves[index]?.places.count ?? 0 }
 
-    /// Where the schedule of a job is, after it has been compiled if it is worth keeping.
+    /// The cache index of a job's schedule, compiled if necessary; `nil` if it is not cacheable.
     private mutating func place(_ index: Index, for seed: JobSeed) -> Int? {
         if let place = shelves[index]?.place(for: seed) { return place }
         guard let cache = shelves[index], !cache.places.isEmpty,

@@ -1,10 +1,10 @@
-// Claims: which, when, how many; and what follows from their outcomes.
+// Builds claims for due runs, and handles their outcomes.
 
 internal import LockLease
 internal import Vocabulary
 
 extension SchedulerMachine {
-    /// So often a start that a pause holds back looks whether that has been ended early.
+    /// How often a start that waits for a pause checks whether the pause was ended early.
     private static let pauseLook = Duration.seconds(2)
 
     // MARK: Making claims
@@ -61,7 +61,7 @@ extension SchedulerMachine {
             rank(slot, due: item.instant) != nil
         else { return rest(slot, at: now) }
         let shared = plans[index]
-        // Whatever is ready has just had its cursor read or moved.
+        // The cursor of a ready job has just been read or moved.
         let cursor = jobs[slot].position
         let clock = planClock.time(at: now)
         var rules = VerdictRules(
@@ -154,7 +154,7 @@ extension SchedulerMachine {
         return min(batch.room, workerWaits.room(for: worker, besides: reserved))
     }
 
-    /// Lets a job wait for what comes next, also if it is due by this node's clock alone.
+    /// Makes a job wait for its next run, even one that only this node's clock shows as due.
     private mutating func waitOn(_ slot: JobSlot, by clock: Instant, at now: Moment) {
         guard clock < now.wall, let due = attention(slot, after: jobs[slot].position),
             clock < due, due <= now.wall
@@ -162,7 +162,7 @@ extension SchedulerMachine {
         hold(slot, as: .held, for: delay(from: clock, to: due), at: now)
     }
 
-    /// Lets it wait for a slot, and those who come next know.
+    /// Queues `item` until a slot is free, and passes its shard to the next nodes in the ranking.
     private mutating func starve(
         _ item: ReadyItem,
         _ slot: JobSlot,
@@ -175,7 +175,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// The end of the pause that holds `trigger` back; the store knows only of pauses without one.
+    /// The end of the pause that holds `trigger` back; the store enforces only open-ended pauses.
     private func endOfPause(holding trigger: Trigger, at now: Instant) -> Instant? {
         guard trigger.cause.waitsInPause, let slot = jobs.slot(of: trigger.key.job) else {
             return nil
@@ -202,7 +202,7 @@ extension SchedulerMachine {
         }
         guard batch.room > 0 else { return starved.insert(item) }
         var worker = worker(of: slot)
-        // The part of another node is claimed only to be given up.
+        // Another node's shard is claimed only to abandon it, so it needs no worker.
         if case .part(let owner?) = entry.trigger.cause, owner != ranking.me { worker = nil }
         if let worker, room(in: batch, for: worker) == 0 {
             return workerWaits.hold(item, for: worker)
@@ -220,14 +220,14 @@ extension SchedulerMachine {
         )
     }
 
-    /// Gives what waited for slots another try once there are some.
+    /// Retries the items that waited for a slot, once slots are free.
     mutating func feedStarved(at now: Moment) {
         guard !starved.isEmpty, ready.isEmpty else { return }
         var room = pendingClaims.available
         var planned: [String: Int] = [:]
         while room > 0, let item = starved.popFirst() {
             if isForLane(item) {
-                // Or the slot would stay empty, and what comes behind would go on waiting.
+                // Otherwise the slot would stay empty while later items keep waiting.
                 guard laneRoom(of: item.tenant, free: room, planned: planned[item.tenant] ?? 0) > 0
                 else {
                     lanes.hold(item)
@@ -242,7 +242,7 @@ extension SchedulerMachine {
 
     mutating func feedWorkers(at now: Moment) {
         guard !workerWaits.isEmpty, ready.isEmpty else { return }
-        // What waits may have been edited or taken meanwhile, and then leaves its slot to the next.
+        // A waiting item may have been edited or claimed since, which frees its slot for the next.
         while ready.isEmpty, pendingReads.isEmpty,
             case let items = workerWaits.release(besides: pendingClaims.workers), !items.isEmpty
         {
@@ -274,7 +274,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// Gives what waits for a quota another try.
+    /// Retries the items that wait for a quota.
     mutating func retryQuotas(at now: Moment) {
         guard !quotaWaits.isEmpty else { return }
         let released = quotaWaits.release(at: now.monotonic) { [jobs, triggers] item in
@@ -302,7 +302,7 @@ extension SchedulerMachine {
         for (tenant, outcomes) in byTenant { quotaWaits.learn(outcomes, of: tenant, at: now) }
     }
 
-    /// Tries again what had to wait, unless others have had their turn meanwhile: then looks first.
+    /// Retries a waiting item, rereading its cursor first if other nodes have had their turn.
     private mutating func goOn(
         _ slot: JobSlot,
         as item: ReadyItem,
@@ -326,7 +326,7 @@ extension SchedulerMachine {
         pendingClaims.trustedUntil = until
         guard let until else {
             absences.begin(.untrusted, at: now.wall)
-            // The next session makes requests of its own; cursors will tell what became of these.
+            // The next session sends its own requests; the cursors will show how these ended.
             for request in pendingClaims.dropAll() { giveUp(request, at: now) }
             return
         }
@@ -380,7 +380,7 @@ extension SchedulerMachine {
             case .job(let slot, let key, let to, let catchUpRuns):
                 guard jobs.holds(slot, key, in: .claiming) else { continue }
                 catchUps[slot] = nil
-                // It may have gone to a lane only for this claim.
+                // The job may have been moved to a lane only for this claim.
                 if request.items[index].catchUp != nil { lanes.jobs.remove(slot) }
                 guard let outcome else {
                     doubt(slot)
@@ -409,7 +409,7 @@ extension SchedulerMachine {
             move(slot, to: cursor)
             rest(slot, at: now)
         case .stale, .disabled, .gone:
-            // An edit that came while the claim was away: try again under it.
+            // The job was edited while the claim was in flight, so retry with the new version.
             let calendars = jobs.plan(of: slot).map { plans[$0].calendars }
             guard jobs.revision(of: slot) == item.revision, calendars == item.calendars else {
                 jobs[slot].knowsCursor = false
@@ -425,7 +425,7 @@ extension SchedulerMachine {
             hold(slot, as: .held, for: settings.holdBack, at: now)
         case .early(let clock):
             planClock.storeIs(at: clock, now.monotonic)
-            // What comes first may be due there although what comes last is not.
+            // By the store's clock, the first run may be due even though the last is not.
             let due = attention(slot, after: jobs[slot].position) ?? to
             hold(slot, as: .held, for: delay(from: clock, to: due), at: now)
         }
@@ -440,8 +440,8 @@ extension SchedulerMachine {
         let rest: Duration
         switch outcome {
         case .won, .taken, .disabled:
-            // It is somebody's, or has to wait for room or for its job to be resumed: the store
-            // tells when there is news of that, and asking again would go on for ever.
+            // The trigger is claimed, or waits for capacity or for its job to be resumed. The store
+            // reports when that changes, whereas polling would never end.
             let retry = now.wall.advanced(by: stagger * 4)
             return triggers.conclude(id, retryAt: retry)
         case .overQuota:
@@ -459,7 +459,7 @@ extension SchedulerMachine {
         triggers.wait(id, .waiting, until: now.wall.advanced(by: rest))
     }
 
-    /// The store has decided everything up to `cursor`.
+    /// Records that the store has decided every scheduled time up to `cursor`.
     private mutating func move(_ slot: JobSlot, to cursor: Instant) {
         jobs[slot].stand(at: cursor)
         settledShards.decide(jobs[record: slot].shard, through: cursor)
@@ -473,10 +473,10 @@ extension SchedulerMachine {
     // MARK: Failures
 
     mutating func refused(_ id: RequestID, at now: Moment) {
-        // Only this sending was refused: if an earlier one was taken, its runs are ours to start.
+        // Only this attempt was refused. If an earlier one committed, we must start its runs.
         guard !pendingClaims.mayBeTaken(id) else { return unknown(id, at: now) }
         guard let request = pendingClaims.finish(id) else { return }
-        // What was on time when it was sent was due while the store was away.
+        // Runs that were on time when the claim was sent count as due during the store outage.
         let since = request.sentAt.wall.advanced(by: .zero - settings.lateAfter)
         absences.begin(.refused, at: since)
         guard !request.isSetAside else { return holdBack(request, at: now) }
@@ -484,7 +484,7 @@ extension SchedulerMachine {
         giveUp(request, at: now)
     }
 
-    /// Lets the items of a claim that was set aside rest by themselves, while others are claimed.
+    /// Backs off the items of a claim from a tenant's lane, without delaying other claims.
     private mutating func holdBack(_ request: ClaimRequest, at now: Moment) {
         lanes.backoff.fail(at: now.monotonic, settings, &random)
         let pause = now.monotonic.duration(to: lanes.backoff.until ?? now.monotonic)
@@ -505,7 +505,7 @@ extension SchedulerMachine {
         pendingClaims.backoff.fail(at: now.monotonic, settings, &random)
     }
 
-    /// Leaves out of a request what the shell cannot read; each is tried again after a while.
+    /// Removes the jobs that the shell cannot read from a request, and retries each later.
     mutating func withdraw(_ uids: [UID], from id: RequestID, at now: Moment) {
         for (subject, item) in pendingClaims.withdraw(Set(uids), from: id) {
             refreshing.append(item.job)
@@ -513,7 +513,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// What was asked for is looked at afresh.
+    /// Abandons a request, so that its jobs and triggers are evaluated again.
     private mutating func giveUp(_ request: ClaimRequest, at now: Moment) {
         for subject in request.subjects {
             switch subject {
@@ -525,14 +525,14 @@ extension SchedulerMachine {
     }
 }
 
-/// A claim in the making.
+/// A claim request that is being built.
 private struct ClaimBatch {
     /// How many more runs may be planned.
     private(set) var room: Int
     let sentAt: Moment
-    /// Instants looked at so far.
+    /// The number of scheduled times examined so far.
     var examined = 0
-    /// By tenant: the runs that the shell will set aside.
+    /// The number of runs that the shell will send in each tenant's lane.
     var laneRuns: [String: Int] = [:]
     private(set) var items: [ClaimItem] = []
     private var subjects: [ClaimRequest.Subject] = []

@@ -1,15 +1,15 @@
-// What is due, and when this node's turn comes.
+// Finds due jobs and triggers, and decides when this node's turn to claim them comes.
 
 internal import Vocabulary
 
-/// Something that may be claimed.
+/// A job or trigger that is ready to be claimed.
 struct ReadyItem: Comparable, Sendable {
     enum Subject: Hashable, Sendable {
         case job(JobSlot, JobKey)
         case trigger(TriggerID)
     }
 
-    /// A uid's place in the order of all, without the text that most can do without.
+    /// A sort key for a uid, which stores a string only for irregular uids.
     struct Order: Comparable, Sendable {
         private let key: JobKey
         private let text: String
@@ -19,7 +19,7 @@ struct ReadyItem: Comparable, Sendable {
             text = key.isOdd ? uids.uid(of: key).text : ""
         }
 
-        /// For a uid that no table may have.
+        /// Creates the key for a uid that need not be in any table.
         init(_ uid: UID) {
             let key = UIDBits(uid).flatMap { JobKey($0) }
             self.key = key ?? JobKey(high: .max, low: 0)
@@ -31,13 +31,14 @@ struct ReadyItem: Comparable, Sendable {
         }
     }
 
-    /// Whether it was missed when it came up: what is on time goes first.
+    /// Whether the item was already late when it became ready; on-time items go first.
     var isLate = false
-    /// Whether it has waited for its tenant's quota, and is to be tried now.
+    /// Whether the item has waited for its tenant's quota and should be tried now.
     var isReleased = false
     let tenant: String
     let instant: Instant
-    /// This node's place for it: busy nodes each take their own first, and so do not meet.
+    /// This node's rank for the item, so that busy nodes claim their own items first and don't
+    /// clash.
     var rank = 0
     let job: Order
     let subject: Subject
@@ -61,7 +62,7 @@ struct ReadyItem: Comparable, Sendable {
 extension SchedulerMachine {
     // MARK: The clock
 
-    /// Notices the first call, a lapsed session, and a wall clock that was set.
+    /// Detects the first call, an expired session, and a jump of the wall clock.
     mutating func begin(at now: Moment) {
         if startedAt == nil {
             startedAt = now.wall
@@ -85,10 +86,10 @@ extension SchedulerMachine {
         lastMoment = now
     }
 
-    /// After the clock was set back: delays that were meant to be short must stay short.
+    /// Keeps short delays short after the clock has jumped back.
     ///
-    /// Instants that have become future again just wait; the cursor keeps the rest from repeating.
-    /// The audit finds what was left to others in a future that is none any more.
+    /// Scheduled times that are in the future again simply wait, and the cursor keeps the others
+    /// from repeating. The audit finds those that were left to other nodes before the jump.
     private mutating func recallWaiting(at now: Moment) {
         let latest = now.wall.advanced(by: settings.holdBack)
         for slot in fires.alarmed(jobs) {
@@ -130,7 +131,7 @@ extension SchedulerMachine {
         while let entry = triggers.popDue(at: now.wall) { consider(entry, at: now) }
     }
 
-    /// Opens the queue's next list: its slots can be asked for one by one.
+    /// Expands the queue's next list into slots that can be taken one by one.
     private mutating func openList() {
         guard let list = fires.takeList(&jobs) else { return }
         let start = Instant(unixSeconds: list.second)
@@ -140,7 +141,7 @@ extension SchedulerMachine {
         for slot in list.slots {
             var at = start
             if !list.isWhole, let due = attention(slot, after: jobs[slot].position) {
-                // Whatever comes out, nothing is lost, and nothing waits for longer.
+                // Clamp to the list's second, so that no job is lost or delayed further.
                 at = min(max(due, start), end)
             }
             fires.append((slot, at))
@@ -148,7 +149,7 @@ extension SchedulerMachine {
         self.fires.takeBack(fires, &jobs)
     }
 
-    /// Something is due: the first claims it, the others wait, those who may not run it pass.
+    /// Handles a due job: claims it if this node ranks first, passes if ineligible, or else waits.
     private mutating func consider(_ slot: JobSlot, due: Instant, at now: Moment) {
         guard let rank = rank(slot, due: due) else {
             return pass(slot, through: now.wall, at: now)
@@ -171,7 +172,7 @@ extension SchedulerMachine {
         }
         jobs[record: slot].hasTurn = true
         let job = jobs[slot]
-        // Somebody else may have decided it: look before claiming.
+        // Another node may have decided this run, so read the cursor before claiming.
         if job.isAhead || !job.knowsCursor || settled >= due {
             requestRead(slot)
         } else {
@@ -192,9 +193,9 @@ extension SchedulerMachine {
         requestRead(slot)
     }
 
-    /// Whether the job is owed more than one run: then only one node should count them.
+    /// Whether the job must catch up on all missed runs, which only one node should count.
     ///
-    /// Of other routes the nodes may disagree who that is, and all would wait.
+    /// False for routes other than `spread`, where nodes may disagree on that node and all wait.
     private func isOwedAll(_ slot: JobSlot, due: Instant, at now: Moment) -> Bool {
         guard due.duration(to: now.wall) > settings.lateAfter,
             let plan = jobs.plan(of: slot),
@@ -202,7 +203,7 @@ extension SchedulerMachine {
         else { return false }
         switch plans[plan].misfires.policy {
         case .all:
-            // What a pause has taken out is owed nothing.
+            // Runs that fell into a pause are not caught up.
             let missed = plans.timeline(of: plan, for: jobs.seed(of: slot), library).newest(
                 after: due.advanced(by: .milliseconds(-1)),
                 through: now.wall.advanced(by: .zero - settings.lateAfter),
@@ -213,7 +214,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// After a change of members, lets those be looked at anew that would wait patiently.
+    /// Re-evaluates the jobs with a long wait for their turn, after a membership change.
     mutating func recallPatient(at now: Moment) {
         for options in turns where jobs.holds(options.slot, options.key, in: .turn) {
             let soon = now.wall.advanced(by: stagger * 5)
@@ -224,7 +225,7 @@ extension SchedulerMachine {
 
     // MARK: Passing
 
-    /// How many of those before this node, which has `rank`, leave the instant to others.
+    /// The number of nodes ahead of this node's `rank` that have passed on the run at `due`.
     private mutating func passed(_ slot: JobSlot, due: Instant, before rank: Int) -> Int {
         let passing = passedShards.passing(jobs[record: slot].shard, at: due)
         guard rank > 0, !passing.isEmpty, let plan = jobs.plan(of: slot) else { return 0 }
@@ -237,7 +238,7 @@ extension SchedulerMachine {
         return order.prefix(rank).filter { passing.contains($0) }.count
     }
 
-    /// Somebody has no slot: whoever is next need not wait for it.
+    /// Records that `node` has no free slot, and moves this node's turns forward accordingly.
     mutating func hear(_ notes: [SettledNote], by node: NodeName, at now: Moment) {
         passedShards.hear(notes, by: node, upTo: now.wall.advanced(by: settings.noteLead))
         let shards = Set(notes.map(\.shard))
@@ -262,7 +263,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// Drops what waits no more, before the list outgrows what waits.
+    /// Removes stale entries from `turns` once they outnumber the live ones.
     mutating func tidyTurns() {
         guard turns.count > 2 * turnCount + 64 else { return }
         turns.removeAll { !jobs.holds($0.slot, $0.key, in: .turn) }
@@ -278,10 +279,10 @@ extension SchedulerMachine {
         }
     }
 
-    /// When the node of `rank` tries: that many staggers after the instant, and a random part.
+    /// When a node with `rank` tries to claim: `rank` staggers after `due`, plus jitter.
     ///
-    /// For what is long due, the staggers count from now. From the third on all nodes try at about
-    /// the same time. Jobs due at the same instant share the random part, so that one read serves
+    /// For long overdue runs, the staggers count from now. Nodes of rank 3 and later all try at
+    /// about the same time. Jobs due at the same time share the jitter, so that one read serves
     /// them all.
     mutating func turn(of slot: JobSlot, due: Instant, rank: Int, at now: Moment) -> Instant {
         let base = due.duration(to: now.wall) > stagger ? now.wall : due
@@ -312,7 +313,7 @@ extension SchedulerMachine {
         guard let slot = jobs.slot(of: entry.trigger.key.job),
             let rank = rank(slot, trigger: entry.trigger)
         else {
-            // Unknown yet, or for others to run.
+            // The job is not known here yet, or this node may not run it.
             return triggers.wait(id, .waiting, until: now.wall.advanced(by: stagger * 4))
         }
         if case .waiting = entry.step, rank > 0 {
@@ -338,18 +339,18 @@ extension SchedulerMachine {
 
     // MARK: Notes and wake-ups
 
-    /// Tells the others which shards are decided, as far as this node goes first in them.
+    /// Announces the settled shards in which this node ranks first.
     mutating func notes(at now: Moment) -> [SchedulerAction] {
-        // Something due that was not even looked at is not decided.
+        // A due job that has not been examined yet is not settled.
         if let first = fires.first(jobs), first.at <= now.wall { return [] }
         let notes = settledShards.takeSettled()
             .filter { ranking.rank(Ranking.everybody, $0.shard, .plain) == 0 }
             .map { SettledNote(shard: $0.shard, through: min($0.through, now.wall)) }
-        // Who has not heard of this node's tenants would take a note for all of them.
+        // A peer that is unaware of this node's tenants would apply the note to all tenants.
         return notes.isEmpty || !ranking.servesAll ? [] : [.settle(notes)]
     }
 
-    /// What else the others should hear: for what this node has no slot, and what it has started.
+    /// Announces the shards that this node has no slot for, and the jobs that it has started.
     mutating func news() -> [SchedulerAction] {
         var actions: [SchedulerAction] = []
         let passed = passedShards.takeNews()
