@@ -1,9 +1,9 @@
-// Reads a foreign job field by field, and keeps the account.
+// Translates another scheduler's job field by field, and records the outcome for each field.
 
 internal import Manifests
 package import Vocabulary
 
-/// Builds an ``ImportedJob``; a field that no rule has touched is named at the end.
+/// Builds an ``ImportedJob``, and reports at the end any field that no rule handled.
 struct Translation {
     static let unknown = "Rota does not know what it does, and leaves it out"
     static let state = "it is state or history, not a setting"
@@ -17,7 +17,7 @@ struct Translation {
         job = ImportedJob(title: title, name: name)
     }
 
-    /// What stands at a path such as `containers.0.image`, unless that is null or empty.
+    /// The source value at a path such as `containers.0.image`, or `nil` if it is null or empty.
     subscript(path: String) -> Value? {
         let found = path.split(separator: ".").reduce(Optional(source)) { value, step in
             value?[String(step)] ?? UInt16(step).flatMap { value?.array?.dropFirst(Int($0)).first }
@@ -30,12 +30,12 @@ struct Translation {
         job.spec = job.spec.setting(target.split(separator: ".")[...], to: value)
     }
 
-    /// Records that the field, if it is there, is part of `target`.
+    /// Records that the field at `path`, if present, was translated into `target`.
     mutating func credit(_ path: String, to target: String) {
         if self[path] != nil { job.fields[path] = .taken(target) }
     }
 
-    /// Takes a field over; where `convert` answers null, Rota's default says the same.
+    /// Imports a field; `convert` returns null if Rota's default is equivalent.
     mutating func take(
         _ path: String,
         as target: String,
@@ -58,7 +58,7 @@ struct Translation {
         }
     }
 
-    /// Takes a number of seconds; zero is none.
+    /// Imports a number of seconds as a duration; zero leaves `target` unset.
     mutating func take(seconds path: String, as target: String) {
         take(path, as: target) { value throws(Untranslatable) in
             let count = try value.whole(in: 0...366 * 86_400)
@@ -76,10 +76,10 @@ struct Translation {
         if count > most { change(path, .limits, "it is tried again \(most) times at most") }
     }
 
-    /// Takes a mapping as labels of the form `KEY=VALUE`, as far as they fit.
+    /// Imports a mapping as `KEY=VALUE` labels, up to the limits on labels.
     mutating func take(labels path: String) {
         let all = (self[path]?.object ?? [:]).map { (key: $0, text: "\($0)=\($1.scalar ?? "")") }
-        // One place is for the label of the import.
+        // Reserve one slot for the label that the import adds.
         let kept = all.map(\.text).filter { $0.utf8.count <= Limits.labelBytes }.sorted()
             .prefix(Limits.labels - 1)
         take(path, as: "labels") { _ in .of(Array(kept)) }
@@ -88,7 +88,7 @@ struct Translation {
         }
     }
 
-    /// Takes the switch by which missed starts are made up for as `policy` says, however old.
+    /// Imports a catch-up flag; if it is on, `policy` applies to missed starts of any age.
     mutating func take(catchUp path: String, as policy: Value) {
         let isOn = self[path]?.isOn == true
         set("misfire", isOn ? policy : "skip")
@@ -97,7 +97,7 @@ struct Translation {
         set(SpecPath.catchUpWindow, .string(DurationText.format(Limits.catchUpWindow.upperBound)))
     }
 
-    /// Has the job start `length` after each end.
+    /// Schedules each run to start `length` after the previous one ends.
     mutating func set(fixedDelay length: String) {
         set("schedule", .string("@every " + length))
         set(SpecPath.cooldown, .string(length))
@@ -113,35 +113,35 @@ struct Translation {
         for path in paths where self[path] != nil { job.fields[path] = .left(reason) }
     }
 
-    /// Records that the job differs for each of `paths` that is there.
+    /// Records a difference in behavior for each of `paths` that is present.
     mutating func lose(_ paths: [String], _ kind: Difference, _ how: String) {
         for path in paths where self[path] != nil { change(path, kind, how) }
     }
 
-    /// The same for settings that do nothing while they are zero or off.
+    /// Records a difference for each of `paths` that is present and not zero or off.
     mutating func lose(ifOn paths: [String], _ kind: Difference, _ how: String) {
         lose(paths, kind, how)
         leave(paths.filter { self[$0]?.isOff == true }, "it is off")
     }
 
-    /// Records that the job differs, be it for the lack of `path`; a refusal stands.
+    /// Records a difference at `path`, even if the field is absent; never overwrites a refusal.
     mutating func change(_ path: String, _ kind: Difference, _ how: String) {
         if case .refused = job.fields[path] { return }
-        // Each kind is accepted by itself, so one must not hide another.
+        // Each kind of difference is accepted separately, so one must not hide another.
         if case .changed(let former, _) = job.fields[path], ![kind, .unknown].contains(former) {
             job.fields["\(path) (\(former.rawValue))"] = job.fields[path]
         }
         job.fields[path] = .changed(kind, how)
     }
 
-    /// Records what the lack of `path` has led to.
+    /// Records that `target` was inferred from the absence of `path`.
     mutating func infer(_ target: String, fromMissing path: String) {
         job.fields[path] = .taken(target)
     }
 
     mutating func refuse(_ path: String, _ reason: String) { job.fields[path] = .refused(reason) }
 
-    /// The job, in which every field that no rule has touched has the fate `other`.
+    /// Returns the job, with the outcome `other` for every field that no rule handled.
     func finished(other: ImportedJob.Fate = .changed(.unknown, unknown)) -> ImportedJob {
         var job = job
         let entered = Set(
@@ -165,7 +165,7 @@ struct Translation {
     }
 }
 
-/// Why a value has no equal in Rota.
+/// An error that explains why a value has no equivalent in Rota.
 struct Untranslatable: Error {
     let reason: String
 
@@ -181,7 +181,7 @@ struct Untranslatable: Error {
 extension Value {
     fileprivate var isBlank: Bool { [.null, "", [], [:]].contains(self) }
 
-    /// A text, number or switch as text: forms and exports do not agree on which it is.
+    /// A string, integer or Boolean as a string, since forms and exports disagree on the type.
     package var scalar: String? { string ?? integer.map(String.init) ?? bool.map(String.init) }
 
     var isOn: Bool { ["1", "true", "t", "yes", "y", "on"].contains(scalar?.lowercased()) }
@@ -194,14 +194,14 @@ extension Value {
         return number
     }
 
-    /// A text for a field that is a template, in which nothing is to be filled in.
+    /// Escapes `text` so that a template field treats it literally.
     package static func escapingBraces(_ text: String) -> Self {
-        // By bytes, as templates are read: a brace with an accent on it is another `Character`.
+        // Match bytes, as the template parser does: an accented brace is a different `Character`.
         let bytes = Array(text.utf8).replacing("{{".utf8, with: "{{open}}".utf8)
         return .string(String(decoding: bytes, as: UTF8.self))
     }
 
-    /// With its own members' names in small letters, as Go reads JSON into a struct.
+    /// The value with lowercase top-level keys, since Go ignores their case when decoding JSON.
     package var withLowercaseNames: Value {
         guard let members = object?.sorted(by: { $0.key < $1.key }) else { return self }
         return .object(Dictionary(members.map { ($0.key.lowercased(), $0.value) }) { $1 })

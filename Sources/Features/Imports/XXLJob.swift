@@ -1,4 +1,4 @@
-// Jobs of XXL-JOB.
+// Converts between XXL-JOB jobs and Rota jobs.
 
 package import Vocabulary
 
@@ -6,12 +6,12 @@ package import Vocabulary
 ///
 /// - SeeAlso: XXL-JOB 2.3 to 3.4, the table `xxl_job_info`.
 package enum XXLJob {
-    /// The fields of a spec that a form of the web API decides.
+    /// The spec fields that are set by a form posted to the web API.
     package static let specFields: Set = [
         "description", "owner", "schedule", "executor", "overlap", "misfire", "retries", "timeout",
         "shards", SpecPath.cooldown,
     ]
-    /// A label of this beginning keeps the number of an imported job's group, for scripts.
+    /// The prefix of the label that stores an imported job's group number, for scripts.
     package static let groupLabel = "xxl-job-group="
 
     private static let picks: [String: Value] = [
@@ -23,14 +23,14 @@ package enum XXLJob {
         "SERIAL_EXECUTION": "queue", "DISCARD_LATER": "forbid", "COVER_EARLY": "replace",
     ]
 
-    /// Its jobs and groups; as in the table, a job is stopped unless its row says otherwise.
+    /// Returns a dump's job and group rows; jobs default to stopped, as in XXL-JOB's table.
     static func rows(ofDump text: String) throws(Untranslatable) -> [Value] {
         try SQLDump(text, tables: ["xxl_job_info", "xxl_job_group"]).rows.map { row in
             row.text("trigger_status").isEmpty ? row.with(["trigger_status": 0]) : row
         }
     }
 
-    /// The jobs among `rows`; rows of groups, and `apps` by group or `*`, name their apps.
+    /// Translates the job rows; app names come from group rows, or `apps` keyed by group or `*`.
     static func translate(_ rows: [Value], apps: [String: String]) -> [ImportedJob] {
         let rows = rows.map(camelCased)
         let others = rows.filter { $0["jobGroup"] == nil && $0["executorHandler"] == nil }
@@ -52,7 +52,7 @@ package enum XXLJob {
         for (parent, row) in sources.enumerated() {
             let ids = (row.text(at: "childJobId") ?? "").split(separator: ",").map(\.trimmed)
             let left = ids.filter { id in
-                // A child that is due by itself, or has another parent, would now wait for them.
+                // A child with its own schedule or another parent would end up waiting for both.
                 guard let child = sources.firstIndex(where: { $0.text(at: "id") == String(id) }),
                     jobs[child].spec["after"] == nil,
                     jobs[child].isPaused || jobs[child].spec["schedule"] == nil
@@ -73,7 +73,7 @@ package enum XXLJob {
         return jobs
     }
 
-    /// One job without its children.
+    /// Translates one job, without its child jobs.
     package static func translate(_ source: Value, app: String?) -> ImportedJob {
         let id = source.text(at: "id") ?? ""
         let handler = source.text("executorHandler")
@@ -152,7 +152,7 @@ package enum XXLJob {
         }
     }
 
-    /// Quartz counts weekdays from Sunday as 1; their names mean the same here and there.
+    /// Converts a Quartz cron expression, using weekday names because Quartz counts Sunday as 1.
     static func schedule(ofQuartz text: String) throws(Untranslatable) -> String {
         var fields = text.split(whereSeparator: \.isWhitespace).map {
             ($0.first == "/" ? "*" : "") + String($0)
@@ -174,7 +174,7 @@ package enum XXLJob {
             }
             former = character
         }
-        // An open step ends with Saturday there, and with Sunday here.
+        // An open-ended step stops at Saturday in Quartz, but at Sunday in Rota.
         fields[5] = days.split(separator: ",").map { entry in
             let parts = entry.split(separator: "/")
             let isOpen = parts.count == 2 && names.contains(parts[0].uppercased())
@@ -183,7 +183,7 @@ package enum XXLJob {
         return fields.joined(separator: " ")
     }
 
-    /// A job with an executor task, as the admin lists it; `spec` as the list writes it.
+    /// Converts the stored `spec` of an executor job to the form that XXL-JOB's admin lists.
     package static func document(_ spec: Value, id: Int, group: Int, isPaused: Bool) -> Value {
         let task = spec["executor"] ?? [:]
         let schedule = spec.text("schedule")
@@ -215,9 +215,9 @@ package enum XXLJob {
 
     private static func app(in row: Value) -> String? { (row["appname"] ?? row["appName"])?.string }
 
-    /// The database's columns are the API's fields with underscores.
+    /// Renames snake_case database columns to the API's camelCase fields.
     ///
-    /// Of several that come to one field, the shortest counts: the API's own, if it is there.
+    /// If several keys map to one field, the shortest wins, which is the API's own if present.
     private static func camelCased(_ row: Value) -> Value {
         let columns = (row.object ?? [:]).sorted { ($0.key.count, $0.key) < ($1.key.count, $1.key) }
         let members = columns.map { name, value in
@@ -231,7 +231,7 @@ package enum XXLJob {
 }
 
 extension ImportedJob {
-    /// Makes it a job that only `parent` starts; a pause had only switched its schedule off.
+    /// Makes `parent` the job's only trigger, and clears a pause, which only disabled its schedule.
     mutating func follow(_ parent: Value) {
         dropSchedule(because: "it was off; another job starts this one")
         spec = spec.with(["after": parent])

@@ -1,4 +1,4 @@
-// How common Chinese characters are read.
+// Pinyin readings of common Chinese characters.
 
 /// The first `kMandarin` reading, without its marks, of each character of GB 2312 and of the first
 /// level of Big5.

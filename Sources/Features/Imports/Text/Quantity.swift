@@ -1,8 +1,8 @@
-// Lengths of time and sizes, with fractions and other programs' units.
+// Parses durations and sizes that have fractions or other programs' units.
 
 internal import Vocabulary
 
-/// Reads what Go and systemd write, and answers Rota's notation; null for zero and `infinity`.
+/// Converts Go and systemd quantities to Rota's notation; zero and `infinity` become null.
 enum Quantity {
     private typealias Units = [(names: [String], factor: Double)]
 

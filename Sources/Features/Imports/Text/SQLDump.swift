@@ -1,9 +1,9 @@
-// The rows that a dump would put into some tables.
+// Extracts the rows of selected tables from an SQL dump.
 
 internal import Documents
 internal import Vocabulary
 
-/// Reads `CREATE TABLE`, `INSERT` and `COPY`, and runs nothing.
+/// Parses `CREATE TABLE`, `INSERT` and `COPY` statements without executing them.
 struct SQLDump {
     private typealias Tokens = ArraySlice<SQLTokens.Token>
 
@@ -14,26 +14,26 @@ struct SQLDump {
         "primary", "key", "unique", "index", "constraint", "foreign", "check", "fulltext",
     ]
 
-    /// Each by its columns' names, in small letters; a value is a text or null.
+    /// The parsed rows, keyed by lowercase column name; each value is a string or null.
     private(set) var rows: [Value] = []
     private var columns: [String: [String]] = [:]
     private var lastIDs: [String: Int32] = [:]
     private var ids: [String: Set<Int32>] = [:]
     private var valueCount = 0
 
-    /// Whether a line of `text` begins as a dump's statements do.
+    /// Whether any line of `text` starts like a statement in an SQL dump.
     static func isDump(_ text: String) -> Bool {
         let namesTable = text.utf8.firstRange(of: "xxl_job_info".utf8) != nil
         return text.utf8.lazy.split(separator: 0x0A).contains { line in
             let start = String(decoding: Array(line.drop { $0 <= 0x20 }.prefix(14)), as: UTF8.self)
                 .lowercased()
-            // An indented line may be a part of a text in YAML.
+            // An indented line may be part of a YAML string.
             if line.first ?? 0 <= 0x20 { return start.hasPrefix("insert into") && namesTable }
             return ["insert ", "replace ", "create ", "copy "].contains(where: start.hasPrefix)
         }
     }
 
-    /// - Throws: Where only a database could tell what the rows of `tables` are.
+    /// - Throws: If the rows of `tables` cannot be determined without executing the SQL.
     init(_ text: String, tables: [String]) throws(Untranslatable) {
         func place(ofTableIn tokens: [SQLTokens.Token]) -> Int? {
             tokens.prefix(12).prefix { $0 != .sign("(") }.firstIndex { token in
@@ -108,7 +108,7 @@ struct SQLDump {
             )
         }
         let row = Value.object(Dictionary(zip(names, cells.map { Value.of($0) })) { $1 })
-        // The database would count on by itself.
+        // Emulate auto-increment for rows without an id.
         let id = Int32(row.text("id")) ?? lastIDs[table, default: 0] &+ 1
         guard ids[table, default: []].insert(id).inserted else {
             throw Untranslatable("\(table.prefix(80)) has the id \(id) twice; \(Self.narrowing)")
@@ -132,7 +132,7 @@ struct SQLDump {
         }
     }
 
-    /// Takes `(a, b(c, d))` off the front, and answers its entries.
+    /// Consumes a leading list such as `(a, b(c, d))` and returns its entries.
     private static func list(_ tokens: inout Tokens) -> [Tokens]? {
         guard tokens.first == .sign("(") else { return nil }
         var entries: [Tokens] = []

@@ -1,15 +1,15 @@
-// The words of a dump of MySQL or PostgreSQL.
+// A tokenizer for MySQL and PostgreSQL dumps.
 
 /// Divides a dump into statements, without comments.
 struct SQLTokens {
     enum Token: Equatable {
-        /// A keyword, a number or a name in backticks, in small letters.
+        /// A keyword, a number or a name in backticks, lowercased.
         case word(String)
-        /// In single or double quotes.
+        /// A string in single or double quotes.
         case text(String)
         case sign(Unicode.Scalar)
 
-        /// As the name of a table or a column.
+        /// The token interpreted as a table or column name.
         var name: String? {
             switch self {
             case .word(let text), .text(let text): text.lowercased()
@@ -23,7 +23,7 @@ struct SQLTokens {
     )
 
     private var rest: ArraySlice<UInt8>
-    /// To MySQL a backslash is an escape, and to the others a backslash.
+    /// Whether a backslash is an escape character, which is true only for MySQL.
     private let hasEscapes: Bool
 
     init(_ text: String) {
@@ -36,7 +36,7 @@ struct SQLTokens {
         hasEscapes = head.contains("`xxl_job_") || !others.contains { head.contains($0) }
     }
 
-    /// The next statement, or `nil`; only its beginning, unless that `isWanted`.
+    /// Returns the next statement, if any, cut to its first tokens unless they pass `isWanted`.
     mutating func statement(if isWanted: ([Token]) -> Bool) throws(Untranslatable) -> [Token]? {
         let headLength = 12
         var tokens: [Token] = []
@@ -53,12 +53,12 @@ struct SQLTokens {
         return tokens.isEmpty ? nil : tokens
     }
 
-    /// The lines behind PostgreSQL's `COPY … FROM stdin;`.
+    /// Consumes the data lines that follow PostgreSQL's `COPY … FROM stdin;`.
     mutating func copiedLines() -> [ArraySlice<UInt8>] {
         skip(through: "\n\\.").split { $0 == 0x0A || $0 == 0x0D }
     }
 
-    /// The values in such a line; `nil` is NULL.
+    /// Splits a `COPY` data line into values; `nil` means NULL.
     static func cells(of line: ArraySlice<UInt8>) -> [String?] {
         line.split(separator: 0x09, omittingEmptySubsequences: false).map { cell in
             guard !cell.elementsEqual("\\N".utf8) else { return nil }

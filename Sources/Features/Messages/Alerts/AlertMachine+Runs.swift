@@ -1,17 +1,17 @@
-// Whether a job stands well, by what has become of its runs and instants.
+// Derives a job's health from the outcomes of its runs and scheduled times.
 
 package import LockLease
 package import Vocabulary
 
-/// The end of a run, with all that its meaning depends on.
+/// A finished run, with the context needed to interpret its outcome.
 package struct RunEnd: Sendable {
     package let run: RunRecord
     package let consequence: RunConsequence
-    /// `nil` if the job is gone, or was not looked up for an end that is of no interest.
+    /// The job's spec; `nil` if the job was deleted, or the run was not worth the lookup.
     package let job: JobSpec?
-    /// Which of the job's several schedules has called for it.
+    /// The index of the schedule that triggered the run, if the job has several.
     package let schedule: Int?
-    /// Whether the deadline of a drain has killed it, which nobody has asked of this very run.
+    /// Whether the run was killed by a drain deadline, rather than by a request for this run.
     package var isDrained = false
 
     package init(
@@ -28,10 +28,10 @@ package struct RunEnd: Sendable {
 
     var time: Instant { run.finishedAt ?? run.claimedAt }
 
-    /// Whether it says by itself how its job stands.
+    /// Whether this outcome alone determines the job's health.
     package var isVerdict: Bool { isSuccess || isFailure }
 
-    /// Whether its whole instant is over, and has gone well.
+    /// Whether all work for the run's scheduled time has finished successfully.
     var isSuccess: Bool {
         switch consequence {
         case .over(let state): state.wentWell
@@ -40,7 +40,7 @@ package struct RunEnd: Sendable {
         }
     }
 
-    /// Whether it has gone wrong, and no other attempt follows.
+    /// Whether the run failed and will not be retried.
     var isFailure: Bool {
         guard RunState.troubles.contains(run.state) else { return false }
         return switch consequence {
@@ -50,12 +50,14 @@ package struct RunEnd: Sendable {
         }
     }
 
-    /// Whether its whole instant is over, and was killed.
+    /// Whether all work for the run's scheduled time has finished, with the outcome killed.
     var isKill: Bool {
         consequence == .over(.killed) || consequence == .untold && run.state == .killed
     }
 
-    /// Only where a member of 0.2.0 has not said; after a failure and a loss it may be one early.
+    /// Guesses whether a retry follows, since a 0.2.0 member does not report it.
+    ///
+    /// After both a failure and a node loss, it may return `false` one attempt early.
     private var seemsRetried: Bool {
         guard let job, run.kill == nil else { return false }
         if case .approval = job.task, run.state != .lost { return false }
@@ -64,10 +66,10 @@ package struct RunEnd: Sendable {
         return run.key.attempt <= (run.state == .lost ? afterLoss : job.retries.limit)
     }
 
-    /// Its key among an incident's failures.
+    /// The key of this run's schedule in an incident's `failures`.
     fileprivate var lane: String { schedule.map { "\($0)" } ?? "" }
 
-    /// Whether it shows that the failure in `lane` is fixed; other schedules have other inputs.
+    /// Whether this run resolves the failure in `lane`; other schedules may have other inputs.
     fileprivate func fixes(_ lane: String, fence: Int) -> Bool {
         guard run.fence.rawValue > fence else { return false }
         guard let other = Int(lane), let inputs = job?.flow.scheduleParameters,
@@ -77,15 +79,15 @@ package struct RunEnd: Sendable {
     }
 }
 
-/// Instants that nobody runs, with all that their meaning depends on.
+/// A range of skipped scheduled times, with the context needed to interpret it.
 package struct SkippedInstants: Sendable {
     package let range: SkipRange
     package let name: ObjectKey
     package let uid: UID
     package let job: JobSpec?
-    /// How the instant stands, if its chain has passed it over.
+    /// The state of the scheduled time, if the job's chain skipped it.
     package let step: FlowStep?
-    /// By the store's clock.
+    /// The time of the skip, by the store's clock.
     package let time: Instant
 
     package init(
@@ -112,24 +114,24 @@ package struct SkippedInstants: Sendable {
 }
 
 extension AlertMachine {
-    /// After so many runs in a row that the next one has replaced, a job counts as failing.
+    /// The number of consecutive replaced runs after which a job counts as failing.
     private static let replacementLimit = 3
 
     package mutating func started(_ run: RunRecord) {
         for kind in [Incident.Kind.late, .notStarted, .noNode] {
-            // A job that is always in its own way would flip with every start.
+            // The incident of a job that always overlaps itself would flap with every start.
             guard let incident = self[run.topic(kind)], incident[.overlap] == nil,
                 kind != .notStarted || incident.since <= run.claimedAt
             else { continue }
-            // The run of a ping is dated back to the ping of its start.
+            // A run reported by pings is backdated to its start ping.
             recover(incident.topic, at: max(run.claimedAt, run.key.instant))
         }
     }
 
-    /// Takes in the end of a run; the same end again changes nothing.
+    /// Processes a finished run; repeating the call has no effect.
     ///
-    /// A job stands badly from a failure that no attempt follows. It stands well again once an
-    /// instant of the same schedule, begun after that failure, has gone well in all its parts.
+    /// A job becomes unhealthy with a failure that is not retried. It recovers when all shards
+    /// succeed for a scheduled time of the same schedule that started after that failure.
     package mutating func ended(_ end: RunEnd) {
         let run = end.run
         forgetFormerJob(of: run.name, now: run.key.job, at: end.time)
@@ -155,7 +157,7 @@ extension AlertMachine {
         }
     }
 
-    /// Closes what was open only because `run` was.
+    /// Closes the incidents that were open only because `run` had not finished.
     package mutating func endWait(of run: RunRecord) {
         let time = run.finishedAt ?? run.claimedAt
         for topic in [run.topic(.tooLong), run.topic(.approval)]
@@ -169,7 +171,7 @@ extension AlertMachine {
         }
     }
 
-    /// What was wrong with a deleted job says nothing of a new one of its name.
+    /// Closes a deleted job's failure incidents, which do not apply to a new job of the same name.
     private mutating func forgetFormerJob(of name: ObjectKey, now uid: UID, at time: Instant) {
         for kind in [Incident.Kind.failed, .lost] {
             guard let incident = self[.init(kind, of: name)], incident.job ?? uid != uid,
@@ -183,15 +185,15 @@ extension AlertMachine {
         let run = end.run
         notice(.succeeded, end)
         for topic in [run.topic(.failed), run.topic(.lost)] {
-            // Failures bear the store's time, as the end does, and never the notifier's.
+            // Both timestamps come from the store's clock, never from the notifier's.
             guard let incident = self[topic], incident.last <= end.time else { continue }
-            // The last part of an older instant may be claimed after a part of a newer one.
+            // The last shard of an older scheduled time may be claimed after a newer one's shard.
             if run.cause.isPart, let failed = incident[.instant].flatMap(Instant.init(rfc3339:)),
                 run.key.instant < failed
             {
                 continue
             }
-            // A member of 0.2.0 does not say how the other parts stand.
+            // A 0.2.0 member does not report the state of the other shards.
             if end.consequence == .untold, let part = incident[.shard],
                 part != run.key.shard.description,
                 part.hasSuffix("/\(run.key.shard.count)")
@@ -218,13 +220,13 @@ extension AlertMachine {
         guard incidents[incident.id] == nil, known[.run] != run.id.text,
             known.failures[end.lane] ?? .min < fence, known.wellSince ?? .epoch <= end.time
         else { return }
-        // However many parts fail, an instant fails once.
+        // Count one failure per scheduled time, however many shards fail.
         let isSameInstant = run.cause.isPart && known[.instant] == incident[.instant]
         recur(incident, counting: !isSameInstant)
         if !isSameInstant { notice(topic.kind, end) }
     }
 
-    /// Notes that what is open has happened `again`.
+    /// Records another occurrence of an open incident.
     private mutating func recur(_ again: Incident, counting counts: Bool = true) {
         raise(again, at: again.since)
         let policies = rules.policies[again.topic.tenant] ?? []
@@ -233,7 +235,7 @@ extension AlertMachine {
             incident.facts = again.facts
             incident.cause = again.cause
             incident.failures.merge(again.failures) { $1 }
-            // Nobody has got it, and no level is left; the channel may have been fixed since.
+            // If every level was tried and none reached, start over: the channel may work by now.
             guard incident.listeners.isEmpty, incident.untold.isEmpty else { return }
             incident.isFull = false
             for policy in policies
@@ -252,7 +254,7 @@ extension AlertMachine {
         )
     }
 
-    /// Takes in instants that were passed over; what people have asked for is no incident.
+    /// Processes skipped scheduled times; skips that users asked for open no incident.
     package mutating func skipped(_ skip: SkippedInstants) {
         guard let incident = trouble(in: skip) else { return }
         if self[incident.topic] == nil {
@@ -267,7 +269,7 @@ extension AlertMachine {
         let instant = skip.range.through
         switch skip.range.reason {
         case .superseded: return nil
-        // Its runs drift against its schedule, so even short ones meet an instant now and then.
+        // With a cooldown, runs drift against the schedule, so even short ones sometimes overlap.
         case .overlap where job.flow.cooldown != nil: return nil
         case .after: return troubleOfChain(in: skip, job)
         case .paused:
@@ -285,7 +287,9 @@ extension AlertMachine {
         }
     }
 
-    /// A job that has ended otherwise than wanted is a branch not taken, or has its own incident.
+    /// Returns the incident, if any, for a scheduled time that the job's chain skipped.
+    ///
+    /// An upstream job with a different outcome is a branch not taken, or has its own incident.
     private func troubleOfChain(in skip: SkippedInstants, _ job: JobSpec) -> Incident? {
         guard let step = skip.step, step.isOver else { return nil }
         if step.state == .failed { return skip.incident(.failed, step.reason) }
@@ -309,7 +313,7 @@ extension Incident.Topic {
         self.init(kind, job.name, in: job.tenant)
     }
 
-    /// The job of that name, if its kind is of a job.
+    /// The key of the job that the subject names, or `nil` if the topic is not about a job.
     package var job: ObjectKey? {
         kind.isOfJob ? ObjectKey(tenant: tenant, kind: .job, name: subject) : nil
     }

@@ -1,11 +1,11 @@
-// From incidents to messages.
+// Generates the messages for incidents.
 
 package import Vocabulary
 
 extension AlertMachine {
-    /// So often an incident is told again where it has reached nobody.
+    /// The maximum number of times an incident's alert is repeated after going unanswered.
     private static let recallLimit = 2
-    /// For so long after a cause is over, what it has caused may still end untold.
+    /// The grace period after a cause ends, during which its effects may close without an alert.
     private static let aftermath = Duration.seconds(30)
 
     /// Whether ``tell(at:silences:offset:)`` would do anything if nothing were silenced.
@@ -13,7 +13,7 @@ extension AlertMachine {
         incidents.values.contains { $0.owesMessages || !due($0, at: now, offset).isEmpty }
     }
 
-    /// The levels of each policy that would hear of `incident` now, if nothing explained it.
+    /// The escalation levels of each policy that are due for `incident`, ignoring inhibition.
     private func levels(
         for incident: Incident,
         at now: Instant,
@@ -38,7 +38,7 @@ extension AlertMachine {
         }
     }
 
-    /// Whether `policy` tells of something that says all that `incident` does.
+    /// Whether `incident` is inhibited, because `policy` alerts on its cause or a broader one.
     private func isExplained(_ incident: Incident, to policy: Policy, at now: Instant) -> Bool {
         let topic = incident.topic
         if let cause = incident.cause, cause.kind == .storeTrouble,
@@ -48,7 +48,7 @@ extension AlertMachine {
         }
         let broader = topic.kind.broader.map { Incident.Topic($0, topic.subject, in: topic.tenant) }
         return (broader + [incident.cause].compactMap(\.self)).contains { other in
-            // One that is unstable stays open for long after it has stopped doing harm.
+            // A flapping incident stays open long after it has stopped doing harm.
             guard let other = self[other],
                 other.wellSince?.duration(to: now) ?? .zero <= other.topic.kind.calm
             else { return false }
@@ -59,7 +59,7 @@ extension AlertMachine {
         }
     }
 
-    /// Whether the cause of `incident` may yet be found, or was over too lately for it to follow.
+    /// Whether to delay `incident` because its cause may still be detected, or has only just ended.
     private func awaitsCause(_ incident: Incident, _ policy: Policy, at now: Instant) -> Bool {
         if let last = spared[incident.id]?[policy.name] {
             return incident.closed != nil || incident.wellSince != nil
@@ -70,10 +70,10 @@ extension AlertMachine {
         return now < (causeAwaited[incident.id] ?? incident.since).advanced(by: cause.kind.lead)
     }
 
-    /// The messages that are due, oldest incident first, up to the ``tenantShare`` of each tenant.
+    /// Returns the due messages, oldest incident first, up to ``tenantShare`` per tenant.
     ///
-    /// An incident remembers who is still to hear of it, and the next call goes on there.
-    /// Its end goes to exactly those who were told, whatever policies and silences say by then.
+    /// Each incident tracks its pending recipients, and the next call continues with them. The
+    /// closing message goes to exactly those alerted, regardless of current policies and silences.
     ///
     /// - Complexity: O(incidents × policies of their tenant).
     package mutating func tell(
@@ -87,7 +87,7 @@ extension AlertMachine {
             if incident.cause != nil, causeAwaited[incident.id] == nil {
                 causeAwaited[incident.id] = now
             }
-            // A cause that turns out to be a restart is never told, and so stands for nothing.
+            // A cause that turns out to be a restart sends no alert, so it cannot replace one.
             let mayBeUntold = incident.cause.flatMap { self[$0] }?.mayBeRestart(at: now) == true
             for (policy, _) in levels(for: incident, at: now, offset)
             where !mayBeUntold && isExplained(incident, to: policy, at: now) {
@@ -109,7 +109,7 @@ extension AlertMachine {
             var incident = former
             if !due.isEmpty { incident.beginRound(due, at: now) { rules.addresses($0, former) } }
             while bytes < Self.tenantShare, let (listener, isEnd) = incident.takeListener() {
-                // Good news rings no telephone.
+                // Closing messages are not sent by phone call.
                 if isEnd, channel(of: listener, incident)?.type.medium == .call { continue }
                 let next = message(isEnd ? .end : .alert, of: incident, for: listener, at: now)
                 bytes += next.size
@@ -128,10 +128,10 @@ extension AlertMachine {
         return messages
     }
 
-    /// How many ends wait for ``tellEnds(at:silences:offset:)``.
+    /// The number of finished runs waiting for ``tellEnds(at:silences:offset:)``.
     package var noticeCount: Int { notices.count }
 
-    /// The messages for policies that ask for every end, about those since the last call.
+    /// Returns messages about runs finished since the last call, for policies that want every run.
     package mutating func tellEnds(
         at now: Instant,
         silences: [Silence],
@@ -156,7 +156,7 @@ extension AlertMachine {
         }
     }
 
-    /// The messages that tell incident tools, once, that somebody has taken an incident on.
+    /// Returns the messages that report an acknowledgement to incident tools, once per incident.
     package mutating func tellAcknowledgements(_ silences: [Silence], at now: Instant) -> [Message]
     {
         silences.flatMap { silence -> [Message] in
@@ -170,7 +170,7 @@ extension AlertMachine {
         }
     }
 
-    /// The alerts that Alertmanager has to get again, since it forgets them; they are not stored.
+    /// Returns the alerts to resend before Alertmanager expires them; they are not stored.
     package mutating func refreshes(at now: Instant) -> [Message] {
         guard rules.channels.values.contains(where: { $0.type == .alertmanager }) else { return [] }
         return open.values.sorted().flatMap { id -> [Message] in
@@ -186,7 +186,7 @@ extension AlertMachine {
         }
     }
 
-    /// An `alert` has been refused for the first time, so its policy's next level does not wait.
+    /// Handles the first rejection of `alert` by making its policy's next level due immediately.
     package mutating func refused(_ alert: Message) {
         guard let incident = alert.alert.flatMap({ incidents[$0.incident] }), incident.closed == nil
         else { return }
@@ -196,7 +196,7 @@ extension AlertMachine {
         }
     }
 
-    /// An `alert` was sent and has reached nobody: the next level is told, and its recipient again.
+    /// Handles a sent but unanswered `alert` by escalating and notifying its recipient again.
     package mutating func unanswered(_ alert: Message, at now: Instant) {
         refused(alert)
         guard let incident = alert.alert.flatMap({ incidents[$0.incident] }),
@@ -210,12 +210,12 @@ extension AlertMachine {
         }
     }
 
-    /// An `alert` was given up; one that has only grown old is written anew while it is true.
+    /// Handles an abandoned `alert`; an expired one is recreated if its incident is still open.
     package mutating func unheard(_ alert: Message, at now: Instant) {
         guard let id = alert.alert?.incident, var incident = incidents[id],
             let listener = incident.listeners.first(where: { $0.address == alert.address })
         else { return }
-        // Its recipient knows of nothing, and so is to hear of no end.
+        // A recipient who never received the alert must not receive the closing message.
         if listener.since == alert.created, !alert.mayBeSent {
             incident.listeners.removeAll { $0 == listener }
         }
@@ -232,7 +232,7 @@ extension AlertMachine {
         incident.listeners.filter { channel(of: $0, incident)?.type == type }
     }
 
-    /// What a message says of its incident.
+    /// The kinds of message that can be sent about an incident.
     private enum Purpose { case alert, end, acknowledgement, refresh, notice }
 
     private static func source(_ policy: String) -> String { "policy/" + policy }
@@ -280,7 +280,7 @@ extension AlertMachine {
         return message
     }
 
-    /// The open trouble of `job` that says most, unless it only warns.
+    /// The kind of the most significant open incident of `job`, excluding warnings.
     private func trouble(of job: ObjectKey) -> Incident.Kind? {
         Incident.Kind.allCases.first { kind in
             kind.isOfJob && !kind.isWarning
@@ -315,6 +315,6 @@ extension Incident {
         untold.append(Listener(address: listener.address, policy: listener.policy, since: now))
     }
 
-    /// The end of one is told before the beginning of the next, whatever their clocks say.
+    /// A sort key that puts closed incidents before open ones, regardless of their timestamps.
     fileprivate var order: (Int, Instant, String) { (closed == nil ? 1 : 0, since, id) }
 }

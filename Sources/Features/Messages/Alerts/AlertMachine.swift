@@ -1,25 +1,25 @@
-// The one list of what is wrong.
+// The state machine that tracks all incidents.
 
 package import Vocabulary
 
-/// Opens and closes incidents by facts, and says who is to hear of them.
+/// Opens and closes incidents based on observations, and decides whom to notify.
 ///
-/// An incident is opened whether or not a policy wants it: policies only decide who is told.
+/// An incident is opened whether or not a policy matches it: policies only select recipients.
 package struct AlertMachine: Sendable {
-    /// What is to be stored of one incident.
+    /// A pending store update for one incident.
     package struct Change: Sendable {
         package let id: String
         package let tenant: String
-        /// `nil`: it is over.
+        /// The new value, or `nil` if the incident is over and must be deleted.
         package let incident: Incident?
     }
 
-    /// The bytes of messages and incidents after which a tenant waits for the next call.
+    /// The budget per tenant and call, in bytes of messages and incidents.
     package static let tenantShare = 128 << 10
 
-    /// A trouble that comes back within this time of its last beginning is unstable.
+    /// An incident counts as flapping if it recurs within this time of its previous start.
     private static let flipWindow = Duration.seconds(3_600)
-    /// For so long at least an unstable one has to be well.
+    /// The minimum healthy period before a flapping incident closes.
     package static let shortestCalm = Duration.seconds(300)
     private static let longestCalm = Duration.seconds(3_600)
 
@@ -27,31 +27,31 @@ package struct AlertMachine: Sendable {
     package var origin = AlertOrigin()
     /// How often a firing alert is sent to Alertmanager again.
     package var refreshInterval = Timings().alertRefresh
-    /// The most calm that is asked of a trouble which has come back only once.
+    /// The longest healthy period required to close an incident that has recurred only once.
     package var firstCalmLimit = Self.longestCalm
-    /// Until then, starts that are missed are put down to the store, which was away.
+    /// The time until which missed starts are attributed to a store outage.
     package var storeTroubleUntil = Instant.epoch
-    /// By their ids; a closed one stays until that is told.
+    /// All incidents by id; a closed one remains until its closing messages are generated.
     package internal(set) var incidents: [String: Incident] = [:]
     package private(set) var open: [Incident.Topic: String] = [:]
-    /// The ids that ``takeChanges()`` will answer in any case, each with its tenant.
+    /// The incident ids that ``takeChanges()`` returns regardless of budget, with their tenants.
     package internal(set) var changed: [String: String] = [:]
-    /// The incidents that have only occurred again since they were stored, the longest ago first.
+    /// The ids of incidents whose only unstored change is a recurrence, oldest first.
     private var repeated: [String] = []
-    /// The troubles that have lately recovered; a new notifier starts without, and tells once more.
+    /// Recently recovered topics; not persisted, so a new notifier alerts once more.
     private var recoveries: [Incident.Topic: (began: Instant, ended: Instant, wasUnstable: Bool)] =
         [:]
     /// How many runs of each job were replaced in a row.
     var replaced: [ObjectKey: Int] = [:]
-    /// Ends of runs that some policy wants to hear of, and that open no incident.
+    /// Finished runs that open no incident, but that some policy wants reported.
     var notices: [Incident] = []
-    /// When each policy has last left an incident out, since it tells of the cause.
+    /// When each policy last suppressed each incident because it alerts on the cause.
     var spared: [String: [String: Instant]] = [:]
     /// The silences of the last ``tell(at:silences:offset:)``.
     var silences: [Silence] = []
-    /// Since when each incident has had a cause, which may take a while to be found itself.
+    /// When each incident was first attributed to a cause, which may itself be detected later.
     var causeAwaited: [String: Instant] = [:]
-    /// When each incident was last sent again to those who forget.
+    /// When each incident was last resent to Alertmanager.
     var refreshed: [String: Instant] = [:]
 
     package init(_ stored: [Incident] = []) {
@@ -61,10 +61,10 @@ package struct AlertMachine: Sendable {
         }
     }
 
-    /// What is to be stored since this was last asked.
+    /// Returns the changes to store since the last call.
     ///
-    /// That incidents have only occurred again is answered up to the ``tenantShare`` of each
-    /// tenant, and the rest by later calls: it costs a tenant nothing to fail every second.
+    /// Mere recurrences are limited to ``tenantShare`` per tenant, and later calls return the rest,
+    /// because a tenant can easily produce a failure every second.
     package mutating func takeChanges() -> [Change] {
         var used: [String: Int] = [:]
         for id in exchange(&repeated, with: []) where changed[id] == nil {
@@ -82,13 +82,13 @@ package struct AlertMachine: Sendable {
         }
     }
 
-    /// The jobs whose good news matters too.
+    /// The jobs whose successful runs must be processed too.
     package var watched: Set<ObjectKey> { Set(open.keys.compactMap(\.job)).union(replaced.keys) }
 
     /// The open incident of `topic`.
     package subscript(topic: Incident.Topic) -> Incident? { open[topic].flatMap { incidents[$0] } }
 
-    /// Opens `incident`, or notes that its topic is still wrong.
+    /// Opens `incident`, or records that the open incident for its topic persists.
     package mutating func raise(_ incident: Incident, at now: Instant) {
         let topic = incident.topic
         if let known = self[topic] { return relapse(known, facts: incident.facts, at: now) }
@@ -108,7 +108,7 @@ package struct AlertMachine: Sendable {
         changed[incident.id] = topic.tenant
     }
 
-    /// The same for a problem that can have several `causes`; each new one is sent as a new alert.
+    /// Raises an incident that can have several `causes`; each new cause sends a new alert.
     package mutating func raise(
         _ incident: Incident,
         saying reason: Reason,
@@ -124,7 +124,7 @@ package struct AlertMachine: Sendable {
         func update(_ known: inout Incident) {
             known.facts = incident.facts
             known.codedReason = incident.codedReason
-            // An incident of 0.3.0 does not say which causes it was sent for.
+            // An incident stored by 0.3.0 does not record which causes it was sent for.
             if !new.isEmpty, !known.causes.isEmpty {
                 known.progress = [:]
                 known.lastCauseAt = now
@@ -154,7 +154,7 @@ package struct AlertMachine: Sendable {
         min(max(.seconds(spell.milliseconds / 1_000) * 2, shortestCalm), longestCalm)
     }
 
-    /// The subject of `topic` is well; an incident that needs some calm closes by ``settle(at:)``.
+    /// Marks `topic` healthy; if a healthy period is required, ``settle(at:)`` closes it later.
     package mutating func recover(_ topic: Incident.Topic, at now: Instant) {
         guard let incident = self[topic], incident.wellSince == nil else { return }
         guard incident.calm ?? topic.kind.calm > .zero else {
@@ -163,7 +163,7 @@ package struct AlertMachine: Sendable {
         change(topic) { $0.wellSince = now }
     }
 
-    /// Closes what has been well for long enough; call it only with all events taken in.
+    /// Closes incidents that have been healthy long enough; process all pending events first.
     package mutating func settle(at now: Instant) {
         for topic in open.keys {
             guard let incident = self[topic], let wellSince = incident.wellSince,
@@ -194,13 +194,13 @@ package struct AlertMachine: Sendable {
         )
     }
 
-    /// Notes whether the job of `topic` is paused.
+    /// Records whether the job of `topic` is paused.
     package mutating func note(isPaused: Bool, of topic: Incident.Topic) {
         guard self[topic]?.isPaused != isPaused else { return }
         change(topic) { $0.isPaused = isPaused }
     }
 
-    /// Changes the open incident of `topic`, and has it stored.
+    /// Modifies the open incident of `topic`, and marks it to be stored.
     mutating func change(_ topic: Incident.Topic, _ change: (inout Incident) -> Void) {
         guard var incident = self[topic] else { return }
         change(&incident)
@@ -208,7 +208,7 @@ package struct AlertMachine: Sendable {
         changed[incident.id] = topic.tenant
     }
 
-    /// The same for a change that may wait for its tenant's share.
+    /// Modifies the open incident of `topic`; storing it may wait for room in the tenant's budget.
     mutating func noteRepetition(of topic: Incident.Topic, _ change: (inout Incident) -> Void) {
         guard var incident = self[topic] else { return }
         change(&incident)

@@ -2,24 +2,24 @@
 
 internal import Vocabulary
 
-/// What the masters say of their cluster, in the tags that they gossip.
+/// The cluster's name and console URL, which masters advertise in their gossip tags.
 package struct AlertOrigin: Equatable, Sendable {
     private enum Tag: String {
         case cluster = "rota.cluster"
         case console = "rota.console"
     }
 
-    /// Gossip has no room for a longer address.
+    /// The maximum length of a console URL that fits in gossip.
     private static let consoleBytes = 200
 
-    /// Empty if no master is known.
+    /// The cluster's name, or empty if no master is known.
     package private(set) var cluster = ""
-    /// The address of the console, without a slash at its end.
+    /// The console's URL, without a trailing slash.
     private var console: String?
 
     package init() {}
 
-    /// `name`: If it is left out, the host of `console`.
+    /// Creates an origin whose `name` defaults to the host of `console`.
     package init(name: String?, console: String) {
         cluster =
             name
@@ -27,7 +27,7 @@ package struct AlertOrigin: Equatable, Sendable {
         self.console = console.utf8.count <= Self.consoleBytes ? console : nil
     }
 
-    /// `nil` for a member that says nothing of it.
+    /// Reads a member's gossip tags, or returns `nil` if they name no cluster.
     package init?(tags: [String: String]) {
         guard let name = tags[Tag.cluster.rawValue] else { return nil }
         cluster = name
@@ -38,14 +38,14 @@ package struct AlertOrigin: Equatable, Sendable {
         [Tag.cluster.rawValue: cluster, Tag.console.rawValue: console].compactMapValues(\.self)
     }
 
-    /// The page of the console for an open `incident`; job and run are for when it is over.
+    /// The console URL of an open `incident`, with its job and run as a fallback once it closes.
     func link(toOpen incident: Incident) -> String? {
         let job = incident.topic.job.map { "&job=\($0.name)" } ?? ""
         let run = incident[.run].map { "&run=\($0)" } ?? ""
         return link(to: "incident/\(incident.id)", of: incident.topic.tenant).map { $0 + job + run }
     }
 
-    /// The page that says most about an `incident` which is over, or is only a run's end.
+    /// The most useful console URL for a closed `incident`, or for a notice of a finished run.
     func link(to incident: Incident) -> String? {
         let topic = incident.topic
         let page =
@@ -55,7 +55,7 @@ package struct AlertOrigin: Equatable, Sendable {
         return link(to: page, of: topic.tenant)
     }
 
-    /// The page of the console with all that is wrong in `tenant`.
+    /// The URL of the console page that lists all problems in `tenant`.
     func overview(of tenant: String) -> String? { link(to: "", of: tenant) }
 
     private func link(to page: String, of tenant: String) -> String? {

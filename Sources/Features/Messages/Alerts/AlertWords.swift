@@ -1,13 +1,13 @@
-// What alerts say where no template says otherwise.
+// The default wording of alerts, used when no template overrides it.
 
 internal import Vocabulary
 
-/// Alerts in English or Chinese.
+/// Renders alerts in English or Chinese.
 package struct AlertWords {
-    /// The most bytes of the texts of an alert, of which each recipient gets a copy.
+    /// The size limit in bytes for an alert's text, which is copied for each recipient.
     package static let byteLimit = 64 << 10
 
-    /// Of so few alerts in one message, each keeps its headline, its id and its links.
+    /// The most alerts a merged message can hold while keeping each one's headline, id and links.
     private static let detailLimit = 5
 
     private let isChinese: Bool
@@ -31,7 +31,9 @@ package struct AlertWords {
         ending == .recovered && remaining == nil ? say("RECOVERED", "已恢复") : say("CLOSED", "已关闭")
     }
 
-    /// What follows an end: a job or a member may have several troubles, and an SMS only a title.
+    /// The title suffix that says which incident closed.
+    ///
+    /// A job or member may have several incidents, and an SMS shows only the title.
     private func ended(_ kind: Incident.Kind, remaining: Incident.Kind?) -> String {
         guard [.job, .member].contains(kind.subject) else { return "" }
         let still = remaining.map { say(", still \(state($0))", "；仍然：\(state($0))") } ?? ""
@@ -69,7 +71,7 @@ package struct AlertWords {
         }
     }
 
-    /// What templates can print of `incident`.
+    /// The template variables for `incident`.
     package func values(of incident: Incident) -> [String: String] {
         let topic = incident.topic
         return incident.facts.merging([
@@ -82,10 +84,10 @@ package struct AlertWords {
         ]) { $1 }
     }
 
-    /// The alert of `incident`.
+    /// Renders the alert for `incident`.
     ///
-    /// The alert must leave: what a template asks for in vain is empty, and a template that comes
-    /// to more than ``byteLimit`` gives way to the standard words.
+    /// Rendering never fails: missing variables are empty, and the default wording replaces a
+    /// template whose output exceeds ``byteLimit``.
     package func document(
         of incident: Incident,
         by template: MessageTemplate?,
@@ -107,7 +109,7 @@ package struct AlertWords {
     }
 
     private func standardTemplate(for incident: Incident, isNotice: Bool) -> MessageTemplate {
-        // These two are told without the store, where an acknowledgement would be kept.
+        // These two alerts bypass the store, so an acknowledgement could not be recorded.
         let isKept =
             !isNotice && incident.topic.kind != .storeTrouble
             && incident.topic.subject != Incident.nodesSubject
@@ -145,7 +147,7 @@ package struct AlertWords {
     private var console: String { say("Console", "控制台") }
     private var places: [String] { [say("Cluster", "集群"), say("Tenant", "租户")] }
 
-    /// `document` with the cluster, the tenant and the page of `incident`.
+    /// Adds the cluster, tenant and console link of `incident` to `document`.
     private func placing(
         _ document: MessageDocument,
         _ incident: Incident,
@@ -162,7 +164,7 @@ package struct AlertWords {
         return document
     }
 
-    /// The message that `incident` is over, and how; `remaining`: what else is wrong with its job.
+    /// Renders the closing message for `incident`; `remaining` is another open problem of its job.
     func end(of incident: Incident, remaining: Incident.Kind? = nil) -> MessageDocument {
         let topic = incident.topic
         let end = incident.wellSince ?? incident.closed ?? incident.since
@@ -205,7 +207,7 @@ package struct AlertWords {
         }
     }
 
-    /// One message that says what all of `messages` say, in their order.
+    /// Merges `messages` into one, preserving their order.
     func merging(_ messages: [Message]) -> Message {
         var merged = messages[0]
         if messages.count > 1 {
@@ -254,7 +256,7 @@ package struct AlertWords {
         return merged
     }
 
-    /// Where to go on from a digest that has room only for names.
+    /// Adds a generic acknowledgement command to a digest that only has room for names.
     private func addWays(from message: Message, to digest: inout MessageDocument) {
         digest.fields.append(
             .init(acknowledging, Self.acknowledgement(of: "NAME", in: message.tenant))
