@@ -4,12 +4,12 @@ internal import SQLite
 internal import Vocabulary
 
 extension Connection {
-    /// The single number that `sql` answers; 0 for none.
+    /// Returns the single integer that `sql` selects, or 0 if there is no row.
     func integer(_ sql: String, _ values: [SQLValue] = []) throws(SQLiteError) -> Int64 {
         try query(sql, values) { $0.integer(0) }.first ?? 0
     }
 
-    /// Runs `work` between `BEGIN` and `COMMIT`; whatever it throws, nothing of it stays.
+    /// Runs `work` between `BEGIN` and `COMMIT`, and rolls back if it throws.
     func inTransaction<Result>(
         _ work: () throws(SQLiteError) -> Result
     ) throws(SQLiteError) -> Result {
@@ -86,7 +86,7 @@ extension Connection {
         }.first ?? nil
     }
 
-    /// Appends `batch` to the log; answers how many bytes it takes there.
+    /// Appends `batch` to the log and returns its stored size in bytes.
     func append(_ batch: ChangeBatch, number: Int64) throws(SQLiteError) -> Int64 {
         let bytes = BatchForm.bytes(batch.records)
         try run(
@@ -97,7 +97,7 @@ extension Connection {
         return Int64(bytes.count)
     }
 
-    /// What `object` has under `key`, but for the body.
+    /// Looks up `key` in the `object` table without reading the body.
     func stored(
         _ key: ObjectKey
     ) throws(SQLiteError) -> (number: Int64, isLive: Bool, digest: Digest)? {
@@ -146,9 +146,9 @@ extension Connection {
         }
     }
 
-    /// Records by a condition on `object`, in the order it states.
+    /// Returns the rows of `object` that match `condition`, in the order it specifies.
     ///
-    /// - Throws: An error whose code is `SQLITE_CORRUPT` if a row is no record.
+    /// - Throws: An error whose code is `SQLITE_CORRUPT` if a row cannot be decoded.
     func records(
         where condition: String,
         _ values: [SQLValue]
@@ -181,7 +181,7 @@ extension Connection {
 }
 
 extension Array {
-    /// The elements without their optionals; one `nil` means that the table is damaged.
+    /// Unwraps all elements, and reports `table` as corrupt if any is `nil`.
     fileprivate func sound<Wrapped>(
         of table: String
     ) throws(SQLiteError) -> [Wrapped] where Element == Wrapped? {

@@ -9,19 +9,19 @@ internal import Vocabulary
 final class ReplicaFile {
     private(set) var connection: Connection
     private(set) var isClosed = false
-    /// What `meta` holds, but for how far ``waiting`` has led since.
+    /// The contents of the `meta` row, advanced over the changes in ``waiting``.
     private(set) var meta: ReplicaMeta
-    /// What is in the log, and not in the objects and in `meta` yet.
+    /// Changes that are logged but not yet written to the `object` and `meta` tables.
     private(set) var waiting = WaitingChanges()
-    /// What the table `bucket` holds.
+    /// The contents of the `bucket` table.
     private(set) var sums: BucketSums
-    /// Buckets as the transaction under way leaves them.
+    /// The new sums of the buckets that the current transaction has changed.
     private var touched: [Int: BucketSum] = [:]
-    /// When the log's last batch was made, once somebody has looked or added one.
+    /// The creation time of the log's last batch, cached on read or append.
     var newestAt: Instant?
-    /// The log's first batch, once somebody has looked.
+    /// The log's first batch, cached on first read.
     var oldest: LogEntry?
-    /// A reading of all rows under way, which has to learn what changes behind it.
+    /// The running scan of all rows, which must track changes to rows it has already read.
     var scrub: ScrubPass?
 
     init(connection: Connection, meta: ReplicaMeta, sums: BucketSums) {
@@ -30,7 +30,7 @@ final class ReplicaFile {
         self.sums = sums
     }
 
-    /// With what the log has beyond `meta`.
+    /// Wraps a verified file, and queues the logged batches that are ahead of `meta`.
     private init(_ sound: VerifiedFile, _ connection: Connection) {
         self.connection = connection
         meta = sound.meta
@@ -39,9 +39,9 @@ final class ReplicaFile {
         meta.advance(over: sound.ahead, bytes: sound.aheadBytes)
     }
 
-    /// Opens the file at `path`; one that is damaged or of another schema is set aside first.
+    /// Opens the file at `path`, first setting it aside if it is damaged or has another schema.
     ///
-    /// - Throws: ``ReplicaError/unavailable(_:)`` for a file that is some other program's.
+    /// - Throws: ``ReplicaError/unavailable(_:)`` if the file belongs to another program.
     static func open(_ path: String) throws(ReplicaError) -> (file: ReplicaFile, setAside: String?)
     {
         do throws(SQLiteError) {
@@ -164,19 +164,19 @@ final class ReplicaFile {
         return ReplicaFile(connection: connection, meta: ReplicaMeta(), sums: BucketSums())
     }
 
-    /// Lets go of the file, which must come before it is renamed.
+    /// Closes the file, which must happen before it is renamed.
     ///
-    /// SQLite finds and removes journals by name; a connection that outlived the rename would have
-    /// to tell the fresh file's journal from its own.
+    /// SQLite finds and removes journals by name, so a connection that outlived the rename could
+    /// mistake the new file's journal for its own.
     func close() throws(SQLiteError) {
         connection = try Connection(path: ":memory:")
         isClosed = true
     }
 
-    /// Runs `work`, which adds to the log alone; the objects follow with the next ``change(_:)``.
+    /// Runs `work`, which only appends to the log; the next ``change(_:)`` writes the objects.
     ///
-    /// A commit of few changes so writes two pages instead of eight or more, and what is changed
-    /// again soon is written once.
+    /// A small commit then writes two pages instead of eight or more, and an object that changes
+    /// again soon is written only once.
     func log(
         _ work: (ReplicaMeta) throws(SQLiteError) -> (ReplicaMeta, applied: [ChangeBatch])
     ) throws(SQLiteError) {
@@ -188,8 +188,8 @@ final class ReplicaFile {
         meta = after
     }
 
-    /// Writes what is waiting, runs `work`, and writes the `meta` it returns with the sums that
-    /// were touched, all or nothing.
+    /// In one transaction, writes the waiting changes, runs `work`, and saves the `meta` it returns
+    /// and the changed bucket sums.
     func change(
         _ work: (ReplicaMeta) throws(SQLiteError) -> ReplicaMeta
     ) throws(SQLiteError) {
@@ -207,15 +207,15 @@ final class ReplicaFile {
             waiting = WaitingChanges()
             meta = after
         } catch {
-            // What it was told of this transaction did not happen.
+            // The scrub has counted changes that were just rolled back.
             scrub = nil
             throw error
         }
     }
 
-    /// Writes `record` over what has its key; answers by how much the count of live ones changes.
+    /// Inserts or replaces `record`, and returns the change in the number of live objects.
     ///
-    /// Only inside ``change(_:)``.
+    /// Call only inside ``change(_:)``.
     func put(_ record: ObjectRecord) throws(SQLiteError) -> Int64 {
         let bucket = BucketSums.bucket(of: record.key)
         let old = try connection.stored(record.key)
@@ -230,7 +230,7 @@ final class ReplicaFile {
         return (record.isDeleted ? 0 : 1) - (old?.isLive == true ? 1 : 0)
     }
 
-    /// Removes the row of `key` as if it had never been; only inside ``change(_:)``.
+    /// Removes the row of `key` without a tombstone; call only inside ``change(_:)``.
     func remove(_ key: ObjectKey) throws(SQLiteError) -> Int64 {
         guard let old = try connection.stored(key) else { return 0 }
         if old.isLive { count(BucketSums.bucket(of: key), key) { $0.remove(old.digest) } }
@@ -239,7 +239,7 @@ final class ReplicaFile {
         return old.isLive ? -1 : 0
     }
 
-    /// Takes `sum` for true; only inside ``change(_:)``.
+    /// Overwrites the stored sum of `bucket`; call only inside ``change(_:)``.
     func set(_ bucket: Int, to sum: BucketSum) {
         touched[bucket] = sum
     }
@@ -252,18 +252,18 @@ final class ReplicaFile {
     }
 }
 
-/// What was found in a file that is whole.
+/// The state read from an intact replica file.
 private struct VerifiedFile {
     var meta: ReplicaMeta
     var sums: BucketSums
-    /// What the log has beyond `meta`.
+    /// The logged batches that `meta` does not cover yet.
     var ahead: [ChangeBatch] = []
     var aheadBytes: Int64 = 0
 }
 
-/// Changes that are in the log and not in the objects yet: few, and not for long.
+/// A small, short-lived buffer of changes that are logged but not yet in the `object` table.
 struct WaitingChanges {
-    /// More records than this, or more bytes, are not waited for.
+    /// The maximum number of records and of bytes to buffer.
     private static let recordLimit = 256
     private static let byteLimit = 64 << 10
 
@@ -275,7 +275,7 @@ struct WaitingChanges {
     /// The newest record of each object, in key order.
     var newest: [ObjectRecord] { records.values.sorted { $0.key < $1.key } }
 
-    /// Whether `batches` may wait, too.
+    /// Whether `batches` also fit in the buffer.
     func hasRoom(for batches: [ChangeBatch]) -> Bool {
         var (count, bytes) = (count, bytes)
         for batch in batches {
@@ -297,7 +297,7 @@ struct WaitingChanges {
     }
 }
 
-/// The replica's own state beside objects and log.
+/// The replica's metadata, stored alongside the objects and the log.
 struct ReplicaMeta: Equatable {
     var position = Position.start
     /// Where the kept log begins: the position before its first batch.
@@ -312,7 +312,7 @@ struct ReplicaMeta: Equatable {
     /// The bytes of all batches in the log.
     var logBytes: Int64 = 0
 
-    /// The log has `batches` too, which take `bytes` there.
+    /// Accounts for `batches`, which were appended to the log and occupy `bytes` there.
     mutating func advance(over batches: [ChangeBatch], bytes: Int64) {
         nextLogged += Int64(batches.count)
         logBytes += bytes

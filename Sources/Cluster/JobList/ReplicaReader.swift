@@ -1,11 +1,11 @@
-// Reads the copy of the list beside the thread that writes it.
+// Reads the replica concurrently with the thread that writes it.
 
 internal import Platform
 internal import SQLite
 internal import Synchronization
 internal import Vocabulary
 
-/// Counts the files that were the replica, so that a reader of an earlier one lets go of it.
+/// Counts replacements of the replica file, so that a reader can detect one and reopen.
 final class FileGeneration: Sendable {
     private let number = Mutex(0)
 
@@ -14,11 +14,10 @@ final class FileGeneration: Sendable {
     func advance() { number.withLock { $0 += 1 } }
 }
 
-/// A read-only connection with a thread of its own; each call sees one state of the list.
+/// A read-only connection on its own thread; each call sees a consistent snapshot.
 ///
-/// The write-ahead log lets it read while the writer writes; neither waits for the other. Hundreds
-/// of watchers take turns here, and cost the writer nothing but the processor's time.
-/// <https://www.sqlite.org/wal.html#concurrency>
+/// With the write-ahead log, reader and writer never block each other. Hundreds of watchers share
+/// this connection and cost the writer only CPU time. <https://www.sqlite.org/wal.html#concurrency>
 actor ReplicaReader {
     private nonisolated let loop = EventLoop(name: "replica-reader")
     nonisolated let generation = FileGeneration()
@@ -41,7 +40,7 @@ actor ReplicaReader {
         loop.stop()
     }
 
-    /// Runs `work` on one state of the list.
+    /// Runs `work` on a consistent snapshot of the replica.
     func read<Result: Sendable>(
         _ work: @Sendable (Connection) throws(SQLiteError) -> Result
     ) async throws(ReplicaError) -> Result {
@@ -64,14 +63,14 @@ actor ReplicaReader {
         if let connection, opened == wanted { return connection }
         let connection = try Connection(path: path, isReadOnly: true)
         try connection.execute("PRAGMA busy_timeout=500; PRAGMA cache_size=-4096")
-        // Closing must never touch journals: they may be a successor's by then.
+        // Closing must never touch journals: by then they may belong to a replacement file.
         try connection.disableCheckpoints()
         self.connection = connection
         opened = wanted
         return connection
     }
 
-    /// Lets go of the file before another takes its place; calls wait for ``attach()``.
+    /// Closes the file before it is replaced; reads then wait for ``attach()``.
     func detach() {
         isDetached = true
         connection = nil

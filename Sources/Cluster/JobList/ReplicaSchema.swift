@@ -1,16 +1,18 @@
-// The tables of the copy of the list.
+// The SQLite tables of the replica.
 
-/// A file of an older schema than the last is set aside and fetched anew: the store is the truth.
+/// The replica's schema.
+///
+/// A file too old to migrate is set aside and fetched again, since the store is authoritative.
 enum ReplicaSchema {
-    /// "RoLi": tells a replica from any other SQLite file.
+    /// "RoLi", which distinguishes a replica from any other SQLite file.
     static let applicationID: Int64 = 0x526F_4C69
     static let version: Int64 = 3
     /// The version that had no columns for the index; they are made when such a file is opened.
     static let versionWithoutColumns: Int64 = 2
 
-    /// What is derived from the jobs' documents, so that a node's start reads no document.
+    /// Tables derived from the job documents, so that a node starts without reading any document.
     ///
-    /// An entry has its object's number; `odd` is a uid that is no number of 128 bits.
+    /// An entry shares its object's row number; `odd` holds a uid that is not a 128-bit number.
     static let columns = """
         CREATE TABLE outline(
           number INTEGER PRIMARY KEY AUTOINCREMENT,
@@ -63,8 +65,8 @@ enum ReplicaSchema {
         \(columns)
         """
 
-    /// Those whose keys come in no order: sorting a million once takes a fifth of the time that
-    /// putting each into its place does.
+    /// Indexes whose keys arrive unordered: sorting a million keys once is five times as fast as
+    /// inserting them one by one.
     static let indexes = [
         "CREATE INDEX object_uid ON object(uid)",
         "CREATE INDEX object_changed ON object(epoch, sequence)",

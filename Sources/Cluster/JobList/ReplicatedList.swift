@@ -1,71 +1,72 @@
-// One peer's copy of the list, as gossip and the feed see it.
+// The interface through which gossip and the change feed use a member's replica.
 
 package import Gossip
 package import Vocabulary
 
-/// A copy of the list that follows the store commit by commit.
+/// A replica of the job list that follows the store commit by commit.
 package protocol ReplicatedList: Sendable {
-    /// How far this copy is.
+    /// The position of the last commit applied to this replica.
     func position() async -> Position
     /// How many objects are not deleted.
     var count: Int { get async }
-    /// Whether somebody is at work on a whole new copy.
+    /// Whether a snapshot is being installed.
     var isInstalling: Bool { get async }
-    /// Applies `batches`, oldest first, up to the first that does not follow.
+    /// Applies `batches`, oldest first, stopping at the first that does not continue the history.
     ///
-    /// - Throws: ``ReplicaError/refused(_:)`` at a batch that contradicts its own digests; what
-    ///   stood before it is applied, it and what follows are not.
+    /// - Throws: ``ReplicaError/refused(_:)`` at a batch that does not match its own digests. Only
+    ///   the batches before it are applied.
     func apply(_ batches: [ChangeBatch]) async throws(ReplicaError) -> ApplyOutcome
     /// The batches after `revision`, oldest first, at most `limit`; fewer if they are large.
     ///
-    /// Only an empty answer means that there are no more.
+    /// Only an empty result means that there are no more.
     ///
     /// - Throws: ``ReplicaError/compacted(floor:)`` if `revision` is not part of the kept history.
     func changes(
         after revision: Revision,
         limit: Int
     ) async throws(ReplicaError) -> [ChangeBatch]
-    /// Every object, tombstones included, in key order after `key`; only an empty page is the end.
+    /// Returns a page of objects and tombstones in key order after `key`.
     ///
-    /// The copy may move on between two pages: then their positions differ.
+    /// Only an empty page marks the end. Positions differ if the replica advances between pages.
     func snapshot(
         after key: ObjectKey?,
         limit: Int
     ) async throws(ReplicaError) -> (records: [ObjectRecord], position: Position)
-    /// The same as bytes for another copy, and the last key in them.
+    /// Returns a snapshot page encoded for another replica, and the last key in it.
     func chunk(
         after key: ObjectKey?,
         limit: Int
     ) async throws(ReplicaError) -> (chunk: SnapshotChunk, lastKey: ObjectKey?)
-    /// As ``apply(_:)``, for batches that members tell of; what a member says is not yet the truth.
+    /// Like ``apply(_:)``, but for batches from other members, which are not authoritative.
     ///
-    /// - Throws: ``ReplicaError/quarantined(_:why:isNew:)`` at a batch that was or is set aside.
+    /// - Throws: ``ReplicaError/quarantined(_:why:isNew:)`` at a batch set aside now or earlier.
     func take(_ batches: [ChangeBatch]) async throws(ReplicaError) -> ApplyOutcome
-    /// The same for whoever cannot wait: `report` is called once, on a thread of the list's, with
-    /// what came of it and where the copy stands then; calls are worked off in order.
+    /// Applies batches from other members in call order, without waiting.
+    ///
+    /// `report` is called once, on a thread of the replica, with the outcome and the new position.
     func take(
         _ batches: [ChangeBatch],
         report: @escaping @Sendable (Result<ApplyOutcome, ReplicaError>, Position) -> Void
     )
-    /// As ``changes(after:limit:)``, if that can be told at once.
+    /// Like ``changes(after:limit:)``, but `nil` unless the batches are available at once.
     func recent(after revision: Revision, limit: Int) -> [ChangeBatch]?
 
-    /// Begins a copy that is to replace this one, or goes on with one that was broken off.
+    /// Starts installing a snapshot to replace this replica, or resumes an interrupted one.
     ///
-    /// - Throws: ``ReplicaError/installing`` while another caller works on one.
+    /// - Throws: ``ReplicaError/installing`` while another caller is installing one.
     func beginInstallation() async throws(ReplicaError) -> any ListInstallation
-    /// Lets somebody else go on with the installation, or this caller later.
+    /// Releases the installation so that any caller can resume it later.
     func pauseInstallation() async
-    /// Throws away what was taken so far.
+    /// Discards the partly installed snapshot.
     func dropInstallation() async
-    /// Has the finished installation take this copy's place.
+    /// Replaces this replica with the finished installation.
     ///
-    /// Until it does, this copy is whole and in use; a crash leaves the one or the other. If this
-    /// copy went further meanwhile by itself, it stays. Afterwards there is no installation any
-    /// more, except that one which could not take the place yet is kept as it is: the next caller
-    /// of ``beginInstallation()`` need only finish it.
+    /// Until then the replica stays intact and in use; a crash leaves one or the other. If the
+    /// replica has meanwhile advanced past the snapshot, it stays. The installation then ends,
+    /// unless it could not be swapped in yet: in that case it is kept, and the next caller of
+    /// ``beginInstallation()`` need only finish it.
     ///
-    /// - Returns: Where the copy stands now.
+    /// - Returns: The replica's current position.
     func finishInstallation() async throws(ReplicaError) -> Position
 }
 
@@ -111,25 +112,25 @@ extension ReplicatedList {
     }
 }
 
-/// What came of applying batches.
+/// The result of applying batches to a replica.
 package enum ApplyOutcome: Equatable, Sendable {
-    /// All applied or known already.
+    /// Every batch was applied, now or earlier.
     case applied(Position)
-    /// The next batch starts at `next`, further on: ask for what lies between.
+    /// The next batch starts later, at `next`: fetch the missing batches.
     case gap(have: Position, next: Position)
     /// The batch contradicts this copy's history: start from a snapshot.
     case diverged(have: Position)
 }
 
-/// Why a copy of the list could not be read or written.
+/// Why a replica could not be read or written.
 package enum ReplicaError: Error, Equatable, Sendable {
     case compacted(floor: Revision)
     case full(String)
     case corrupt(String)
     case unavailable(String)
-    /// Somebody else is installing a snapshot; nothing is wrong.
+    /// Another caller is installing a snapshot; this is not a fault.
     case installing
-    /// What was handed in contradicts its own digests: it was damaged or forged on the way.
+    /// The input does not match its own digests: it was corrupted or forged in transit.
     case refused(String)
     /// A member's batch of this revision was set aside, now or earlier; the store has to decide.
     case quarantined(Revision, why: String, isNew: Bool)

@@ -1,14 +1,14 @@
-// The bytes of one row of the list, in chunks of snapshots and under the digests of the audit.
+// The binary encoding of a replica row, used in snapshot chunks and audit digests.
 
 internal import LockLease
 internal import SQLite
 internal import Sealing
 internal import Vocabulary
 
-/// Writes rows: a head of all fields but the body, then the body, each with its length before it.
+/// Encodes a row as a head with all fields but the body, then the body, each length-prefixed.
 ///
-/// Two rows have equal heads exactly if they are equal, the body counting by its digest. So the
-/// digest of the head is the row's, and a chunk's bytes need no second form to be digested.
+/// The head includes the body's digest, so two rows are equal exactly if their heads are. The
+/// head's digest is therefore the row's, and a chunk can be hashed without re-encoding.
 enum RowForm {
     /// The columns that ``append(_:to:)`` expects, in order.
     static let columns = """
@@ -42,19 +42,19 @@ enum RowForm {
         return head
     }
 
-    /// What a live row counts as in its bucket.
+    /// The digest that a live row adds to its bucket's checksum.
     static func digest(of record: ObjectRecord) -> Digest { Hashing.digest(head(of: record)) }
 
-    /// The same of a row with ``columns``; its body is not looked at.
+    /// The digest of a SQL row selected with ``columns``, computed without reading its body.
     static func digest(of row: borrowing Row) -> Digest {
         var bytes: [UInt8] = []
         head(of: row, into: &bytes)
         return Hashing.digest(bytes)
     }
 
-    /// The same from a row of `object`, without making a record of it.
+    /// Encodes a row of `object` directly, without building a record.
     ///
-    /// `head` is a place to work in, so that a thousand rows need one.
+    /// `head` is a scratch buffer that is reused across rows.
     static func append(
         _ row: borrowing Row,
         to bytes: inout [UInt8],
@@ -97,7 +97,7 @@ struct RawRow {
     private(set) var author: Range<Int>
     private(set) var body: Range<Int>
 
-    /// Reads the row at `place` and moves behind it; `nil` if there is none.
+    /// Parses the row at `place` and advances past it; `nil` if there is no valid row.
     init?(_ bytes: [UInt8], at place: inout Int) {
         var reader = RowReader(bytes: bytes, place: place)
         guard let head = reader.block(), let body = reader.block() else { return nil }

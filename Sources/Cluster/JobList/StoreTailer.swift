@@ -1,20 +1,21 @@
-// Keeps a copy of the list caught up with the store.
+// Keeps a replica caught up with the store.
 
 internal import Gossip
 package import LockLease
 package import Platform
 package import Vocabulary
 
-/// How a catching-up ended.
+/// The result of one attempt to catch up with the store.
 package enum TailReport: Equatable, Sendable {
-    /// The copy is where the store's head was when last looked at.
+    /// The replica has reached the store's head as it was last read.
     case current(Position)
     /// The store could not be read; ask again later.
     case storeAway(have: Position, StoreError)
     /// The copy could not be written.
     case replicaFailed(ReplicaError)
-    /// The store's history ends before this copy's, or differs at the same revision: it was
-    /// restored or lost its tail. Nothing was changed; nothing may run until somebody accepts it.
+    /// The store's history is behind the replica's, or differs at the same revision.
+    ///
+    /// It was restored or lost its tail. Nothing was changed; nothing may run until it is accepted.
     case regressed(have: Position, store: Position)
 }
 
@@ -23,20 +24,20 @@ package struct TailerSettings: Equatable, Sendable {
     package var batchesPerPage = 1_000
     package var recordsPerPage = 5_000
     package var leastForSnapshot = MissedCommits.leastForSnapshot
-    /// How long a catching-up waits for a snapshot that somebody else is installing.
+    /// How long a catch-up waits for another caller to finish installing a snapshot.
     package var installationPatience = Duration.seconds(3)
 
     package init() {}
 }
 
-/// Pulls what the store committed into a copy of the list.
+/// Pulls the store's commits into a replica.
 ///
-/// Call ``catchUp()`` at the start, when a renewal or pulse shows a head beyond the copy, and when
-/// gossip left a gap for too long. It looks by itself, so calling it too often only costs a pulse.
+/// Call ``catchUp()`` at startup, when a renewal or pulse shows that the store is ahead, and when
+/// gossip has left a gap for too long. It checks first, so a needless call costs only a pulse.
 package actor StoreTailer {
-    /// What a caller that has waited is woken for.
+    /// The reason why a waiting caller is resumed.
     private enum Turn {
-        /// It makes the next pull, for these others as well.
+        /// The caller performs the next pull, also on behalf of these other waiters.
         case pull(for: [CheckedContinuation<Turn, Never>])
         case done(TailReport)
     }
@@ -45,12 +46,13 @@ package actor StoreTailer {
     private let list: any ReplicatedList
     private let settings: TailerSettings
     private let log: DaemonLog?
-    /// What was last said of why the copy cannot be written.
+    /// The replica write error that was last logged.
     private var complaint: ReplicaError?
-    /// Since the copy was last current; after that come changes, which need less room.
+    /// Set once a snapshot was tried since the replica was last current; later attempts then use
+    /// changes, which need less space.
     private var hasTriedSnapshot = false
     private var isCatchingUp = false
-    /// Those who came during the pull under way, which may have seen the head before they came.
+    /// Callers that arrived during the current pull, which may have read the head before that.
     private var waiting: [CheckedContinuation<Turn, Never>] = []
 
     package init(
@@ -65,10 +67,10 @@ package actor StoreTailer {
         self.settings = settings
     }
 
-    /// Brings the copy to the store's head: page by page, or from a snapshot if that is less work.
+    /// Brings the replica to the store's head, page by page or from a snapshot if that is cheaper.
     ///
-    /// The report is of a pull that began after the call. Callers that come during a pull wait for
-    /// its end, and share the next one.
+    /// The report describes a pull that began after the call. Callers that arrive during a pull
+    /// wait for it to end, and share the next one.
     package func catchUp() async -> TailReport {
         var others: [CheckedContinuation<Turn, Never>] = []
         if isCatchingUp {
@@ -89,7 +91,7 @@ package actor StoreTailer {
         return report
     }
 
-    /// Pulls, and again for a while if gossip is bringing the whole list just now.
+    /// Pulls, and retries for a while if gossip is installing a snapshot.
     private func pullBesideGossip() async -> TailReport {
         let deadline = SystemClock.monotonic.advanced(by: settings.installationPatience)
         while true {
@@ -100,7 +102,7 @@ package actor StoreTailer {
         }
     }
 
-    /// Says once why the copy stays behind: it is tried again every second.
+    /// Logs a replica write error only once, since the pull is retried every second.
     private func complain(of report: TailReport) {
         guard case .replicaFailed(let error) = report else { return complaint = nil }
         guard complaint != error, error != .installing else { return }
@@ -145,7 +147,7 @@ package actor StoreTailer {
         }
     }
 
-    /// `nil` if the store no longer has that history.
+    /// Returns the batches after `revision`, or `nil` if the store has compacted them.
     private func changes(
         after revision: Revision,
         limit: Int? = nil
@@ -158,7 +160,7 @@ package actor StoreTailer {
         }
     }
 
-    /// Takes over the store's whole list, page by page, as of one position.
+    /// Installs a snapshot of the store's job list, page by page, consistent at one position.
     private func install() async throws -> Position {
         let installation = try await list.beginInstallation()
         hasTriedSnapshot = true
@@ -168,7 +170,8 @@ package actor StoreTailer {
                 case .finished: break reading
                 case .chunk(let key, _): try await copyRows(after: key, into: installation)
                 case .changes(let revision):
-                    // Compacted in the middle of a read: what was read is of no use any more.
+                    // The history was compacted during the read, so the pages read so far are
+                    // useless.
                     guard let batches = try await changes(after: revision), !batches.isEmpty else {
                         throw StoreError.unavailable("the list changed faster than it was read")
                     }
@@ -182,7 +185,7 @@ package actor StoreTailer {
         return try await list.finishInstallation()
     }
 
-    /// While one page is written, the next is checked and a third is read.
+    /// Copies rows in a pipeline: writes one page while checking the next and reading a third.
     private func copyRows(
         after key: ObjectKey?,
         into installation: any ListInstallation
@@ -201,7 +204,7 @@ package actor StoreTailer {
         try await installation.add(SnapshotChunk([], at: page.position, isLast: true))
     }
 
-    /// What the store says of `keys` now; `nil` for what it does not have.
+    /// Reads the current records of `keys` from the store; `nil` for a missing key.
     package func truth(
         of keys: [ObjectKey]
     ) async throws(StoreError) -> [(key: ObjectKey, record: ObjectRecord?)] {

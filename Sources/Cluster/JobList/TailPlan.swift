@@ -1,9 +1,9 @@
-// What to ask the store for next, decided without asking.
+// The pure logic that decides what a replica requests from the store next.
 
 internal import LockLease
 package import Vocabulary
 
-/// One catching-up, as a value: where the copy is, where the store was, and what comes next.
+/// The state of one catch-up, which picks each step from the replica's and store's positions.
 package struct TailPlan: Equatable, Sendable {
     package enum Step: Equatable, Sendable {
         case changes(after: Revision)
@@ -15,13 +15,13 @@ package struct TailPlan: Equatable, Sendable {
     private var hasSnapshot = false
 
     /// - Parameters:
-    ///   - have: Where the copy stands.
-    ///   - head: Where the store stands.
+    ///   - have: The replica's position.
+    ///   - head: The store's position.
     package init(have: Position, head: Position) {
         if have == head {
             next = .done(.current(have))
         } else if have == .start {
-            // A fresh copy: one snapshot is less than a whole history.
+            // For an empty replica, one snapshot is cheaper than the whole history.
             next = .snapshot
         } else if head.revision <= have.revision {
             next = .done(.regressed(have: have, store: head))
@@ -30,7 +30,7 @@ package struct TailPlan: Equatable, Sendable {
         }
     }
 
-    /// What became of the page asked for; `nil` if the store no longer has that history.
+    /// Handles the outcome of the requested page; `nil` if the store has compacted that history.
     package mutating func took(_ page: (batches: [ChangeBatch], outcome: ApplyOutcome)?) {
         guard let page else { return wantSnapshot() }
         switch page.outcome {
@@ -38,7 +38,7 @@ package struct TailPlan: Equatable, Sendable {
             next =
                 page.batches.isEmpty
                 ? .done(.current(position)) : .changes(after: position.revision)
-        // The store's own answer does not join on to this copy: only a snapshot will.
+        // The store's changes do not continue this replica's history, so it needs a snapshot.
         case .gap, .diverged: wantSnapshot()
         }
     }
@@ -48,7 +48,9 @@ package struct TailPlan: Equatable, Sendable {
         next = .changes(after: position.revision)
     }
 
-    /// Twice in one go would be a store that contradicts itself; the next call tries again.
+    /// Requests a snapshot at most once per catch-up.
+    ///
+    /// Needing a second one means that the store is inconsistent; the next catch-up retries.
     private mutating func wantSnapshot() {
         next =
             hasSnapshot

@@ -1,30 +1,30 @@
-// Who asks, and what they may do.
+// Callers' identities and the access levels that routes require.
 
 package import Manifests
 internal import Operations
 package import Vocabulary
 
-/// What a route asks of its caller, and so whose things it touches.
+/// The access level that a route requires, which also implies whose data it touches.
 package enum Access: Equatable, Sendable {
-    /// Anybody, as for health.
+    /// Requires no authentication, as for health checks.
     case open
-    /// Anybody who has signed in: it touches what is their own.
+    /// Requires any signed-in caller; the route touches only the caller's own data.
     case signedIn
-    /// This role in the tenant that the request is about.
+    /// Requires this role in the request's tenant.
     case role(Role)
-    /// The same, or the code of the app that carries the job out; the route checks the job.
+    /// Requires this tenant role, or the app that executes the job; the route checks the job.
     case roleOrApp(Role)
-    /// This role for the whole cluster: it touches what all tenants share.
+    /// Requires this cluster-wide role; the route touches data that all tenants share.
     case clusterRole(Role)
-    /// Whoever may do the work of an app; the route checks which.
+    /// Requires permission to act as an app's worker; the route checks which app.
     case worker
     /// Members of the cluster only.
     case cluster
 
-    /// Whether its routes refuse what they do not know.
+    /// Whether routes with this access level reject unknown input.
     ///
-    /// Open routes are called by strangers' programs, which add things of their own, and members of
-    /// the cluster may be of another release.
+    /// Open routes are called by third-party programs, which add input of their own, and cluster
+    /// members may run another release.
     var isStrict: Bool {
         switch self {
         case .open, .cluster: false
@@ -32,7 +32,7 @@ package enum Access: Equatable, Sendable {
         }
     }
 
-    /// Whether it lets in only callers who belong to the tenant of the request.
+    /// Whether only callers who belong to the request's tenant are admitted.
     package var isOfTenant: Bool {
         switch self {
         case .role, .roleOrApp: true
@@ -40,7 +40,7 @@ package enum Access: Equatable, Sendable {
         }
     }
 
-    /// As the API's description says it.
+    /// The label of this access level in the API description.
     var words: String {
         switch self {
         case .open: "anybody"
@@ -57,21 +57,21 @@ package enum Access: Equatable, Sendable {
 /// The caller of one request.
 package struct Principal: Equatable, Sendable {
     package let name: String
-    /// By tenant.
+    /// The caller's roles, keyed by tenant.
     package let roles: [String: Role]
-    /// Counts in every tenant, too.
+    /// The caller's cluster-wide role, which also applies in every tenant.
     package let clusterRole: Role?
-    /// A node or master rather than a person.
+    /// Whether the caller is a node or master rather than a person.
     package let isMember: Bool
-    /// The digest of the token whose rights these are.
+    /// The digest of the token that grants these rights.
     package internal(set) var token: String?
     package internal(set) var scope: TokenScope?
-    /// The commit that has made the token.
+    /// The revision of the commit that created the token.
     var tokenRevision: Revision?
     /// The id of the browser's session.
     package var session: String?
 
-    /// Somebody with one role; `tenant` is `*` if that is for the cluster.
+    /// Creates a caller with one role, which is cluster-wide if `tenant` is `*`.
     package init(name: String, tenant: String, role: Role, isMember: Bool = false) {
         self.name = name
         roles = tenant == "*" || tenant.isEmpty ? [:] : [tenant: role]
@@ -85,17 +85,17 @@ package struct Principal: Equatable, Sendable {
 
     package static let anonymous = Self(name: "", tenant: "", role: .reader)
 
-    /// The tenant of a request that names none.
+    /// The tenant to use when a request does not name one.
     package var home: String {
         role(in: "default") == nil ? roles.keys.min() ?? "default" : "default"
     }
 
-    /// `nil`: for this caller there is no such tenant.
+    /// The caller's effective role in `tenant`; `nil` if the tenant is invisible to the caller.
     package func role(in tenant: String) -> Role? {
         [roles[tenant], clusterRole].compactMap(\.self).max()
     }
 
-    /// Refuses a caller who may not do in `tenant` what `access` guards.
+    /// Throws unless the caller has the level `access` in `tenant`.
     func demand(_ access: Access, in tenant: String) throws(Problem) {
         if access == .open || access == .signedIn { return }
         guard let role = role(in: tenant) else {

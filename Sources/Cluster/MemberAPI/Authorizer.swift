@@ -1,4 +1,4 @@
-// Tells callers apart by their bearer token.
+// Identifies callers by their bearer token.
 
 internal import API
 internal import Synchronization
@@ -12,12 +12,12 @@ package import Membership
 internal import Sealing
 package import Vocabulary
 
-/// Knows the tokens of people, from the list, and those of the cluster's members.
+/// Verifies users' tokens, which are stored in the replica, and cluster members' tokens.
 package final class Authorizer: Sendable {
     private let replica: Replica
     private let keys: GossipKeys
     private let store: any LeaseStore
-    /// When the use of each token was last written down.
+    /// When the use of each token was last recorded.
     private let recorded = Mutex<[String: MonotonicInstant]>([:])
 
     package init(replica: Replica, keys: GossipKeys, store: any LeaseStore) {
@@ -44,7 +44,7 @@ package final class Authorizer: Sendable {
         return try await principal(ofToken: token.digest.description, from: request.peer)
     }
 
-    /// Whoever has the token with `digest`, and uses it from `address`.
+    /// Returns the caller whose token has `digest`, and records its use from `address`.
     package func principal(
         ofToken digest: String,
         from address: String
@@ -53,7 +53,7 @@ package final class Authorizer: Sendable {
         do {
             found = try await replica.record(TokenScope.key(of: digest))
         } catch {
-            // Or every open answer of the token would end as if it had been revoked.
+            // A distinct error, or the token's open responses would end as if it had been revoked.
             throw Refusals.callers.tokensUnreadable()
         }
         guard let record = found, let scope = TokenScope(record) else {
@@ -69,7 +69,7 @@ package final class Authorizer: Sendable {
         return principal
     }
 
-    /// Once a minute, and beside the request: a token works while the store is away.
+    /// Records a token's use once a minute, in the background so that it works in a store outage.
     private func recordUse(of digest: String, from address: String) {
         let now = SystemClock.monotonic
         let isDue = recorded.withLock { times in

@@ -1,4 +1,4 @@
-// What a route's function is given.
+// The request context that is passed to a route's handler.
 
 internal import API
 internal import Documents
@@ -6,19 +6,19 @@ package import HTTPService
 internal import Manifests
 package import Vocabulary
 
-/// One request on its way through the route table, checked against what the route knows.
+/// A routed request, validated against its route's declaration.
 package struct Call: Sendable {
     package let request: HTTPRequest
     package let principal: Principal
     /// The tenant the request is about.
     package let tenant: String
-    /// Whether it asked for everything that the caller may see, and that is every tenant's.
+    /// Whether the request covers all tenants visible to the caller, who may see every tenant.
     package let isForAllTenants: Bool
     /// Captured path segments, percent-decoded.
     package let captures: [String: String]
     private let body: Value?
 
-    /// `body`: What the router has read of it already.
+    /// Creates a call; `body` is the request body if the router has already parsed it.
     package init(
         request: HTTPRequest,
         principal: Principal,
@@ -35,20 +35,20 @@ package struct Call: Sendable {
         self.body = body
     }
 
-    /// The segment captured as `name`; the route's pattern promises it.
+    /// The path segment captured as `name`, which the route's pattern must contain.
     package func capture(_ name: String) -> String { captures[name] ?? "" }
 
-    /// Whose things a list is to show; `nil`: everybody's.
+    /// The tenant whose items a listing shows, or `nil` for all tenants.
     package var listedTenant: String? { isForAllTenants ? nil : tenant }
 
     // MARK: Parameters
 
-    /// Whether the caller only wants to know what a change would come to.
+    /// Whether the request is a dry run.
     ///
-    /// The router has refused what is neither yes nor no.
+    /// The router has already rejected values that are not Boolean.
     package var isTrial: Bool { request.parameter(TrialQuery.name).flatMap(Toggle.says) ?? false }
 
-    /// The words of a parameter that adds up.
+    /// All values of a repeatable, comma-separated query parameter.
     package func words(_ name: String) -> [String] {
         request.query.filter { $0.name == name }.flatMap { $0.value.split(separator: ",") }
             .map(String.init)

@@ -1,4 +1,4 @@
-// Whom a member does not let in.
+// The errors with which a member rejects callers.
 
 package import Vocabulary
 

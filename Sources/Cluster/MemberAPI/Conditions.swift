@@ -1,11 +1,11 @@
-// "Only if it is still as I saw it": RFC 9110, section 13.
+// Conditional HTTP requests, as in RFC 9110, section 13.
 
 package import HTTPService
 package import Vocabulary
 
-/// What `If-Match` and `If-None-Match` ask of the object that a request is about.
+/// The preconditions in a request's `If-Match` and `If-None-Match` headers.
 ///
-/// Versions are exact, so a tag that a proxy has marked as weak counts as well.
+/// Versions are exact, so a tag that a proxy has marked as weak matches as well.
 package struct Conditions: Equatable, Sendable {
     package enum Tags: Equatable, Sendable {
         case any
@@ -22,7 +22,7 @@ package struct Conditions: Equatable, Sendable {
     package let match: Tags?
     package let noneMatch: Tags?
 
-    /// - Throws: ``Problem`` if `If-Match` names something that is no version of ours.
+    /// - Throws: ``Problem`` if `If-Match` contains a tag that is not a Rota version.
     package init(_ request: HTTPRequest) throws(Problem) {
         func list(_ name: String) -> String? {
             let values = request.headers.filter { $0.name == name }.map(\.value)
@@ -36,7 +36,7 @@ package struct Conditions: Equatable, Sendable {
         }
     }
 
-    /// `*`, or versions with commas between them; `nil` if one is none.
+    /// Parses `*` or a comma-separated list of versions; `nil` if any is invalid.
     private static func tags(_ text: String) -> Tags? {
         var versions: [Version] = []
         for part in text.split(separator: ",") {
@@ -49,10 +49,10 @@ package struct Conditions: Equatable, Sendable {
         return versions.isEmpty ? nil : .versions(versions)
     }
 
-    /// Whether nothing is said that a change could go by.
+    /// Whether the request has no precondition that applies to a write.
     package var isUnsaid: Bool { match == nil && noneMatch != .any }
 
-    /// Whether a reader has `present` already, so that 304 says it all.
+    /// Whether the client already has `present`, so that a 304 response is enough.
     package func isKnown(_ present: ObjectRecord) -> Bool {
         noneMatch?.hold(for: present.version) ?? false
     }

@@ -5,12 +5,12 @@ internal import API
 internal import Vocabulary
 
 extension ActivityMonitor {
-    /// What keeps failing or does not finish.
+    /// The findings for activities that keep failing or hang.
     var findings: [Finding] { Finding.all(of: faults) }
 }
 
 extension Finding {
-    /// One for each activity, except that those which fail with the same error share one.
+    /// Returns one finding per faulty activity, merging those that fail with the same error.
     package static func all(of faults: [Activity: ActivityHealth.Fault]) -> [Finding] {
         var groups: [(isLoop: Bool, error: String?, names: [String])] = []
         for (activity, fault) in faults.sorted(by: { $0.key < $1.key }) {

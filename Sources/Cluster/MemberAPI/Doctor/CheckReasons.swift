@@ -1,4 +1,4 @@
-// What the checks of a cluster find wrong, and what fixes it.
+// The messages and suggested fixes of the cluster's health checks.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// The checks of one host: where each draws its lines.
+// The health checks of one host, and their thresholds.
 
 internal import API
 internal import Certificates
@@ -10,7 +10,7 @@ package import Vocabulary
 extension Finding {
     private static let day = Duration.seconds(86_400)
 
-    /// Clock, time zone data and the disk of `folder`, as they are on this host now.
+    /// Checks this host's clock, its time zone data and the disk that holds `folder`.
     package static func ofHost(folder: String) -> [Self] {
         let zones = ["Europe/Berlin", "America/New_York", "Asia/Shanghai"]
         let lacking = zones.first { ZoneInfoFiles.bytes(named: $0) == nil }
@@ -42,7 +42,7 @@ extension Finding {
         return .warn(.tzdata, Reasons.checks.zonesOld(release), fix: fix)
     }
 
-    /// Fails where output is no longer kept; warns below both a tenth and 5 GiB.
+    /// Fails if the disk is too full to keep output; warns below both 10% and 5 GiB free.
     package static func disk(_ folder: String, free: Int64, of total: Int64) -> Self {
         let room = free >= 10 << 30 ? "\(free >> 30) GiB" : "\(free >> 20) MiB"
         let fix = Reasons.checks.makeRoom(folder.shellQuoted)
@@ -54,7 +54,7 @@ extension Finding {
             : .ok(.disk, room + " free")
     }
 
-    /// The certificate of a member that has `manager`, and the authority behind it.
+    /// Checks the member's certificate and the authority that issued it.
     package static func certificates(_ manager: CertificateManager?, at now: Instant) -> [Self] {
         guard let manager else {
             return [
@@ -71,7 +71,7 @@ extension Finding {
         guard let own = manager.certificate else {
             return [.fail(.certificate, Reasons.checks.noCertificate(), fix: fix)]
         }
-        // Issued ones are renewed with two thirds left; others' tools act later.
+        // Rota renews its certificates with two thirds of their life left; other tools act later.
         let margin = manager.settings.ownFiles == nil ? own.life / 2 : min(day * 14, own.life / 4)
         let authorities = manager.trusted.filter(own.isIssued).map {
             validity(
@@ -103,7 +103,7 @@ extension Finding {
         return .ok(.certificate, "\(name) holds until \(end.description.prefix(10))")
     }
 
-    /// Whether this host reaches the store that `open` answers.
+    /// Checks that this host can reach the store that `open` returns.
     package static func store(_ open: () throws -> any LeaseStore) async -> Self {
         do {
             _ = try await open().identify()

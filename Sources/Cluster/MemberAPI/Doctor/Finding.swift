@@ -5,7 +5,7 @@ package import Operations
 internal import Platform
 package import Vocabulary
 
-/// A reason, or bare text: a command, another program's words, or what only a terminal shows.
+/// A `Reason` or a plain string: a command, another program's message, or terminal-only text.
 package protocol FindingWords {
     var asReason: Reason { get }
 }
@@ -18,7 +18,7 @@ extension String: FindingWords {
     package var asReason: Reason { .relaying(self) }
 }
 
-/// What one check has found, and what fixes it.
+/// The result of one check, with a suggested fix.
 package struct Finding: Equatable, Sendable {
     package typealias Check = FindingView.Check
 
@@ -30,7 +30,7 @@ package struct Finding: Equatable, Sendable {
     private(set) var subject: NodeName?
 
     package var detail: String { reason.text }
-    /// What to type, on the member's host; empty if all is well.
+    /// The command to run on the member's host; empty if the check passed.
     package var fix: String { remedy.text }
 
     package static func ok(_ check: Check, _ detail: String) -> Self {
@@ -59,7 +59,7 @@ package struct Finding: Equatable, Sendable {
         return finding
     }
 
-    /// As the list of problems takes it from the member `me`; `nil` unless it has failed.
+    /// Converts a failure found by member `me` for the list of problems; otherwise `nil`.
     func failure(foundBy me: NodeName) -> FailedCheck? {
         guard status == .fail else { return nil }
         let advice = Reasons.checks.toFix((Self.isInImage ? forImage : self).remedy)
@@ -78,7 +78,7 @@ package struct Finding: Equatable, Sendable {
         case apt, systemctl, journalctl, timedatectl
     }
 
-    /// The same, with advice that needs neither a package manager nor systemd.
+    /// This finding with a fix that needs neither a package manager nor systemd.
     package var forImage: Self {
         guard let tool = HostTool(rawValue: String(fix.prefix { $0 != " " })) else { return self }
         let advice =
@@ -90,7 +90,7 @@ package struct Finding: Equatable, Sendable {
         return Self(check: check, status: status, reason: reason, remedy: advice)
     }
 
-    /// What holds up all messages fails, and what one tenant lacks is a warning.
+    /// Returns a failure if `trouble` blocks all messages, or a warning if it affects one tenant.
     package static func of(_ trouble: NotifierTrouble) -> Self {
         guard let tenant = trouble.tenant else {
             return .fail(.notifier, trouble.what, fix: trouble.hint)
@@ -100,7 +100,7 @@ package struct Finding: Equatable, Sendable {
 }
 
 extension [Finding] {
-    /// As the API has them; `member` is empty for the cluster as a whole.
+    /// Converts the findings to API views; `member` is empty for the cluster as a whole.
     package func views(of member: String) -> [Written<FindingView>] {
         (Finding.isInImage ? map(\.forImage) : self).map { finding in
             var view = FindingView()

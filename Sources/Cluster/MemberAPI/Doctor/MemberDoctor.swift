@@ -12,13 +12,13 @@ internal import Operations
 internal import Platform
 package import Vocabulary
 
-/// Looks at one member's host, and at the store and the others as they are seen from there.
+/// Checks one member's host, and its connections to the store and to other members.
 package struct MemberDoctor: Sendable {
-    /// Where members answer their findings to one another.
+    /// The path at which members serve their findings to one another.
     package static let path = "/v1/member/checks"
-    /// How long an answer may take: a store that is away is waited for.
+    /// The response timeout, which allows for waiting on an unavailable store.
     package static let patience = Duration.seconds(20)
-    /// Each member calls on so many others, so that a large fleet's calls grow with its size only.
+    /// The most peers that each member probes, so that calls grow linearly with the fleet.
     private static let peerLimit = 16
 
     private let settings: MemberSettings
@@ -39,7 +39,7 @@ package struct MemberDoctor: Sendable {
         self.client = client
     }
 
-    /// The route that answers the findings of every member, and `more` of this one.
+    /// The route that returns the checks common to all members, plus this member's `more`.
     package func route(_ more: @escaping @Sendable () async -> [Finding] = { [] }) -> Route {
         Route("GET", Self.path, .cluster) { _ in
             let findings = await findings(callingOn: Self.peerLimit, more)
@@ -50,7 +50,7 @@ package struct MemberDoctor: Sendable {
     /// Repeats these checks and `more` until cancelled, and reports those that fail twice in a row.
     package func keepChecking(_ more: () async -> [Finding]) async {
         var suspects: [FailedCheck] = []
-        // A former life of this member may have left a report.
+        // A previous process of this member may have left a report.
         var hasReport = true
         async let watching: Void = watchSelfCheck()
         async let reviewing: Void = reviewLedger()
@@ -64,8 +64,7 @@ package struct MemberDoctor: Sendable {
             }
             guard hasReport || !failures.isEmpty else { return }
             hasReport = true
-            // If this throws, the round does not count: an outage of the store is reported by
-            // itself.
+            // If this throws, the round does not count: a store outage is reported separately.
             try await store.report(lasting, by: settings.name, at: SystemClock.wall)
             hasReport = !lasting.isEmpty
             suspects = failures
@@ -73,7 +72,9 @@ package struct MemberDoctor: Sendable {
         _ = await (watching, reviewing)
     }
 
-    /// Keys go only to the log, since they name users and hold the secrets of pings.
+    /// Periodically logs the keys of unreadable ledger entries.
+    ///
+    /// Keys go only to the log, since they contain user names and ping secrets.
     private func reviewLedger() async {
         var logged: [String] = []
         await monitor.loop("ledger-check", every: settings.timings.selfCheck) {
@@ -86,16 +87,16 @@ package struct MemberDoctor: Sendable {
         }
     }
 
-    /// Reports the one loop that cannot report itself.
+    /// Reports faults of the self-check loop, which cannot report its own.
     private func watchSelfCheck() async {
-        // Under a name of its own, so that the last report of the self-check stays.
+        // Use a separate name, so that the self-check's last report is not overwritten.
         let reporter = NodeName("\(settings.name)/watch")
         var rounds = 0
         await monitor.loop("self-check-watch", every: settings.timings.selfCheck) {
             let isBroken = monitor.faults[.loop("self-check")] != nil
             let former = exchange(&rounds, with: isBroken ? 0 : rounds)
             guard isBroken || former > 0 else { return }
-            // As there, only rounds in which the store takes a report count.
+            // As in the self-check, a round counts only if the store accepts its report.
             let findings = isBroken && former > 0 ? monitor.findings : []
             try await store.report(
                 findings.compactMap { $0.failure(foundBy: settings.name) },
@@ -106,12 +107,12 @@ package struct MemberDoctor: Sendable {
         }
     }
 
-    /// The findings in an answer of ``route(_:)``; `nil` if it is none.
+    /// Parses the findings in a response from ``route(_:)``; `nil` if it is invalid.
     package static func findings(in answer: HTTPAnswer) -> [Written<FindingView>]? {
         guard answer.status == 200, let document = JSON.parseIfValid(answer.body) else {
             return nil
         }
-        // Every member has something to say of itself.
+        // A valid response always contains at least one finding.
         let findings = HostFindingsView(lenient: document).items
         return findings.isEmpty ? nil : findings
     }
@@ -153,7 +154,9 @@ package struct MemberDoctor: Sendable {
 }
 
 extension Finding {
-    /// Only a warning while the members' `releases` differ: a newer one may have written them.
+    /// Reports unreadable ledger entries.
+    ///
+    /// This is only a warning while `releases` differ, since a newer member may have written them.
     package static func unreadableEntries(_ count: Int, releases: Set<String>) -> [Self] {
         guard count > 0 else { return [] }
         let (detail, fix) = (
@@ -165,7 +168,7 @@ extension Finding {
         ]
     }
 
-    /// A call to the member `name` has failed.
+    /// The finding for a failed call to the member `name`.
     package static func unreached(_ name: NodeName, _ error: HTTPClientError) -> Self {
         guard case .notTrusted = error.problem else {
             return .fail(

@@ -1,4 +1,4 @@
-// Nodes that hold a session in the store, although gossip does not hear them.
+// Nodes that hold a session in the store but are unreachable by gossip.
 
 package import Gossip
 package import LockLease
@@ -6,9 +6,9 @@ internal import Operations
 internal import Vocabulary
 
 extension LeaseStore {
-    /// The nodes with a live session that gossip, which knows `members`, does not hear.
+    /// Returns the nodes that have a live session but are not alive in gossip's `members`.
     ///
-    /// They are `suspect`. One of which only the name is known, as of 0.3.0, has no tags.
+    /// They are marked `suspect`. A node known only by name, such as one on 0.3.0, has no tags.
     package func unheardNodes(besides members: [Member]) async throws(StoreError) -> [Member] {
         let heard = Set(members.filter { $0.state == .alive }.map(\.name))
         let unheard = try await sessions().filter {
@@ -26,7 +26,7 @@ extension LeaseStore {
         }
     }
 
-    /// `members`, and in `state` the nodes with a session that are missing or stopped among them.
+    /// Returns `members`, adding in `state` nodes with a session that are missing or stopped there.
     package func members(
         completing members: [Member],
         as state: MemberState

@@ -1,19 +1,19 @@
-// The time that edits are stamped with: the cluster's, whatever this master's own clock says.
+// The cluster time with which edits are stamped, regardless of this master's own clock.
 
 package import Membership
 internal import Platform
 internal import Operations
 package import Vocabulary
 
-/// This master's clock, put right by what most others say.
+/// This master's clock, corrected to agree with most other members.
 ///
-/// An edit names the moment from which it holds, and nodes compare that with instants: by a clock
-/// that is ahead, the old schedule would go on after the edit was acknowledged.
+/// An edit records when it takes effect, and nodes compare that with scheduled times. With a fast
+/// clock, the old schedule would keep firing after the edit was acknowledged.
 package struct EditClock: EditTime {
-    /// How long a master that has just started waits until it has compared its clock with others.
+    /// The longest that a newly started master waits for clock comparisons with other members.
     private static let patience = Duration.seconds(3)
 
-    /// How far each other clock is ahead of ours; `nil` for one that was not asked yet.
+    /// How far each other clock is ahead of ours; `nil` for one not measured yet.
     private let others: @Sendable () -> [Duration?]
     private let wall: @Sendable () -> Instant
     private let openedAt = SystemClock.monotonic
@@ -33,10 +33,10 @@ package struct EditClock: EditTime {
     /// How far most clocks are ahead of this master's.
     package var correction: Duration { ClockWatch.correction(among: others().compactMap(\.self)) }
 
-    /// The time by most clocks.
+    /// The current time according to the majority of clocks.
     package var now: Instant { wall().advanced(by: correction) }
 
-    /// The moment of an edit.
+    /// Returns the timestamp for an edit, waiting briefly after startup for clock comparisons.
     package func moment() async -> Instant {
         let deadline = openedAt.advanced(by: Self.patience)
         while others().contains(nil), SystemClock.monotonic < deadline {
@@ -45,7 +45,7 @@ package struct EditClock: EditTime {
         return now
     }
 
-    /// Refuses where the store would go by this master's own clock, and that is wrong.
+    /// Throws if this master's clock is off; for operations in which the store would use it.
     package func demandRight() throws(Problem) {
         let correction = correction
         guard correction.magnitude > ClockWatch.bound else { return }
