@@ -1,29 +1,29 @@
-// What became of runs, in the order in which the store committed it.
+// Run events, in the order in which the store committed them.
 
 package import Vocabulary
 
-/// What follows the end of a run, as the commit that ended it has decided.
+/// What follows the end of a run, as decided by the commit that ended it.
 package enum RunConsequence: Equatable, Sendable {
-    /// Members before 0.3.0 do not say, nor does a backup.
+    /// Not recorded: the event comes from a backup or from a member older than 0.3.0.
     case untold
-    /// Another attempt.
+    /// Another attempt follows.
     case attempt
-    /// No other attempt, but other parts of its instant are still to end.
+    /// No attempt follows, but other shards of the scheduled time have not ended.
     case parts
-    /// Nothing: its instant is over in this state, which of parts is the worst.
+    /// The scheduled time is finished in this state, which is the worst state of any shard.
     case over(RunState)
 }
 
-/// Something that a commit has made of a run or of instants.
+/// A committed claim of a run, end of a run, or skip of scheduled times.
 package enum RunEvent: Equatable, Sendable {
     /// A node has won the run, and starts it; the record is open.
     case claimed(RunRecord)
     /// The run is over: it succeeded, failed, took too long, was killed or was lost.
     case ended(RunRecord, RunConsequence = .untold)
-    /// Instants of a job that nobody runs.
+    /// Scheduled times of a job were skipped.
     case skipped(UID, ObjectKey, SkipRange)
 
-    /// The job that it is about.
+    /// The uid of the event's job.
     package var job: UID {
         switch self {
         case .claimed(let run), .ended(let run, _): run.key.job
@@ -31,7 +31,7 @@ package enum RunEvent: Equatable, Sendable {
         }
     }
 
-    /// The job's name at that time.
+    /// The job's name at the time of the event.
     package var name: ObjectKey {
         switch self {
         case .claimed(let run), .ended(let run, _): run.name
@@ -40,9 +40,9 @@ package enum RunEvent: Equatable, Sendable {
     }
 }
 
-/// A place in the feed of events: behind some commit of one epoch.
+/// A position in the event feed, just after one commit of one epoch.
 ///
-/// Numbers of one store grow with its commits and have gaps.
+/// Within a store, commit numbers increase but have gaps.
 package struct EventPosition: Comparable, Hashable, Sendable {
     package let epoch: UInt32
     package let commit: Int64
@@ -57,11 +57,11 @@ package struct EventPosition: Comparable, Hashable, Sendable {
     }
 }
 
-/// What one commit has made of runs.
+/// The run events of one commit.
 package struct RunEventBatch: Equatable, Sendable {
-    /// The place behind it.
+    /// The feed position after this batch.
     package let position: EventPosition
-    /// When it was made, by the store's clock.
+    /// The commit time, by the store's clock.
     package let at: Instant
     package var events: [RunEvent]
 

@@ -1,4 +1,4 @@
-// Runs as spans: their ids follow from what they are, so every member works out the same.
+// Runs as trace spans, with ids derived from the run so that every member computes the same ones.
 
 internal import Sealing
 package import Vocabulary
@@ -6,12 +6,12 @@ package import Vocabulary
 /// A run that has ended, with its place in its trace.
 package struct RunSpan: Equatable, Sendable {
     package let run: RunRecord
-    /// The run whose end has started it.
+    /// The run whose end started this run.
     package let parent: RunID?
-    /// Of a timer's run: the request that has set the timer.
+    /// For a timer's run, the trace context of the request that set the timer.
     package let link: TraceContext?
 
-    /// That of any run but a timer's.
+    /// Creates the span of a run that does not belong to a timer.
     package init(_ run: RunRecord) {
         self.run = run.withOriginOnly
         link = nil
@@ -24,7 +24,7 @@ package struct RunSpan: Equatable, Sendable {
             }
     }
 
-    /// That of the newest run of `timer`; `nil` if it has had none.
+    /// Creates the span of the newest run of `timer`; `nil` if the timer has never run.
     init?(lastOf timer: TimerRecord, link: TraceContext?) {
         guard let attempt = timer.attempts.last else { return nil }
         run = timer.record(of: attempt).withOriginOnly
@@ -34,12 +34,15 @@ package struct RunSpan: Equatable, Sendable {
 }
 
 extension TraceContext {
-    /// That of `run` in `trace`.
+    /// Creates the context of the span of `run` in `trace`.
     package init(of run: RunID, in trace: Digest) {
         self.init(trace: trace, span: max(1, Hashing.digest(Array(run.text.utf8)).high))
     }
 
-    /// Past runs are found in collectors by these ids, so the text that is hashed must stay.
+    /// Derives a run's trace and span ids.
+    ///
+    /// The hashed string must not change, because past runs are looked up in collectors by these
+    /// ids.
     fileprivate init(of run: RunID, _ key: RunKey, _ cause: Cause, first: UID?) {
         let text = "\(first ?? key.job)/\(key.instant.unixMilliseconds)/\(cause.timer?.text ?? "")"
         self.init(of: run, in: Hashing.digest(Array(text.utf8)))
@@ -47,12 +50,12 @@ extension TraceContext {
 }
 
 extension Grant {
-    /// The same as that of its record.
+    /// The run's trace context, equal to that of its run record.
     package var trace: TraceContext { TraceContext(of: run, key, cause, first: firstJob) }
 }
 
 extension RunRecord {
-    /// Spans may wait by the thousand, and values may have 64 KiB.
+    /// A copy with no values but the origin: thousands of spans may queue, with up to 64 KiB each.
     fileprivate var withOriginOnly: Self {
         var run = self
         run.values = RunValues()
@@ -60,7 +63,7 @@ extension RunRecord {
         return run
     }
 
-    /// Not for a record from an event, which lacks its values.
+    /// The run's trace context; not valid for a record from an event, which lacks its values.
     package var trace: TraceContext {
         TraceContext(of: id, key, cause, first: values.origin?.first)
     }

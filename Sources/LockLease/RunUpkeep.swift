@@ -1,35 +1,36 @@
-// Whose old runs are looked for now: those of a few jobs at a time, however many runs are kept.
+// Selection of the jobs whose old runs are pruned, a few at a time however many runs are kept.
 
 package import Vocabulary
 
-/// Chooses the jobs of each look at old runs; a value without clock.
+/// Chooses the jobs for each pass that prunes old runs, without reading a clock.
 ///
-/// Only a job that has run since the last look can have too many runs, so these are looked at every
-/// time. Runs grow old, and jobs come to keep less, without any of that: for their sake a slice of
-/// all jobs is looked at as well, the next one each time.
+/// Only a job that has run since the last pass can have gained too many runs, so every pass checks
+/// those. Runs also age, and a job's retention can be lowered, so each pass checks the next slice
+/// of all jobs as well.
 package struct RunUpkeep {
     /// How many jobs a slice has.
     package static let slice = 2_000
-    /// How many jobs are looked at in one go, between which others get on.
+    /// The number of jobs checked in one batch; other work proceeds between batches.
     static let step = 100
-    /// How many runs of one job are read or removed in one go.
+    /// The number of runs of one job that are read or removed at a time.
     package static let page = 500
-    /// How far back the first look goes.
+    /// How far back the first pass searches for new runs.
     private static let first = Duration.seconds(3_600)
 
     private var lookedAt: Instant?
-    /// The last job of the last slice; empty: the next one begins with the first job.
+    /// The last job of the previous slice; empty if the next slice begins with the first job.
     package private(set) var last = ""
 
     package init() {}
 
-    /// Since when runs are new to a look at `now`.
+    /// Starts a pass at `now`; returns the time from which runs count as new.
     package mutating func begin(at now: Instant) -> Instant {
         defer { lookedAt = now }
         return lookedAt ?? now.advanced(by: .zero - Self.first)
     }
 
-    /// Moves past the slice behind ``last``; answers it with the jobs that have run, each once.
+    /// Advances ``last`` past `slice`; returns its jobs and the `active` ones, each once, in
+    /// batches.
     package mutating func advance(over slice: [String], active: [String]) -> [ArraySlice<String>] {
         last = slice.count < Self.slice ? "" : slice.last ?? ""
         let jobs = Set(active).union(slice).sorted()
@@ -40,7 +41,7 @@ package struct RunUpkeep {
 }
 
 extension RunID {
-    /// What every id of this millisecond and later ones is not less than.
+    /// Returns the lower bound of all run ids created in this millisecond or later.
     package static func first(at instant: Instant) -> String {
         struct Zeros: RandomNumberGenerator {
             mutating func next() -> UInt64 { 0 }
@@ -51,10 +52,10 @@ extension RunID {
 }
 
 extension RunFilter {
-    /// No run of ``from`` or later has a lower id, since none is claimed before it is due.
+    /// A lower bound on the ids of runs at ``from`` or later, as none is claimed before it is due.
     ///
-    /// Ten minutes allow for the clock of the node that has made the id. `nil` for the runs of one
-    /// job, which are few and by which starts are decided.
+    /// It allows ten minutes of clock skew on the node that made the id. `nil` when filtering by
+    /// job: those runs are few, and decisions to start a run depend on them.
     package var lowestID: String? {
         guard job == nil, let from, from > Instant(unixSeconds: 600) else { return nil }
         return RunID.first(at: from.advanced(by: .seconds(-600)))

@@ -1,8 +1,8 @@
-// What can go wrong at the store, told apart so that callers know what they may do next.
+// Store errors, distinguished by what the caller may do next.
 
 package import Vocabulary
 
-/// Why a call to the store did not do what was asked.
+/// The reason that a call to the store failed.
 package enum StoreError: Error, Equatable, Sendable {
     /// Certainly not applied; try again later.
     case unavailable(String)
@@ -13,18 +13,18 @@ package enum StoreError: Error, Equatable, Sendable {
     case nodeNameInUse(SessionView)
     /// An edit expected another version; nothing was applied.
     case conflict(EditConflict)
-    /// This key of the ledger has not the value that was expected; nothing was changed.
+    /// This ledger key does not have the expected value; nothing was changed.
     case ledgerChanged(String)
-    /// The wanted history is gone; start from a snapshot.
+    /// The requested history is gone; start from a snapshot.
     case compacted(floor: Revision)
     case noSuchJob(ObjectKey)
-    /// The run under way that forbids another.
+    /// This run is in progress, and its job forbids overlap.
     case jobBusy(RunID)
-    /// The store is behind what this member has seen of it.
+    /// The store is behind the state that this member has already seen.
     case historyRegressed(seen: HistoryCheckpoint, found: HistoryCheckpoint)
-    /// Another store than the one this member has worked with.
+    /// The store is not the one that this member used before.
     case anotherStore(seen: HistoryCheckpoint, found: HistoryCheckpoint)
-    /// More than the store takes at once; nothing was changed.
+    /// The request exceeds the store's size limit; nothing was changed.
     case tooLarge(String)
     case full(String)
     case corrupt(String)
@@ -32,11 +32,11 @@ package enum StoreError: Error, Equatable, Sendable {
     case incompatible(String)
 }
 
-/// The edit that did not apply, and what is there.
+/// A rejected edit's expectation, and the object's actual state.
 package struct EditConflict: Error, Equatable, Sendable {
     package let key: ObjectKey
     package let expected: EditExpectation
-    /// `nil`: there is no such object.
+    /// The stored object, or `nil` if there is none.
     package let current: ObjectRecord?
 
     package init(key: ObjectKey, expected: EditExpectation, current: ObjectRecord?) {

@@ -1,10 +1,10 @@
-// What goes into and comes out of the store.
+// The request and response types of the store.
 
 package import Vocabulary
 
-/// Who a store is and how far its history goes.
+/// A store's id and the position that its history has reached.
 package struct StoreIdentity: Equatable, Sendable {
-    /// Random, from when the store was made.
+    /// A random id, chosen when the store was created.
     package let id: String
     package let schema: Int
     package let head: Position
@@ -22,12 +22,12 @@ package struct StoreIdentity: Equatable, Sendable {
     }
 }
 
-/// Counters that move when there is something to look at.
+/// Counters that advance when the store has something new to read.
 package struct StorePulse: Equatable, Sendable {
     package let head: Position
-    /// Moves with every trigger written or released.
+    /// Advances with every trigger written or released.
     package let triggers: Int64
-    /// Moves with every kill order.
+    /// Advances with every kill order.
     package let kills: Int64
 
     package init(head: Position, triggers: Int64, kills: Int64) {
@@ -37,10 +37,10 @@ package struct StorePulse: Equatable, Sendable {
     }
 }
 
-/// Who opens a session.
+/// The node process that opens a session.
 package struct NodeIdentity: Equatable, Sendable {
     package let name: NodeName
-    /// `/proc/sys/kernel/random/boot_id`: another one means that every old process is gone.
+    /// The value of `/proc/sys/kernel/random/boot_id`; if it changes, every old process is gone.
     package let bootID: String
     package let processID: Int32
     /// Where this node serves HTTP, as `host:port`.
@@ -61,7 +61,7 @@ package struct SessionView: Equatable, Sendable {
     package let beat: Beat
     package let term: Duration
     package let isLive: Bool
-    /// Whether the process behind it is certainly gone; only a store on one host can tell.
+    /// Whether the session's process is certainly gone; only a single-host store can detect this.
     package let isGone: Bool
     package var openRuns: Int
 
@@ -84,13 +84,13 @@ package struct SessionView: Equatable, Sendable {
     }
 }
 
-/// What a renewal answers.
+/// The response to a session renewal.
 package struct Renewal: Equatable, Sendable {
     package let beat: Beat
     package let head: Position
     /// ``StoreIdentity/writes`` after the renewal.
     package let writes: Int64
-    /// Orders for open runs of this session: the sure way of a kill, behind gossip's fast one.
+    /// The kill orders for this session's open runs: the reliable fallback for gossip's fast path.
     package let kills: [KillOrder]
 
     package init(beat: Beat, head: Position, writes: Int64, kills: [KillOrder]) {
@@ -103,12 +103,12 @@ package struct Renewal: Equatable, Sendable {
 
 /// What an edit expects to find.
 package enum EditExpectation: Equatable, Sendable, CustomStringConvertible {
-    /// No live object of this key.
+    /// No live object has this key.
     case absent
     case version(Version)
-    /// Whatever is there.
+    /// Any state is accepted.
     case any
-    /// No live object of this key, and the job `from` at this version; the edit moves it here.
+    /// No live object has this key, and the job `from`, which is being renamed, has this version.
     case renaming(from: String, Version)
 
     package var description: String {
@@ -124,17 +124,17 @@ package enum EditExpectation: Equatable, Sendable, CustomStringConvertible {
 /// One change to one object.
 package struct ObjectEdit: Equatable, Sendable {
     package enum Change: Equatable, Sendable {
-        /// Canonical JSON, and for a job what the store itself must know.
+        /// Writes canonical JSON and, for a job, the settings that the store enforces.
         case put(body: [UInt8], gate: JobGate?)
         case delete
     }
 
     package let key: ObjectKey
     package let expecting: EditExpectation
-    /// Taken if the object is new; an existing one keeps its own.
+    /// The uid for a new object; an existing object keeps its own.
     package let uid: UID
     package let change: Change
-    /// What the object was in the cluster that it is restored from; `nil` for any other edit.
+    /// For a restore, the object's state in the original cluster; `nil` for any other edit.
     var origin: ObjectOrigin?
 
     package init(key: ObjectKey, expecting: EditExpectation, uid: UID, change: Change) {
@@ -145,7 +145,7 @@ package struct ObjectEdit: Equatable, Sendable {
     }
 }
 
-/// The part of a job that claims, finishes and takeovers are decided by.
+/// The job settings that the store uses to decide claims, finishes and takeovers.
 package struct JobGate: Equatable, Sendable {
     package var isEnabled: Bool
     package var overlap: OverlapPolicy
@@ -170,7 +170,7 @@ package struct JobGate: Equatable, Sendable {
 
     package init(_ job: Job) {
         self.init(
-            // A pause with an end ends by itself, so only one without closes the gate.
+            // A timed pause expires by itself, so only an indefinite one closes the gate.
             isEnabled: job.pause == nil || job.pause?.until != nil,
             overlap: job.spec.overlap,
             retries: job.spec.retries,
@@ -178,8 +178,8 @@ package struct JobGate: Equatable, Sendable {
             keep: job.spec.keep
         )
         flow = JobFlow(job)
-        // A refusal is final, and waiting for a person does no harm twice.
-        // Pings are recorded in their order, and each once.
+        // A rejected approval is final, and waiting for one again is harmless. Pings are recorded
+        // in order, each once.
         if case .ping = job.spec.task {
             (overlap, retries, nodeLoss) = (.queue, RetryPolicy(), .retry(limit: 100))
         }
@@ -189,10 +189,10 @@ package struct JobGate: Equatable, Sendable {
     }
 }
 
-/// A wish to run one job's instants or one trigger.
+/// A request to claim scheduled times of one job, or one trigger.
 package struct ClaimItem: Equatable, Sendable {
     package enum Subject: Equatable, Sendable {
-        /// Moves the cursor `from → to`; `runs` and `skips` cover every instant in between.
+        /// Moves the cursor `from → to`; `runs` and `skips` cover every scheduled time in between.
         case instants(from: Instant, to: Instant, runs: [PlannedRun], skips: [SkipRange])
         case trigger(TriggerID, run: RunID)
     }
@@ -201,12 +201,12 @@ package struct ClaimItem: Equatable, Sendable {
     /// The job's revision as the claimant knows it.
     package let revision: Revision
     package let subject: Subject
-    /// The calendars that its instants were worked out by; nothing for a trigger.
+    /// The calendars used to compute the scheduled times; empty for a trigger.
     package let calendars: [CalendarVersion]
     package var snapshot: ClaimContext?
-    /// The claimant's clock, where it has skipped instants by it.
+    /// The claimant's clock reading, if it was used to skip scheduled times.
     ///
-    /// To a clock that is ahead, an instant that has only just become due looks long missed.
+    /// On a clock that is ahead, a time that has only just become due appears long missed.
     package var judgedAt: Instant?
     /// Set while missed times are caught up under `misfire: all(N)`.
     package var catchUp: CatchUpLimit?
@@ -224,7 +224,7 @@ package struct ClaimItem: Equatable, Sendable {
     }
 }
 
-/// One state of a calendar of the job's tenant.
+/// Identifies one version of a calendar in the job's tenant.
 package struct CalendarVersion: Hashable, Sendable {
     package let name: String
     /// The digest of its body.
@@ -236,7 +236,7 @@ package struct CalendarVersion: Hashable, Sendable {
     }
 }
 
-/// A run that a claim asks for; the claimant chooses the id, so a repetition asks for the same.
+/// A run that a claim requests; the claimant chooses the id, so a retried claim uses the same one.
 package struct PlannedRun: Equatable, Sendable {
     package let instant: Instant
     package let run: RunID
@@ -249,22 +249,24 @@ package struct PlannedRun: Equatable, Sendable {
     }
 }
 
-/// What became of one claim item.
+/// The result of one claim item.
 package enum ClaimOutcome: Equatable, Sendable {
     /// The cursor moved; these runs are the claimant's. Empty if all were skipped or queued.
     case won([Grant])
-    /// Somebody else moved the cursor, or took the trigger.
+    /// Another claimant moved the cursor or took the trigger.
     case taken(cursor: Instant)
-    /// The job has another revision than the claimant's, or one of its calendars another body: then
-    /// `current` is the calendar's revision, zero if it is gone.
+    /// The claimant's copy of the job or of one of its calendars is out of date.
+    ///
+    /// For a calendar, `current` is the calendar's revision, or zero if it is gone.
     case stale(current: Revision)
     /// The job is paused: nothing starts, the cursor did not move.
     case disabled
-    /// An instant, or ``ClaimItem/judgedAt``, is in the store's future by more than its tolerance.
+    /// A scheduled time or ``ClaimItem/judgedAt`` is ahead of the store's clock by more than the
+    /// tolerance.
     case early(clock: Instant)
     /// The job is deleted or was never there.
     case gone
-    /// Its runs would exceed the tenant's ``RunQuota``: nothing starts, the cursor did not move.
+    /// The runs would exceed the tenant's ``RunQuota``: nothing starts, the cursor did not move.
     case overQuota
 }
 
@@ -274,13 +276,13 @@ package struct Grant: Equatable, Sendable {
     package let key: RunKey
     package let cause: Cause
     package let fence: Fence
-    /// The digest of the body that may be run, and no other.
+    /// The digest of the only job definition that may be run.
     package let digest: Digest
     /// Parameters and results, by ``InputName``.
     package var inputs: [String: String] = [:]
-    /// The results that it lacks although they may have been set.
+    /// The results that the run does not receive although they may have been set.
     package var withheld: [String: ResultLoss] = [:]
-    /// Of a follower: the first job of its chain.
+    /// For a follower, the first job of its chain.
     package var firstJob: UID?
 
     package init(run: RunID, key: RunKey, cause: Cause, fence: Fence, digest: Digest) {
@@ -294,7 +296,7 @@ package struct Grant: Equatable, Sendable {
 
 /// How a run ended.
 package struct Completion: Equatable, Sendable {
-    /// The result that names the program which has run in place of that of the `#!` line.
+    /// The name of the result that records which interpreter replaced the one in the `#!` line.
     ///
     /// It is stored with every run, since the log of an older runner lacks it.
     package static let interpreterResult = "rota_interpreter"
@@ -308,11 +310,11 @@ package struct Completion: Equatable, Sendable {
     ///
     /// The shell draws the jitter; the store decides whether there is a next attempt.
     package let retryDelay: Duration
-    /// Whether no attempt follows, whatever the job allows.
+    /// Whether further attempts are ruled out, regardless of the job's policy.
     package var isFinal = false
-    /// Whether its Pod is gone or can never start, so that there is none to take over.
+    /// Whether the run's Pod is gone or can never start, so that there is none to take over.
     package var hasNoPod = false
-    /// What its task has printed with `::set`, for the jobs after it.
+    /// The values that the task printed with `::set`, for downstream jobs.
     package var results: [String: String] = [:]
     package var dropped: [String: ResultLoss] = [:]
     package var lane = CommitLane.plain
@@ -334,11 +336,11 @@ package struct Completion: Equatable, Sendable {
     }
 }
 
-/// What became of one completion.
+/// The result of reporting one completion.
 package enum FinishOutcome: Equatable, Sendable {
     /// Recorded; `retry` is the trigger it caused.
     case recorded(retry: TriggerID?)
-    /// The run is closed already under another verdict, or under another fence.
+    /// The run is already closed in a different state, or has a different fencing token.
     case stale(RunState)
     case noSuchRun
 }
@@ -350,10 +352,10 @@ package struct RunFilter: Equatable, Sendable {
     package var node: NodeName?
     package var session: SessionID?
     package var states: Set<RunState> = []
-    /// Nominal instants in `[from, through]`.
+    /// Selects runs whose scheduled time is in `[from, through]`.
     package var from: Instant?
     package var through: Instant?
-    /// Only runs with a smaller id: the cursor of a page.
+    /// The pagination cursor: selects only runs with a smaller id.
     package var before: RunID?
     package var limit = 50
 
@@ -362,9 +364,9 @@ package struct RunFilter: Equatable, Sendable {
 
 /// The latest runs of some jobs.
 package struct RecentRuns: Equatable, Sendable {
-    /// Newest first.
+    /// The runs of each job, newest first.
     package internal(set) var runs: [UID: [RunRecord]]
-    /// Those of them that are open, and whose session has ended.
+    /// The open runs in `runs` whose session has ended.
     package let lost: Set<RunID>
 
     package init(_ found: [RunRecord], sessions: [SessionView]) {
@@ -376,9 +378,9 @@ package struct RecentRuns: Equatable, Sendable {
     }
 }
 
-/// How long closed things stay.
+/// The retention limits for skips, tombstones, change batches and events.
 package struct StoreRetention: Equatable, Sendable {
-    /// Rows beyond each job's own ``Retention`` go as well.
+    /// How long skips are kept; rows beyond each job's own ``Retention`` are removed as well.
     package var skips = Duration.seconds(30 * 86_400)
     package var tombstones = Duration.seconds(7 * 86_400)
     package var batches = 100_000

@@ -1,6 +1,6 @@
-// Which store a `store:` setting names.
+// Parsing of the `store:` setting.
 
-/// A `store:` setting, read.
+/// A parsed `store:` setting.
 package enum StoreURL: Equatable, Sendable {
     /// `sqlite:///absolute/path`
     case sqlite(path: String)
@@ -13,12 +13,12 @@ package enum StoreURL: Equatable, Sendable {
         Write sqlite:///absolute/path, postgres://user@host/database or etcd://host:2379/prefix
         """
 
-    /// Reads `text`; what is behind the kind of a networked store is read when it is opened.
+    /// Parses `text`; for a networked store, the part after the scheme is parsed on opening.
     ///
     /// - Throws: ``StoreError/incompatible(_:)`` with what to write instead.
     package init(_ text: String) throws(StoreError) {
         guard let colon = text.firstIndex(of: ":"), text[colon...].hasPrefix("://") else {
-            // Not shown: what has no kind may still hold a password.
+            // The text is not echoed, because even without a scheme it may contain a password.
             throw .incompatible("store: the setting names no kind of store. \(Self.advice)")
         }
         let rest = String(text[colon...].dropFirst(3))

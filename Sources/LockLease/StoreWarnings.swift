@@ -1,4 +1,4 @@
-// What a store's server needs from people.
+// Warnings about a store's server that need an operator's attention.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let store = StoreWarnings()
 }
 
-/// The answers of ``LeaseStore/examine()``.
+/// The warnings that ``LeaseStore/examine()`` returns.
 package final class StoreWarnings: Catalogue {
     package let longTransaction = Sentence<String, Int, Int>(
         "store-long-transaction",

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// Who claims, and when by the store's clock.
+/// The session and node that make a claim, and its time by the store's clock.
 private struct Claim {
     let session: SessionID
     let node: NodeName
@@ -35,14 +35,14 @@ extension StoreModel {
         if case .claim(let kept) = requests[id] { return kept }
         let claim = Claim(session: session, node: view.node.name, now: now, tolerance: tolerance)
         let triggersBefore = counters.triggers
-        // A table that grows hashes all of its keys again, eight times in a batch of 250.
+        // Growing a table rehashes all its keys, which would happen eight times in a batch of 250.
         runs.reserveCapacity(runs.count + items.count)
         openRuns.reserveCapacity(openRuns.count + items.count)
         var hasKilled = false
         var valueBytes = 0
         let outcomes = items.map { item -> ClaimOutcome in
             guard item.snapshot != nil else { return decide(item, for: claim, &hasKilled) }
-            // Parts and values must not make a commit too large for a store; the rest comes later.
+            // Shards and values must not make the commit too large; the rest is claimed later.
             guard counters.triggers - triggersBefore < 1_000, valueBytes < 256 << 10 else {
                 return .early(clock: now)
             }
@@ -133,7 +133,7 @@ extension StoreModel {
         ])
     }
 
-    /// The revision of a calendar that `item` knows another state of.
+    /// Returns the current revision of a calendar whose digest differs from that in `item`.
     private func staleCalendar(of item: ClaimItem, tenant: String) -> Revision? {
         for mark in item.calendars {
             let record = objects[ObjectKey(tenant: tenant, kind: .calendar, name: mark.name)]
@@ -192,7 +192,7 @@ extension StoreModel {
         let node = if case .part(let owner?) = cause { owner } else { claim.node }
         let fence = job.takeFence()
         jobs[uid]?.cursor = job
-        // The run of a ping stands for work that is over, and is to last as long as that did.
+        // A ping reports finished work, so its run is backdated to last as long as that work.
         let length = step?.inputs[PingTask.lengthInput].flatMap(DurationText.parse) ?? .zero
         var record = RunRecord(
             id: id,
@@ -231,7 +231,7 @@ extension StoreModel {
         }
     }
 
-    /// Answers whether any run was given the order.
+    /// Orders the open runs of `job` killed; returns whether any run got a new order.
     private mutating func killOpenRuns(of job: UID, author: String, at now: Instant) -> Bool {
         if let cursor = jobs[job]?.cursor, cursor.gate.flow?.shards != nil {
             for instant in instantsUnderWay(of: job, counting: \.isPart) {
@@ -331,7 +331,7 @@ extension StoreModel {
             let isNextAttempt =
                 switch waiting.trigger.cause {
                 case .retry, .nodeLoss, .part: true
-                // A manual start that was given back keeps its cause.
+                // A manual start that ended as `returned` keeps its cause.
                 case .manual: run.record.hasNeverBegun && other.attempt == key.attempt + 1
                 case .schedule, .catchUp, .queued, .replacement, .backfill, .after, .timer: false
                 }

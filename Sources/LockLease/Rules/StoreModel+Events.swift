@@ -1,9 +1,9 @@
-// The model's feed of what became of runs.
+// The model's feed of run events.
 
 internal import Vocabulary
 
 extension StoreModel {
-    /// Notes what the running call makes of a run; the call will be counted as one write.
+    /// Adds `event` to the batch of the current call, which will be counted as one write.
     mutating func tell(_ event: RunEvent, at now: Instant) {
         let event = event.withoutValues
         let commit = counters.writes + 1
@@ -15,7 +15,7 @@ extension StoreModel {
         }
     }
 
-    /// Gives the end of a run, which the running call has told, another consequence.
+    /// Changes the consequence in the end event that the current call recorded for a run.
     mutating func amend(endOf id: RunID, to consequence: RunConsequence) {
         guard let batch = events.indices.last else { return }
         for index in events[batch].events.indices.reversed() {
@@ -27,17 +27,17 @@ extension StoreModel {
         }
     }
 
-    /// Behind the newest event.
+    /// The position after the newest event.
     var eventHead: EventPosition { events.last?.position ?? eventFloor }
 
-    /// `nil`: what came right behind `position` is no longer known.
+    /// Returns the batches after `position`, or `nil` if some of them are no longer kept.
     func events(after position: EventPosition, limit: Int) -> [RunEventBatch]? {
         guard position.epoch == epoch, position >= eventFloor else { return nil }
         let first = events.lastIndex { $0.position <= position }.map { $0 + 1 } ?? 0
         return Array(events[first...].prefix(max(0, limit)))
     }
 
-    /// Forgets what is older than `oldest`.
+    /// Removes the events older than `oldest`.
     mutating func pruneEvents(before oldest: Instant) {
         let old = events.prefix { $0.at < oldest }
         if let last = old.last { eventFloor = last.position }
@@ -46,7 +46,7 @@ extension StoreModel {
 }
 
 extension RunEvent {
-    /// Every member reads every event, and none of them for its values.
+    /// The event without the run's values: every member reads every event, and none needs them.
     fileprivate var withoutValues: Self {
         func bare(_ run: RunRecord) -> RunRecord {
             var run = run

@@ -1,4 +1,4 @@
-// The model's history: who the store is, and what accepting a restored one does.
+// The model's history: the store's identity, and accepting a restored store.
 
 package import Vocabulary
 
@@ -34,34 +34,34 @@ extension StoreModel {
         counters.triggers = max(counters.triggers, numbers)
         ledger[Acceptance.key] = Acceptance(ofEpoch: epoch, at: now).bytes
         count(triggers: true, kills: true)
-        // Whoever follows the events has to list the runs now.
+        // Readers of the event feed have to list the runs again.
         events = []
         eventFloor = EventPosition(epoch: epoch, commit: counters.writes)
         return identity(at: now)
     }
 }
 
-/// What accepting a restored store writes down.
+/// The values recorded when a restored store is accepted.
 package enum StoreHistory {
-    /// Of every run that was open.
+    /// The reason recorded for every run that was open.
     package static let reason = Reasons.endings.storeAccepted()
 
-    /// Where the numbers of a later epoch begin: fences, sessions, triggers.
+    /// Returns the number at which an epoch's fencing tokens, session ids and trigger ids begin.
     ///
-    /// The lost part of the history had given out some; none of them may come a second time, or a
-    /// stale holder would be taken for the new one.
+    /// Numbers issued in the lost history must not be reused, or a stale holder would be mistaken
+    /// for the new one.
     package static func firstNumber(ofEpoch epoch: UInt32) -> Int64 {
         Int64(epoch) * 1_000_000_000_000
     }
 
-    /// The instants that nobody can tell of.
+    /// Returns a skip for the scheduled times whose outcome is unknown.
     package static func unknown(from cursor: Instant, through now: Instant) -> SkipRange {
         SkipRange(from: cursor, through: now, count: 0, reason: .history)
     }
 }
 
 extension Cause {
-    /// Whether the instant of such a trigger has no verdict but the run that it waits for.
+    /// Whether the pending run of such a trigger is the only verdict of its scheduled time.
     package var isOfSchedule: Bool {
         switch self {
         case .schedule, .catchUp, .queued, .replacement: true

@@ -1,13 +1,13 @@
-// What a node reports of a run after others have closed it as lost.
+// Handling of a node's report on a run that other nodes have already closed as lost.
 //
-// The run stays lost, because alerts and followers may have acted on that. But the report shows
-// beside it, proves that the work is over, and spares a repetition that has not begun.
+// The run stays lost, because alerts and followers may have acted on that. But the report is shown
+// with the run, proves that the work is over, and prevents a rerun that has not started.
 
 internal import Sealing
 internal import Vocabulary
 
 extension RunEnding {
-    /// This ending of a lost run with its node's `report`; `nil` if that tells nothing new.
+    /// Returns this ending of a lost run with its node's `report`; `nil` if that adds nothing.
     func amended(by report: Completion) -> Self? {
         // Only a takeover is amended, not a restore. Earlier releases recorded no doubt with it.
         let takeovers = [Reasons.endings.nodeLost.code, Reasons.endings.sessionClosed.code]
@@ -16,7 +16,7 @@ extension RunEnding {
             return nil
         }
         let confirmed = Self(reason, doubt: report.ending.doubt)
-        // What a runner of an earlier release calls lost may still be at work.
+        // A run that an older runner reports as lost may still be running.
         if report.state == .lost { return report.ending.facts == nil ? nil : confirmed }
         return confirmed.adding(note: Reasons.endings.reportedLate(report.state.rawValue))
             .adding(note: report.ending.reason)
@@ -28,7 +28,7 @@ extension RunRecord {
 }
 
 extension StoreModel {
-    /// Records `report` for the closed `run`; answers whether it has changed anything.
+    /// Records `report` for the closed `run`; returns whether anything changed.
     mutating func recordLate(_ report: Completion, of run: StoredRun, at now: Instant) -> Bool {
         guard run.record.state == .lost, let ending = run.record.ending.amended(by: report) else {
             return false
@@ -58,7 +58,7 @@ extension StoreModel {
         return true
     }
 
-    /// Whether nobody has killed or repeated `run`.
+    /// Whether `run` has been neither killed nor followed by another attempt.
     private mutating func mayStartAfterAll(_ run: StoredRun) -> Bool {
         let key = run.record.key
         guard run.retry == nil, run.record.kill == nil, has(.past(key.job, key.instant)) else {
@@ -71,7 +71,7 @@ extension StoreModel {
         }
     }
 
-    /// Takes the loss of `run` out of its step; answers `false` if its chain has acted on it.
+    /// Undoes the loss of `run` in its step; returns `false` if the chain has acted on the loss.
     private mutating func reopenStep(of run: RunRecord, at now: Instant) -> Bool {
         let key = run.key
         guard let job = job(key.job) else { return false }
@@ -79,7 +79,8 @@ extension StoreModel {
         var step = step(job.uid, key.instant)
         guard !step.parts.isStopped else { return false }
         if run.cause.isPart {
-            // Shards do not wait for `overlap`, so a later time may have taken the place of theirs.
+            // Shards do not wait for `overlap`, so a later scheduled time may have taken their
+            // slot.
             guard
                 !step.isOver
                     || instantsUnderWay(of: job.uid, counting: \.isPart).count < job.capacity
@@ -126,7 +127,7 @@ extension StoreModel {
 
     /// Records the `success` of `lost` as the attempt that `repetition` would have started.
     ///
-    /// Chains, alerts and all who wait for that attempt then see an ordinary end.
+    /// Chains, alerts and anything else waiting for that attempt then see an ordinary end.
     private mutating func replace(
         _ repetition: Trigger,
         with success: Completion,

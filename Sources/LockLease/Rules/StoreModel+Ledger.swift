@@ -1,9 +1,9 @@
-// The model's ledger, and the quotas that stand in it.
+// The model's ledger, and the quotas stored in it.
 
 package import Vocabulary
 
 extension StoreModel {
-    /// Makes `call`, and `writes` with it if it changes anything.
+    /// Performs `call` and, if it changes anything, applies `writes` atomically with it.
     package mutating func posting<Answer>(
         _ writes: [LedgerWrite],
         at now: Instant,
@@ -52,7 +52,7 @@ extension StoreModel {
             : ledger[RunQuota.key(tenant)].flatMap { bytes in ifValid { try RunQuota(bytes) } }
     }
 
-    /// How many more runs `tenant` may start; `nil`: it has no quota.
+    /// Returns how many more runs `tenant` may start, or `nil` if it has no quota.
     mutating func quotaRoom(of tenant: String, at now: Instant) -> Int? {
         guard let quota = runQuota(of: tenant) else { return nil }
         let others =
@@ -68,7 +68,7 @@ extension StoreModel {
 }
 
 extension [LedgerWrite] {
-    /// The keys whose values decide: a back end holds them still.
+    /// The keys that the result depends on; a back end must guard them against concurrent changes.
     package var decidingKeys: Set<String> {
         Set(
             compactMap { write in

@@ -1,8 +1,8 @@
-// The model's list and its history.
+// The model's job list and its change history.
 
 package import Vocabulary
 
-/// How long a dead session without open runs stays to be looked at.
+/// How long a dead session without open runs is kept for inspection.
 package let deadSessionMemory = Duration.seconds(3_600)
 
 extension StoreModel {
@@ -22,7 +22,7 @@ extension StoreModel {
         }
         let revision = Revision(epoch: epoch, sequence: head.revision.sequence + 1)
         let stamp = EditStamp(revision: revision, at: now, author: author)
-        // Edits see the ones before them, and all or none of them stay.
+        // Each edit sees the earlier ones, and either all are applied or none.
         var staged: [ObjectKey: ObjectRecord] = [:]
         var records: [ObjectRecord] = []
         var previous: [ObjectRecord?] = []
@@ -71,7 +71,7 @@ extension StoreModel {
         let after = JobCursor.after(edit, record, before: before, fenceFloor: counters.fenceFloor)
         guard let after
         else { preconditionFailure("job \(edit.key) is in the list and has no cursor") }
-        // Its runs may have kept others waiting for the pool that it leaves.
+        // Other jobs may have been waiting for the slots that this job held in its old pool.
         let pool = before?.gate.flow?.pool
         let leavesPool = pool != nil && pool != after.gate.flow?.pool
         let moved = leavesPool || hasPending(after.uid)
@@ -155,7 +155,7 @@ extension StoreModel {
 }
 
 extension ChangeBatch {
-    /// The batch that takes the list from `previous` to `revision`.
+    /// Creates the batch that advances the job list from `previous` to `revision`.
     init(after previous: Position, revision: Revision, records: [ObjectRecord]) {
         let digest = ChainDigest.next(
             after: previous.digest,

@@ -1,4 +1,4 @@
-// How a back end fills a slice of the store: with what it has read, one thing at a time.
+// Methods with which a back end loads the records it has read into a slice of the store.
 
 package import Vocabulary
 
@@ -28,7 +28,7 @@ extension StoreModel {
         set(timer, as: timer.id)
     }
 
-    /// Adds a skip that a call looks at and leaves as it is, so that its age does not matter.
+    /// Adds a skip that the call only reads, so its age does not matter.
     package mutating func add(_ skip: SkipRange, of job: UID) {
         jobs[job]?.skips[skip.through] = StoredSkip(range: skip, at: .epoch)
     }

@@ -1,27 +1,27 @@
-// A job moves to another name and keeps its uid.
+// Renaming a job while keeping its uid.
 
 internal import Sealing
 package import Vocabulary
 
 extension ObjectEdit {
-    /// The key that it moves a job away from; `nil` unless it renames.
+    /// The job's key before a rename; `nil` for any other edit.
     package var formerKey: ObjectKey? {
         guard case .renaming(let name, _) = expecting else { return nil }
         return ObjectKey(tenant: key.tenant, kind: key.kind, name: name)
     }
 
-    /// Where the object is before the edit.
+    /// The object's key before the edit.
     package var sourceKey: ObjectKey { formerKey ?? key }
 
-    /// All keys that it reads and writes.
+    /// All keys that the edit reads or writes.
     package var keys: [ObjectKey] { formerKey.map { [key, $0] } ?? [key] }
 }
 
 extension ObjectRecord {
-    /// Whether it is the tombstone that a rename has left; no object was created under its uid.
+    /// Whether this record is a tombstone left by a rename; no object was created under its uid.
     package var isLeftByRename: Bool { isDeleted && createdAt == .epoch }
 
-    /// Whether it is the tombstone that a rename of `job` has left.
+    /// Whether this record is the tombstone left by renaming `job`.
     package func isLeft(byRenaming job: Self) -> Bool { uid == job.tombstoneUID(at: revision) }
 
     fileprivate func tombstoneUID(at revision: Revision) -> UID {
@@ -30,9 +30,9 @@ extension ObjectRecord {
 }
 
 extension EditStamp {
-    /// The state after `edit`, which may rename; `source` is what its former key has.
+    /// Returns the record after `edit`; for a rename, `source` is the record under the old key.
     ///
-    /// The version of a renamed job exceeds all that either name has had.
+    /// A renamed job's version is greater than every version that either name has had.
     package func apply(
         _ edit: ObjectEdit,
         to current: ObjectRecord?,
@@ -53,10 +53,10 @@ extension EditStamp {
         return record
     }
 
-    /// What stays under the old name of `job`.
+    /// Returns the tombstone for the old name of `job`.
     ///
-    /// It has a uid of its own, so that no reader takes the job for deleted, in whichever order
-    /// the two records arrive.
+    /// It has its own uid, so that no reader treats the job as deleted, whichever of the two
+    /// records arrives first.
     func tombstone(for job: ObjectRecord) -> ObjectRecord {
         ObjectRecord(
             key: job.key,
@@ -74,8 +74,10 @@ extension EditStamp {
 }
 
 extension StoreModel {
-    /// Keeps the fences of both names rising: the old name remembers that of `job`, and `job` goes
-    /// on from that of the deleted `namesake` whose name it takes.
+    /// Keeps the fencing tokens of both names increasing across a rename.
+    ///
+    /// The old name keeps the token of `job`, and `job` continues from the token of the deleted
+    /// `namesake` whose name it takes.
     mutating func handOverFences(
         of job: UID,
         to tombstone: ObjectRecord,

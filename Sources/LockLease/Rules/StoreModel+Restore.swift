@@ -1,18 +1,18 @@
-// What the objects, runs and skips of a backup become in another store.
+// Restoring the objects, runs and skips of a backup into another store.
 
 package import Vocabulary
 
-/// Where a restored object comes from.
+/// The saved state of a restored object, and the backup that it comes from.
 struct ObjectOrigin: Equatable, Sendable {
     let saved: SavedObject
-    /// Of a job that is not deleted.
+    /// The job's gate; `nil` unless the object is a job that is not deleted.
     let gate: JobGate?
     let backup: BackupMark
 
-    /// The object as it was, in a revision of this store.
+    /// Returns the saved record with a revision of this store.
     ///
-    /// - Throws: A conflict if the store knows the name, even as a deleted one: a restore that is
-    ///   run again must neither undo an edit nor take a cursor back.
+    /// - Throws: A conflict if the name exists, even as a tombstone: a repeated restore must
+    ///   neither undo an edit nor move a cursor back.
     func record(
         in revision: Revision,
         replacing current: ObjectRecord?
@@ -27,7 +27,7 @@ struct ObjectOrigin: Equatable, Sendable {
 }
 
 extension StoreModel {
-    /// Gives a restored job its cursor, behind every instant that the old cluster may have run.
+    /// Sets a restored job's cursor past every scheduled time that the old cluster may have run.
     mutating func restoreJob(_ record: ObjectRecord, from origin: ObjectOrigin, at now: Instant) {
         var job = JobCursor(absent: record.uid, record.key, since: record.updatedAt)
         // This store's clock may be behind the old one's.
@@ -68,9 +68,9 @@ extension StoreModel {
 }
 
 extension JobCursor {
-    /// The row of a job that has records and is not in the list: not yet, or no longer.
+    /// Creates the row of a job that has records but is not yet, or no longer, in the job list.
     ///
-    /// Nobody can claim it. Pruning leaves its records alone until it removes them with the row.
+    /// The job cannot be claimed. Pruning keeps its records until it removes them with the row.
     fileprivate init(absent uid: UID, _ name: ObjectKey, since: Instant) {
         self.init(
             uid: uid,
@@ -87,7 +87,7 @@ extension JobCursor {
 }
 
 extension JobGate {
-    /// Starts nothing and keeps everything: for a job whose own wishes are not known.
+    /// A gate that starts nothing and keeps all runs, for a job whose settings are unknown.
     static var closed: Self {
         var keep = Retention()
         keep.runs = Int(Int32.max)

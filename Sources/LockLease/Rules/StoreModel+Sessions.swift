@@ -3,7 +3,7 @@
 package import Vocabulary
 
 extension Completion {
-    /// An end that the store itself gives to `run`.
+    /// Creates the completion with which the store itself closes `run`.
     init(closing run: StoredRun, as state: RunState, _ ending: RunEnding) {
         self.init(
             run: run.record.id,
@@ -53,7 +53,7 @@ extension StoreModel {
         for run in openRuns {
             if let session = runs[run]?.record.session { counts[session, default: 0] += 1 }
         }
-        // Sorted by what is small: views are made once each, in their places.
+        // Sorts the small ids, not the views, so that each view is built once and never moved.
         return sessions.keys.sorted().compactMap { id in
             guard let view = sessions[id]?.view else { return nil }
             return SessionView(
@@ -164,7 +164,8 @@ extension StoreModel {
 
     mutating func loseWithoutNext(_ run: StoredRun, because reason: Reason, at now: Instant) {
         jobs[run.record.key.job]?.cursor.open -= 1
-        // The SQL stores close all these runs in one statement, which writes only the sentence.
+        // The SQL stores close all these runs in one statement, which writes only the reason's
+        // text.
         record(
             Completion(closing: run, as: .lost, RunEnding(legacyText: reason.text)),
             of: run,
@@ -252,7 +253,7 @@ extension StoreModel {
         tell(.ended(run.record, run.retry == nil ? .over(completion.state) : .attempt), at: now)
     }
 
-    /// Has the end of `part`, which this call has told, say how its instant stands.
+    /// Adds the overall state of the scheduled time to the end event just recorded for `part`.
     private mutating func tellOfParts(behind part: RunRecord) {
         // A deleted job has no steps.
         guard jobs[part.key.job]?.cursor.isDeleted == false else { return }
@@ -276,7 +277,9 @@ extension SessionView {
 }
 
 extension Cause {
-    /// Whether the next attempt has it too: a start by hand that never ran must still pass a pause.
+    /// Whether the next attempt keeps this cause.
+    ///
+    /// A manual start that never ran keeps it, because it must still bypass a pause.
     func isKept(after state: RunState) -> Bool {
         if case .manual = self { state == .returned } else { isPart }
     }

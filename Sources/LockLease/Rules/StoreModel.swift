@@ -3,11 +3,11 @@
 internal import Sealing
 package import Vocabulary
 
-/// A store without disk, threads or clocks of its own: all of it, or the slice that a call needs.
+/// A store without disk, threads or clocks, holding all data or the slice that one call needs.
 ///
-/// Calls are whole: each either throws before it has changed anything or does everything. The
-/// clock's reading comes with each call. A back end that decides by this loads into it what the
-/// call reads, holds that still, makes the call, and writes down the ``StoreDelta``.
+/// Calls are atomic: each either throws before changing anything or completes. The current time is
+/// passed to each call. A back end loads the data that the call reads, guards it against concurrent
+/// changes, makes the call, and writes the ``StoreDelta``.
 package struct StoreModel {
     package struct Session: Equatable, Sendable {
         package var view: SessionView
@@ -21,7 +21,7 @@ package struct StoreModel {
 
     package struct Job {
         package var cursor: JobCursor
-        /// By the last instant they cover.
+        /// The job's skips, keyed by the last scheduled time that each covers.
         package var skips: [Instant: StoredSkip]
 
         package init(cursor: JobCursor, skips: [Instant: StoredSkip] = [:]) {
@@ -35,12 +35,12 @@ package struct StoreModel {
         case commit(UInt64)
         case trigger(Trigger)
         case backfill([BackfillVerdict])
-        /// The ``PackedBytes`` of another store, which do not say of which kind they are.
+        /// An outcome moved from another store, as ``PackedBytes`` that do not record its kind.
         case moved([UInt8])
 
-        /// Whether this is a claim of which every item won runs.
+        /// Whether this is a claim in which every item won runs.
         ///
-        /// Then these runs are all that a store need remember: the caller has chosen their ids.
+        /// The store then needs to keep only those runs, because the caller chose their ids.
         package var isToldByRuns: Bool {
             guard case .claim(let outcomes) = self else { return false }
             return outcomes.allSatisfy { outcome in
@@ -73,17 +73,17 @@ package struct StoreModel {
     package var timers: [TimerID: TimerRecord] = [:]
     package var timerFacts = TimerFacts()
 
-    /// What calls have made of runs, oldest first.
+    /// The run events, in one batch per call, oldest first.
     package var events: [RunEventBatch] = []
-    /// What came up to here is no longer known.
+    /// The position up to which events have been discarded.
     var eventFloor = EventPosition(epoch: 1, commit: 0)
 
     package var ledger: [String: [UInt8]] = [:]
-    /// In a slice, which has not all runs: how many are open, of each tenant with a quota.
+    /// The number of open runs of each tenant with a quota, for a slice that lacks some runs.
     package var runningByTenant: [String: Int] = [:]
-    /// `nil`: this is the whole store.
+    /// Tracks the data loaded into a slice; `nil` if the model holds the whole store.
     package var facts: SliceFacts?
-    /// Whether the running call has to do with a ``JobFlow``; then it moves the triggers' pulse.
+    /// Whether the current call involves a ``JobFlow``, and so must advance the trigger pulse.
     var isInFlow = false
     package var requests: [RequestID: Remembered] = [:]
     var requestAges: [(id: RequestID, at: Instant)] = []
@@ -143,9 +143,9 @@ package struct StoreModel {
     }
 }
 
-/// What a store counts over all of its life; nothing here ever goes back.
+/// Counters that cover a store's whole lifetime and never decrease.
 package struct StoreCounters: Equatable, Sendable {
-    /// Calls that changed anything.
+    /// The number of calls that changed anything.
     package var writes: Int64 = 0
     /// See ``StorePulse/triggers``.
     package var triggerPulse: Int64 = 0
@@ -155,6 +155,6 @@ package struct StoreCounters: Equatable, Sendable {
     package var triggers: Int64 = 0
     /// The id of the newest session.
     package var sessions: Int64 = 0
-    /// The highest fence of any job that pruning removed.
+    /// The highest fencing token of any job that pruning removed.
     package var fenceFloor = Fence(0)
 }

@@ -1,12 +1,12 @@
-// Runs, triggers and skips with what only the store needs to know of them.
+// Runs, triggers and skips, with the fields that are internal to the store.
 
 package import Vocabulary
 
-/// A run record with what only the store needs of it.
+/// A run record with the fields that are internal to the store.
 package struct StoredRun: Equatable, Sendable {
     package var record: RunRecord
     package var lineage: Lineage
-    /// The trigger its end caused.
+    /// The trigger that the run's end created.
     package var retry: TriggerID?
 
     package init(record: RunRecord, lineage: Lineage, retry: TriggerID? = nil) {
@@ -16,7 +16,7 @@ package struct StoredRun: Equatable, Sendable {
     }
 }
 
-/// A trigger with what its run will need.
+/// A trigger with the lineage that its run will need.
 package struct PendingTrigger: Equatable, Sendable {
     package var trigger: Trigger
     package var lineage: Lineage
@@ -27,7 +27,7 @@ package struct PendingTrigger: Equatable, Sendable {
     }
 }
 
-/// A skip with when it was written, for its retention.
+/// A skip with the time it was written, which determines when it is pruned.
 package struct StoredSkip: Equatable, Sendable {
     package var range: SkipRange
     package var at: Instant

@@ -1,9 +1,9 @@
-// Which timers a claim starts.
+// Selection of the timers that a claim starts.
 
 internal import Vocabulary
 
 extension StoreModel {
-    /// The data of one claim's timers, so that its commit fits every store.
+    /// The limit on timer data in one claim, so that its commit fits every store.
     private static let claimBytes = 512 << 10
 
     mutating func claim(
@@ -40,21 +40,21 @@ extension StoreModel {
         call.outcome.obstacle = admission.obstacle
         let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.place)
         let turns = (left + timerFacts.ahead).map(claim.turn)
-        // A slice that is full may lack some that are due.
+        // A slice that reached the limit may be missing timers that are due.
         let next = !due.isEmpty && due.count == claim.limit ? now : turns.min()
         call.outcome.next =
             admission.retry
             ?? next.flatMap { $0 <= now.advanced(by: TimerClaim.horizon) ? max($0, now) : nil }
     }
 
-    /// Ends those of `due` that must not start; answers as many of the others as one commit takes.
+    /// Ends the `due` timers that must not start; returns as many of the rest as fit one commit.
     private mutating func sift(
         _ due: some Sequence<TimerRecord>,
         by deadline: Duration?,
         _ call: inout TimerCall
     ) -> [TimerRecord] {
         var candidates: [TimerRecord] = []
-        // Two of one mark would get the same run id.
+        // Two timers with the same `mark` would get the same run id.
         var marks: Set<TimerHash> = []
         var bytes = 0
         for found in due where bytes < Self.claimBytes {

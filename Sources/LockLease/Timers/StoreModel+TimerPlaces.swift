@@ -1,11 +1,11 @@
-// What runs of timers take of pools and quotas.
+// Pool and quota accounting for timer runs.
 
 package import Vocabulary
 
-/// The keys of the ledger that count open runs of timers, which no job's cursor does.
+/// The ledger keys that count open timer runs, which job cursors do not count.
 ///
-/// A run names the keys that count it, and its end counts them down in the same commit. So no edit
-/// of a job or a quota lets a place leak.
+/// Each run records the keys that count it, and the commit that ends it decrements them. So editing
+/// a job or a quota cannot leak a slot.
 package enum TimerUse {
     private static let poolPrefix = "local/pool-timers/"
 
@@ -14,13 +14,13 @@ package enum TimerUse {
 
     package static func key(pool: ObjectKey) -> String { key(PoolName(pool)) }
 
-    /// How many runs of timers a tenant may have under the quota `running`, or a node in its
-    /// slots: three quarters, and at least one.
+    /// Returns the share of a tenant's `running` quota, or of a node's slots, that timer runs may
+    /// use: three quarters, and at least one.
     ///
-    /// Timers can wait, and a scheduled start that finds no room is skipped in the end.
+    /// Timers can wait, whereas a scheduled start that finds no free slot is eventually skipped.
     package static func share(of whole: Int) -> Int { max(1, whole - (whole - 1) / 4 - 1) }
 
-    /// What such a key says.
+    /// Parses the count stored under one of these keys.
     package static func count(_ bytes: [UInt8]?) -> Int {
         bytes.flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
     }
@@ -33,9 +33,9 @@ package enum TimerUse {
 /// How many timers may start now.
 struct TimerAdmission {
     var count: Int
-    /// The keys under which they have been counted.
+    /// The ledger keys under which the admitted timers were counted.
     var places: [String] = []
-    /// What keeps the others back, and when to ask again.
+    /// The limit that blocks the remaining timers; `retry` is when to ask again.
     var obstacle: TimerOutcome.Obstacle?
     var retry: Instant?
 
@@ -52,11 +52,11 @@ struct TimerAdmission {
 }
 
 extension StoreModel {
-    /// Nothing tells a node of the places that others free, so it asks again after these.
+    /// The polling intervals, needed because a node is not notified when other nodes free slots.
     private static let poolLook = Duration.milliseconds(200)
     private static let quotaLook = Duration.seconds(1)
 
-    /// Takes places and starts for as many of `wanted` timers as pool and quota allow.
+    /// Reserves slots and starts for as many of the `wanted` timers as pool and quota allow.
     mutating func admit(
         timers wanted: Int,
         of job: JobCursor,
@@ -87,7 +87,7 @@ extension StoreModel {
             if var pace {
                 let room = max(0, pace.room - kept)
                 pace.take(min(room, admission.count))
-                // The bucket may be full of what is kept for others.
+                // The bucket may be full, with all its tokens reserved for other jobs.
                 admission.limit(to: room, by: .rate, until: pace.refill > now ? pace.refill : look)
                 if admission.count > 0 { save(pace, of: pool) }
             }
@@ -98,7 +98,7 @@ extension StoreModel {
         return admission
     }
 
-    /// Counts one run out of `key`; answers whether other jobs may have waited for that.
+    /// Decrements the count under `key`; returns whether other jobs may be waiting for the slot.
     mutating func leave(_ key: String, at now: Instant) -> Bool {
         add(-1, to: key)
         return TimerUse.pool(of: key).map { free(placeIn: $0, at: now) } ?? false
