@@ -1,21 +1,21 @@
-// Ending a run before its time.
+// Killing runs.
 
 internal import LockLease
 internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// Has a run ended, and takes its next attempt back: it gets TERM, its grace, then KILL.
+    /// Kills a run and cancels its next attempt: it gets TERM, its grace period, then KILL.
     ///
-    /// The order is recorded in the store, so that it holds even if the run's node is away.
+    /// The order is recorded in the store, so it applies even if the run's node is unavailable.
     ///
     /// - Parameters:
-    ///   - id: The run. Of one that is over, only the next attempt is taken back.
-    ///   - grace: How long it has after TERM; `nil`: as its job says. It is of open runs: one that
-    ///     is over is left alone if this is given.
-    ///   - caller: Who wants it.
-    /// - Returns: The run with the first such order that it got, which is the one that counts.
-    /// - Throws: That there is no such run.
+    ///   - id: The run. If it has finished, only its next attempt is cancelled.
+    ///   - grace: The time allowed after TERM, or `nil` for the job's setting. If this is given, a
+    ///     finished run is left alone.
+    ///   - caller: The requester.
+    /// - Returns: The run with its first kill order, which takes precedence over later ones.
+    /// - Throws: If the run does not exist.
     /// - Complexity: One read of the store and one write.
     package func kill(
         _ id: RunID,
@@ -44,10 +44,10 @@ extension Operations {
         return profiles[run.session]?.stuckPods[run.id.text] != nil
     }
 
-    /// A second kill after so long gives up a Pod that is beyond reach.
+    /// The time after a first kill from which a second kill abandons an unreachable Pod.
     private static let podPatience = Duration.seconds(30)
 
-    /// `cancellingTimer`: Whether the timer that the run belongs to is given up with it.
+    /// Kills one run, and also cancels its timer if `cancellingTimer` is set.
     func kill(
         _ id: RunID,
         grace: Duration? = nil,

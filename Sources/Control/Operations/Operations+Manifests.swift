@@ -1,34 +1,34 @@
-// Many edits at once, declaratively.
+// Applying manifests: many declarative edits in one commit.
 
 internal import JobList
 internal import LockLease
 package import Manifests
 package import Vocabulary
 
-/// What manifests have come to.
+/// The result of applying manifests.
 package struct AppliedManifests: Equatable, Sendable {
-    /// The list's revision with them in it.
+    /// The revision of the job list that includes the changes.
     package let revision: Revision
-    /// In the order of the manifests; what was deleted follows.
+    /// The steps in manifest order, followed by deletions.
     package let steps: [ManifestStep]
 }
 
 extension Operations {
-    /// Makes a tenant what manifests say: all of it in one commit, or nothing.
+    /// Applies manifests to the caller's tenant in one atomic commit.
     ///
     /// - Parameters:
-    ///   - manifests: In any order; each may name what comes with it.
-    ///   - pruned: The kinds whose objects are deleted where no manifest names them. At least one
-    ///     of each has to be named, or in a set at least one object.
-    ///   - marking: The set that they are; only objects in it are pruned, or without one those in
-    ///     none.
-    ///   - caller: Who wants it.
-    ///   - intent: Whether to do it, or only to see what it would come to.
-    /// - Returns: What became of each object, or would.
-    /// - Throws: All faults at once, each where it stands below `#/items`; ``Problem/namesNo(_:)``
-    ///   if all of a kind would be deleted.
-    /// - Complexity: One read of the store for each manifest and each calendar that jobs name,
-    ///   and one commit. O(objects of the tenant) if it prunes.
+    ///   - manifests: The manifests, in any order. They may refer to each other.
+    ///   - pruned: The kinds whose objects are deleted if no manifest names them. At least one
+    ///     object of each kind must be named, or with an apply set at least one object of any kind.
+    ///   - marking: The apply set. Only its objects are pruned, or without a set only objects in no
+    ///     set.
+    ///   - caller: The requester.
+    ///   - intent: Whether to commit or do a dry run.
+    /// - Returns: The outcome for each object.
+    /// - Throws: All validation errors at once, each with its path below `#/items`;
+    ///   ``Problem/namesNo(_:)`` if all objects of a kind would be deleted.
+    /// - Complexity: One read of the store for each manifest and each calendar that jobs name, and
+    ///   one commit. O(objects of the tenant) if it prunes.
     package func apply(
         _ manifests: [Value],
         pruning pruned: Set<ManifestKind> = [],
@@ -50,7 +50,7 @@ extension Operations {
             let revision = try await commit(edits, reader.settings, as: caller, intent)
             return AppliedManifests(revision: revision, steps: steps)
         }
-        // The editor looks again by itself unless it is given writes, as those of settings are.
+        // The editor retries conflicts itself, unless it is given ledger writes, as for settings.
         let hasSettings = manifests.contains { Manifest.Subject(of: $0) == .tenant }
         return hasSettings ? try await Ledger.retrying(attempt) : try await attempt()
     }
@@ -101,7 +101,7 @@ extension Operations {
         )
     }
 
-    /// Deletes the objects of `kinds` that none of the steps `kept` is about, users first.
+    /// Plans the deletion of the objects of `kinds` that `kept` does not name, dependents first.
     private func prune(
         _ kinds: Set<ManifestKind>,
         in tenant: String,
@@ -115,7 +115,7 @@ extension Operations {
         if let refusal = Problem.refusals(toPrune: kinds, beside: Set(names.keys), marking).last {
             throw refusal
         }
-        // What another master has just applied is pruned too.
+        // Catch up, so that objects that another master has just applied are pruned too.
         try await editor.catchUp()
         let timers = kinds.contains(.job) ? try await editor.timerSummary().jobs : [:]
         var steps: [ManifestStep] = []
@@ -137,7 +137,7 @@ extension Operations {
 }
 
 extension Problem {
-    /// The refusal of what is no list of manifests, or too long a one.
+    /// The error for input that is not a list of manifests, or has too many.
     package static let noManifests = Refusals.edits.itemsNoList(Limits.manifestEntries).at(
         "#/items",
         Refusals.edits.noListOfManifests()

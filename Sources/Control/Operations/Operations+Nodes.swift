@@ -1,4 +1,4 @@
-// Taking a node out of the race for runs, and back in.
+// Draining nodes, and returning them to service.
 
 internal import JobList
 internal import LockLease
@@ -7,17 +7,17 @@ internal import Platform
 package import Vocabulary
 
 extension Operations {
-    /// Has a node take no more runs, or take them again; those under way go on.
+    /// Starts or stops draining a node; runs in progress continue.
     ///
     /// - Parameters:
-    ///   - name: A node that is known, whether it is up or not.
-    ///   - isDraining: Whether it is to take no more.
-    ///   - deadline: When the runs that are left are to be killed.
-    ///   - expectation: What was wished of it last.
-    ///   - caller: Who wants it; they must be of all tenants, since nodes serve all of them.
-    ///   - intent: Whether to do it, or only to see what it would come to.
-    /// - Returns: The wish as the list has it.
-    /// - Throws: That there is no such node, or that others have wished something since.
+    ///   - name: A known node, whether it is up or not.
+    ///   - isDraining: Whether the node stops taking new runs.
+    ///   - deadline: The time at which remaining runs are killed.
+    ///   - expectation: The precondition on the node's current drain setting.
+    ///   - caller: The requester, who needs a cluster-wide role because nodes serve all tenants.
+    ///   - intent: Whether to commit or do a dry run.
+    /// - Returns: The node's drain setting as stored in the job list.
+    /// - Throws: If the node does not exist, or its setting has changed in the meantime.
     /// - Complexity: One commit, and one or two reads of the store.
     package func drain(
         _ name: NodeName,
@@ -55,12 +55,12 @@ extension Operations {
         return try await editor.change(edit, as: caller, intent)
     }
 
-    /// Moves the approvals of draining nodes, and kills their other runs once the deadline is past,
-    /// in the name of whoever set it.
+    /// Moves approvals off draining nodes, and kills their other runs after the drain deadline.
     ///
-    /// Any number of masters may do so at once: a run's first order counts.
+    /// Both are attributed to the drain's author. Any number of masters may do this concurrently,
+    /// because a run's first kill order wins.
     package func enforceDrainDeadlines() async throws {
-        // The copy says where to look; the store says whether the drain still holds.
+        // The replica only supplies candidates. Each drain is confirmed against the store.
         var drained: [ObjectKey] = []
         try await editor.replica.forEach(.node, in: NodeDocument.tenant) {
             if NodeDocument.isDraining($0.body) { drained.append($0.key) }
@@ -79,7 +79,7 @@ extension Operations {
                 NodeDocument.isDraining(drain.body)
             else { return }
             let isOverdue = NodeDocument.deadline(drain.body).map { $0 <= clock.now } ?? false
-            // A node hands its Pods on by itself.
+            // A node hands over its Pods itself.
             try await runs.filter { $0.kill == nil && !$0.outlivesNode }.attemptEach { run in
                 var caller = Caller(name: drain.author, tenant: run.name.tenant, role: .operator)
                 caller.source = AuditSource(name: drain.author, via: "drain of \(node)")

@@ -1,4 +1,4 @@
-// Pauses and their ends.
+// Pausing and resuming jobs.
 
 internal import Gossip
 internal import LockLease
@@ -6,23 +6,23 @@ internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// Pauses a job: what would be due from now on is skipped, and runs under way go on.
+    /// Pauses a job: future scheduled times are skipped, and runs in progress continue.
     ///
-    /// A job that is paused already runs again when both pauses have ended. Also a job whose spec
-    /// nobody here can read is paused.
+    /// A job that is already paused runs again when both pauses have ended. A job can be paused
+    /// even if this member cannot parse its spec.
     ///
     /// - Parameters:
     ///   - name: The job.
-    ///   - reason: Why, for whoever wonders; ``resume(_:from:expecting:as:_:)`` can end what was
-    ///     paused for one reason alone.
-    ///   - start: When it begins, for which it needs an `end`; `nil` or a time that is over: now.
-    ///   - end: When it ends by itself, which must be to come; `nil`: when somebody resumes it.
-    ///   - expectation: What the job is to be like.
-    ///   - caller: Who pauses it.
-    ///   - intent: Whether to do it, or only to see what it would come to.
-    /// - Returns: The job as it is then.
-    /// - Throws: That there is no such job, that it is not as expected, or what is wrong with
-    ///   `#/reason` and `#/until`.
+    ///   - reason: An explanation. ``resume(_:from:expecting:as:_:)`` can end a single pause by
+    ///     reason.
+    ///   - start: A future start, which requires `end`. `nil` or a past time means now.
+    ///   - end: A future time at which the pause expires, or `nil` to pause until resumed.
+    ///   - expectation: The precondition on the job.
+    ///   - caller: The requester.
+    ///   - intent: Whether to commit or do a dry run.
+    /// - Returns: The updated job.
+    /// - Throws: If the job does not exist, the precondition fails, or `#/reason` or `#/until` is
+    ///   invalid.
     /// - Complexity: One read of the store and one commit, up to ten times while others change the
     ///   job, unless a version is expected.
     package func pause(
@@ -69,10 +69,10 @@ extension Operations {
         }
     }
 
-    /// Ends the pauses of a job, or only the one for `reason`; what was skipped stays skipped.
+    /// Ends a job's pauses, or only the one for `reason`; skipped runs stay skipped.
     ///
-    /// - Returns: The job as it is then, which is as it was if it was not paused.
-    /// - Throws: That there is no such job, or that it is not as expected.
+    /// - Returns: The updated job, unchanged if it was not paused.
+    /// - Throws: If the job does not exist or the precondition fails.
     /// - Complexity: As ``pause(_:reason:until:expecting:as:_:)``.
     package func resume(
         _ name: String,
@@ -111,11 +111,9 @@ extension Operations {
         return try Editor.salvage(record).0.pause(at: clock.now)
     }
 
-    /// Takes back the pauses of a job that have not begun, or only those for `reason`.
+    /// Cancels a job's pauses that have not begun, optionally filtered by `reason` and `start`.
     ///
-    /// `start`: Only those that begin then.
-    ///
-    /// - Throws: That there is no such job, or that it is not as expected.
+    /// - Throws: If the job does not exist or the precondition fails.
     package func cancelPlannedPauses(
         of name: String,
         for reason: String? = nil,
@@ -135,8 +133,7 @@ extension Operations {
         }
     }
 
-    /// The instants of a chain that the last pause of the job has cut there, and that nobody has
-    /// gone on with; oldest first.
+    /// The scheduled times whose chain is still stopped at the job by its last pause, oldest first.
     ///
     /// - Complexity: Two reads of the store for a job that follows others.
     package func cutInstants(of record: ObjectRecord) async throws(Problem) -> [Instant] {
@@ -148,7 +145,7 @@ extension Operations {
         let starts = [.startOfTime] + stretches.map(\.through)
         let spans = Array(zip(starts, stretches))
         let paused = spans.last { $1.isPaused && $0 < now }
-        // Several stretches may be one pause.
+        // One pause may span several stretches.
         let since = spans.last { !$1.isPaused && $0 < paused?.0 ?? now }?.1.through
         return try await instants(
             of: record.uid,
@@ -156,7 +153,8 @@ extension Operations {
         )
     }
 
-    /// The instants that were cut at `job` in that time, and are still; oldest first.
+    /// The scheduled times whose chain stopped at `job` in `span` and is still stopped, oldest
+    /// first.
     func instants(
         of job: UID,
         cutIn span: Range<Instant>,
@@ -167,7 +165,7 @@ extension Operations {
             let steps = try await store.steps(of: instants.map { RunKey(job: job, instant: $0) })
             return zip(instants, steps).compactMap { instant, step in
                 guard let step, step.isCut else { return nil }
-                // The store's clock may be a little off that of the edit.
+                // The store's clock may differ slightly from the clock that stamped the edit.
                 let time = step.cutAt ?? clock.now
                 let near = time.advanced(by: .seconds(-1))...time.advanced(by: .seconds(1))
                 return span.overlaps(near) && !others.contains { $0.contains(time) } ? instant : nil
@@ -175,7 +173,7 @@ extension Operations {
         }
     }
 
-    /// Refuses a pause or a silence of `subject` that is to begin at `start`, if that cannot be.
+    /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
     func demandPlannable(_ start: Instant, for subject: String) throws(Problem) {
         guard start <= clock.now.advanced(by: .seconds(366 * 86_400)) else {
             throw .field("from", Refusals.starts.plannedTooFar(start))
@@ -186,15 +184,15 @@ extension Operations {
         }
     }
 
-    /// Refuses a pause that would be over already; `text` is its end as the caller wrote it.
+    /// Throws unless the pause's `end` is in the future.
     private func demandToCome(_ end: Instant) throws(Problem) {
         guard end <= clock.now else { return }
         throw Refusals.edits.pauseInPast(end).at("#/until", Refusals.edits.writeInstantToCome())
     }
 
-    /// Changes what stands beside the spec, also of a job whose spec nobody here can read.
+    /// Edits a job's pause state, even if this member cannot parse its spec.
     ///
-    /// `change` answers `nil` if there is nothing to do.
+    /// `change` returns `nil` if there is nothing to do.
     private func editPause(
         of name: String,
         _ expectation: ObjectExpectation,
@@ -216,7 +214,7 @@ extension Operations {
             as: record.key,
             expecting: expecting ?? .version(record.version)
         )
-        // Pause and past are written anew: only the others' faults may stay.
+        // Pauses and eras are rewritten, so only errors in other fields are tolerated.
         let known = faults.filter { fault in
             !["#/pause", "#/planned_pauses", "#/eras"].contains { fault.pointer.hasPrefix($0) }
         }

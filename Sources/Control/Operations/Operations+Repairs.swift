@@ -1,4 +1,4 @@
-// Further attempts at an instant that is over: run once more, or done by hand.
+// Retrying a finished scheduled time, or marking it as done manually.
 
 internal import Documents
 internal import LockLease
@@ -7,18 +7,18 @@ internal import Sealing
 package import Vocabulary
 
 extension Operations {
-    /// Gives the instant of a run that is over its next attempt, with the same inputs.
+    /// Starts the next attempt for a finished run's scheduled time, with the same inputs.
     ///
-    /// The jobs after it wait for that attempt. Of parts, only those run that have not gone well.
+    /// Downstream jobs wait for that attempt. In a sharded job, only unsuccessful shards run.
     ///
     /// - Parameters:
-    ///   - run: Any attempt at the instant.
-    ///   - isAgain: Whether it runs also if it has succeeded, with all its parts and followers.
-    ///   - caller: Who wants it.
-    ///   - id: Under the same one again nothing new starts.
-    /// - Returns: What waits for a node now; its id is 0 if a node has claimed it already.
-    /// - Throws: That there is no such run, that its job is deleted, that its instant is under way
-    ///   or has gone well, or that it comes after an approval that is others'.
+    ///   - run: Any attempt for the scheduled time.
+    ///   - isAgain: Whether to run even after a success, with all shards and downstream jobs.
+    ///   - caller: The requester.
+    ///   - id: The idempotency key. Repeating it starts nothing new.
+    /// - Returns: The pending trigger. Its id is 0 if a node has already claimed it.
+    /// - Throws: If the run does not exist, its job is deleted, its scheduled time is in progress
+    ///   or has succeeded, or it follows an approval that the caller may not give.
     package func retry(
         _ run: RunID,
         isAgain: Bool = false,
@@ -55,9 +55,9 @@ extension Operations {
         return try await start(ofAttempt: attempt, after: run, caller)
     }
 
-    /// What ``retry(_:isAgain:as:_:)`` would run, or with `isOfChain` ``retryChain(of:as:)``.
+    /// A dry run of ``retry(_:isAgain:as:_:)``, or with `isOfChain` of ``retryChain(of:as:)``.
     ///
-    /// - Throws: What they would.
+    /// - Throws: The same errors as the real operation.
     package func planRetry(
         of id: RunID,
         isAgain: Bool,
@@ -81,15 +81,15 @@ extension Operations {
         return RetryPlan(outcome, at: run.key.instant, in: graph, steps, now: clock.now)
     }
 
-    /// Records that `caller` has done a step by other means, and lets the jobs after it go on.
+    /// Records that `caller` completed a step by other means, and lets downstream jobs continue.
     ///
     /// - Parameters:
-    ///   - id: A run of the instant.
-    ///   - wish: How it has ended, and for which job of the run's chain.
-    ///   - caller: Who has done it.
-    /// - Returns: The record of the mark, which is the instant's next attempt.
-    /// - Throws: That the step is under way, has gone well or is an approval, or that it comes
-    ///   after an approval that is others'.
+    ///   - id: Any run for the scheduled time.
+    ///   - options: The outcome to record, and the job in the run's chain that it applies to.
+    ///   - caller: The requester.
+    /// - Returns: The record of the mark, which counts as the scheduled time's next attempt.
+    /// - Throws: If the step is in progress, has succeeded, is an approval, or follows an approval
+    ///   that the caller may not give.
     package func mark(
         _ id: RunID,
         _ options: MarkOptions,
@@ -136,13 +136,13 @@ extension Operations {
         return try await self.run(made, of: caller)
     }
 
-    /// A further attempt by its job and time would lack the timer's key and payload.
+    /// Rejects a timer's run, because a retry by job and time would lack its key and payload.
     private static func refuse(ofTimer run: RunRecord) throws(Problem) {
         guard let key = run.cause.timer else { return }
         throw Refusals.timers.runOfTimer(run.id, run.name.name, key.text)
     }
 
-    /// The order that a retry of `run` comes to, if `caller` may give it.
+    /// Builds the order that retries `run`, after checking that `caller` may issue it.
     private func planRerun(
         of run: RunRecord,
         isAgain: Bool,
@@ -156,10 +156,11 @@ extension Operations {
         guard PingTask(record.body) == nil else { throw Refusals.starts.pingNotStarted(name) }
         let scope: FlowOrder.Rerun.Scope = isAgain ? .again : run.state.wentWell ? .alone : .failure
         let order = FlowOrder.Rerun(record.uid, instant, scope, by: caller.name)
-        // A spec that cannot be read in full must not let anybody past an approval.
+        // A spec that only partly parses must not allow an approval to be bypassed.
         let job = try Editor.salvage(record).job
         if !job.links.isEmpty {
-            // Anybody may have an approval asked again: what follows it waits for the answer.
+            // Any caller may request an approval again, because downstream jobs wait for the
+            // decision.
             let isApproval = if case .approval = job.spec.task { true } else { false }
             try await demandApprover(
                 before: [record],
@@ -181,7 +182,7 @@ extension Operations {
         return (order, record, plan)
     }
 
-    /// Refuses the retry of a chain that would go on in its middle with another instant's data.
+    /// Rejects a retry that would resume a chain midway with another scheduled time's data.
     func demandOwnData(
         for order: FlowOrder,
         from name: String,
@@ -196,9 +197,10 @@ extension Operations {
         throw Refusals.starts.instantOvertaken(later, next)
     }
 
-    /// The instant that has been in the serial chain of `name` last, if that is another.
+    /// The scheduled time that last entered the serial chain of `name`, if it is not `instant`.
     ///
-    /// The store tells by its steps, but a backup has none. This goes by the runs where they lack.
+    /// The store detects this from steps, but backups have none. This uses runs if steps are
+    /// missing.
     private func restoredOvertaker(
         of name: String,
         at instant: Instant,
@@ -220,7 +222,7 @@ extension Operations {
         return steps[head] != nil || last.key.instant == instant ? nil : last.key.instant
     }
 
-    /// An instant of a job after `start` of which a restore has left unknown whether it ran.
+    /// A scheduled time after `start` for which a restore lost the record of whether the job ran.
     private func lostInstant(
         of key: ObjectKey,
         after start: Instant
@@ -238,7 +240,7 @@ extension Operations {
         return nil
     }
 
-    /// A name is not the job: another one may have it now.
+    /// The job of `run`, verified by UID because another job may have its name now.
     private func job(of run: RunRecord) async throws(Problem) -> ObjectRecord {
         guard let job = try await editor.current(run.name), job.uid == run.key.job else {
             throw Refusals.starts.jobOfRunDeleted(run.id, run.name.name)
@@ -264,7 +266,7 @@ extension Operations {
             )
     }
 
-    /// The steps that are kept of `instant`, by the names of their jobs.
+    /// The retained steps of `instant`, keyed by job name.
     func steps(in graph: JobGraph, at instant: Instant) async throws(Problem) -> [String: FlowStep]
     {
         let members = graph.members.sorted { $0.key < $1.key }

@@ -8,17 +8,18 @@ package import Sealing
 package import Vocabulary
 
 extension Operations {
-    /// `jobs` with the values of the secrets that they name, each from its own tenant.
+    /// Returns `jobs` with the values of the secrets they reference, each from its own tenant.
     ///
-    /// No value is older than the store's was at the call. A job is left out, for another node or
-    /// a later try, while this member cannot make sure of that or a restore may still bring a
-    /// value.
+    /// Every value is at least as fresh as the store was at the call. If this member cannot ensure
+    /// that, or a restore may still supply a value, the job is left for another node or a later
+    /// try.
     ///
     /// - Parameters:
-    ///   - jobs: Those of one claim.
-    ///   - renewKeys: Takes over the store's ring of keys; it is called if a value does not open.
+    ///   - jobs: The jobs of one claim.
+    ///   - renewKeys: Reloads the key ring from the store. It is called if a value fails to
+    ///     decrypt.
     /// - Returns: The jobs that may be claimed now.
-    /// - Throws: That the store does not answer.
+    /// - Throws: If the store is unavailable.
     /// - Complexity: If any job names a secret, one read of the store for all of them.
     package func withSecrets(
         _ jobs: [UID: JobDefinition],
@@ -31,7 +32,8 @@ extension Operations {
         guard await ifSuccessful({ try await editor.catchUp(to: head) }) != nil else {
             return others
         }
-        // Asked first: a restore that ends meanwhile brings values that were not seen.
+        // Check this first: a restore that ends during the read may add values that the read
+        // missed.
         guard let isRestoring = await ifSuccessful({ try await restoreTrouble() != nil }) else {
             return others
         }
@@ -43,7 +45,7 @@ extension Operations {
         return others.merging(opened) { $1 }
     }
 
-    /// Without those for which the copy of the list cannot be read.
+    /// Decrypts the secrets of `jobs`, omitting jobs for which the replica cannot be read.
     private func opening(_ jobs: [UID: JobDefinition]) async -> [UID: JobDefinition] {
         var opener = SecretOpener(editor.replica, vault: fleet.vault)
         var opened: [UID: JobDefinition] = [:]
@@ -65,7 +67,7 @@ extension JobDefinition {
     fileprivate var lacksSecrets: Bool { secrets.values.count < spec.secrets.storedNames.count }
 }
 
-/// Opens secrets from a member's copy of the list, each once.
+/// Decrypts secrets from a member's replica, and caches the values.
 package struct SecretOpener {
     private let replica: Replica
     private let vault: Vault
@@ -76,9 +78,9 @@ package struct SecretOpener {
         self.vault = vault
     }
 
-    /// Those of `names` that `tenant` has a value for.
+    /// Decrypts the secrets in `names` for which `tenant` has a value.
     ///
-    /// - Throws: That the copy cannot be read.
+    /// - Throws: If the replica cannot be read.
     package mutating func open(
         _ names: [String],
         of tenant: String

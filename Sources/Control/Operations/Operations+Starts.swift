@@ -1,4 +1,4 @@
-// Starts by hand, and taking back what waits to start.
+// Manual starts, and cancelling pending starts.
 
 internal import Manifests
 internal import LockLease
@@ -9,20 +9,20 @@ package import Vocabulary
 extension Operations {
     static let chainParameterBytes = 256 << 10
 
-    /// Has a job started now, beside its schedule; the first node with a free slot takes it.
+    /// Starts a job now, outside its schedule, on the first node with a free slot.
     ///
     /// - Parameters:
     ///   - name: The job.
-    ///   - parameters: Their values by name, where they are not to be the defaults.
-    ///   - inputs: What its kind of task takes besides.
-    ///   - expectation: What it is to be like.
-    ///   - caller: Who starts it.
-    ///   - id: Under the same one again nothing new starts, and the first answer comes again.
-    /// - Returns: What waits for a node now.
-    /// - Throws: That there is no such job, that it cannot be read or is not as expected, that it
-    ///   is running and forbids overlap, or that it comes after an approval that is others';
-    ///   that too many of its starts wait.
-    /// - Complexity: Two reads of the store for the job, one for each before it, and one write.
+    ///   - parameters: Values that override the defaults, by name.
+    ///   - inputs: Additional inputs specific to the kind of task.
+    ///   - expectation: The precondition on the job.
+    ///   - caller: The requester.
+    ///   - id: The idempotency key. Repeating it starts nothing new and returns the first result.
+    /// - Returns: The pending trigger.
+    /// - Throws: If the job does not exist, cannot be parsed, fails the precondition, is running
+    ///   and forbids overlap, follows an approval that the caller may not give, or has too many
+    ///   pending starts.
+    /// - Complexity: Two reads of the store for the job, one for each upstream job, and one write.
     package func start(
         _ name: String,
         parameters: Value? = nil,
@@ -39,7 +39,7 @@ extension Operations {
         return try await start(record, given.merging(inputs) { $1 }, caller, id)
     }
 
-    /// Refuses `parameters` that would reach a job of the chain which does not take them.
+    /// Throws if a downstream job would receive `parameters` that it does not accept.
     ///
     /// - Complexity: With parameters, one read of the store for each job of the chain.
     private func demandTaken(
@@ -55,7 +55,7 @@ extension Operations {
                 let job = JobDocument.salvage(record.body)?.job, job.spec.isFollower
             else { continue }
             rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
-            // Each job keeps them, and one commit may reach all.
+            // Each job stores the parameters, and one commit may write them for every job.
             guard seen.count * parameters.byteCount <= Self.chainParameterBytes else {
                 let fault = Refusals.starts.parametersTooLargeForChain(Self.chainParameterBytes)
                 throw .fault(fault, at: "#/parameters")
@@ -72,10 +72,10 @@ extension Operations {
         }
     }
 
-    /// Takes back every start of a job that waits: by hand, retries, what is queued, backfills.
+    /// Cancels all pending starts of a job: manual starts, retries, queued runs and backfills.
     ///
-    /// - Returns: Those taken back; one that a node was faster with is not among them.
-    /// - Throws: That there is no such job, or that it is not as expected.
+    /// - Returns: The cancelled starts, excluding any that a node claimed first.
+    /// - Throws: If the job does not exist or the precondition fails.
     /// - Complexity: Two reads of the store, and one write for each start.
     package func cancelStarts(
         of name: String,
@@ -85,12 +85,12 @@ extension Operations {
         try await cancel(try await startsToCancel(of: name, expectation, caller), caller)
     }
 
-    /// Takes back the first starts of a job that wait: `limit`, or as many as `time` allows.
+    /// Cancels a job's first `limit` pending starts, or as many as `time` allows.
     ///
-    /// At least one is tried, so whoever asks until none is left comes to an end.
+    /// At least one is tried, so repeated calls always make progress.
     ///
-    /// - Returns: Those taken back, and how many were not tried.
-    /// - Throws: That there is no such job, or that it is not as expected.
+    /// - Returns: The cancelled starts, and the number that were not tried.
+    /// - Throws: If the job does not exist or the precondition fails.
     /// - Complexity: Two reads of the store, and one write for each start.
     package func cancelStarts(
         of name: String,
@@ -124,10 +124,10 @@ extension Operations {
         }
     }
 
-    /// Takes back one start that waits; `id` is its number, as a list of them shows it.
+    /// Cancels one pending start, by the `id` shown in listings.
     ///
-    /// - Throws: That none waits under that number: it may have begun.
-    /// - Complexity: O(starts that wait in the tenant), and one write.
+    /// - Throws: If no pending start has that id, possibly because it has begun.
+    /// - Complexity: O(pending starts in the tenant), and one write.
     package func cancelStart(
         _ id: String,
         as caller: Caller
@@ -173,7 +173,7 @@ extension Operations {
         return trigger
     }
 
-    /// Takes back those of `triggers` that nobody has claimed yet.
+    /// Cancels the `triggers` that are still unclaimed.
     private func cancel(_ triggers: [Trigger], _ caller: Caller) async throws(Problem) -> [Trigger]
     {
         var cancelled: [Trigger] = []

@@ -1,4 +1,4 @@
-// Tenants: which there are, and what is set for them.
+// Listing tenants and changing their settings.
 
 internal import Gossip
 internal import JobList
@@ -7,13 +7,13 @@ internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// The tenants that were made and not removed, and `default`; in order.
+    /// The sorted names of all existing tenants, including `default`.
     package func tenants() async throws(Problem) -> [String] {
         var names: Set = [Tenancy.standard]
         for kind in [LedgerKind.addition, .settings] {
             names.formUnion(try await Ledger(store).values(under: kind.prefix).map(\.name))
         }
-        // Releases up to 0.2.0 noted no additions.
+        // Releases up to 0.2.0 did not record additions.
         names.formUnion(try await accounts.users().flatMap(\.roles.keys))
         for kind in ObjectKind.allCases where kind.owner == .namedInBody {
             try await editor.replica.forEach(kind, in: "system") { record in
@@ -36,10 +36,10 @@ extension Operations {
 
     /// Changes the settings of the caller's tenant by a merge patch (RFC 7396), or replaces them.
     ///
-    /// A quota may be set below its use: what is there stays, and nothing is added.
+    /// A quota may be set below current usage: nothing is removed, and nothing can be added.
     ///
-    /// - Throws: What is wrong below `#/spec`; that only the cluster's admins set quotas; that a
-    ///   member of an older release would not obey them.
+    /// - Throws: Validation errors below `#/spec`. For quotas, also if the caller is not a cluster
+    ///   admin or a member of an older release would not enforce them.
     package func setTenant(
         _ patch: Value,
         replacing isReplacing: Bool = false,
@@ -69,7 +69,8 @@ extension Operations {
 
     /// The writes that give a tenant `new` settings, with their entry in the audit log.
     ///
-    /// - Throws: That only the cluster's admins set quotas; that a member would not obey them.
+    /// - Throws: For quotas, if the caller is not a cluster admin or a member would not enforce
+    ///   them.
     func writes(
         replacing stored: StoredTenant,
         by new: TenantSpec,
@@ -92,7 +93,7 @@ extension Operations {
         return stored.writes(replacingBy: new) + [quota.write(for: caller.tenant)] + entry
     }
 
-    /// Refuses `quotas` that a member of release 0.2.0 would pass over.
+    /// Rejects `quotas` that a member of release 0.2.0 would ignore.
     private func demandObedience(to quotas: [Quota: Int]) throws(Problem) {
         let outdated = fleet.lacking(.laterQuotas)
         guard !outdated.isEmpty,

@@ -1,4 +1,4 @@
-// Tokens: made, listed, taken back.
+// Creating, listing and revoking tokens.
 
 internal import JobList
 internal import LockLease
@@ -7,12 +7,12 @@ package import Sealing
 package import Vocabulary
 
 extension Operations {
-    /// Makes a token; only its digest is kept.
+    /// Creates a token and stores only its digest.
     ///
-    /// It does not outlast the caller's own token, whose end it gets if it has none.
+    /// It cannot outlive the caller's own token, and inherits that token's expiry by default.
     ///
-    /// - Throws: That its tenant is not the caller's, or has as many tokens as it may; that its end
-    ///   is later than that of the caller's token.
+    /// - Throws: If its tenant is not the caller's or has reached its token limit, or if it would
+    ///   expire after the caller's token.
     package func createToken(
         _ scope: TokenScope,
         as caller: Caller
@@ -28,7 +28,7 @@ extension Operations {
         return (token, try await editor.change(scope.edit(for: token.digest), as: caller, .once))
     }
 
-    /// The tokens that the caller may manage, oldest first; with `tenant`, only its own.
+    /// The tokens that the caller may manage, oldest first, optionally filtered by `tenant`.
     package func tokens(
         of tenant: String? = nil,
         as caller: Caller
@@ -45,7 +45,7 @@ extension Operations {
         return found.sorted { ($0.createdAt, $0.key) < ($1.createdAt, $1.key) }
     }
 
-    /// Those of ``tokens(of:as:)`` that the user `name` has made, and that still work.
+    /// The unexpired tokens in ``tokens(of:as:)`` that the user `name` created.
     func tokens(madeBy name: String, as caller: Caller) async throws(Problem) -> [ObjectRecord] {
         try await tokens(as: caller).filter { record in
             guard let scope = TokenScope(record) else { return false }
@@ -53,7 +53,7 @@ extension Operations {
         }
     }
 
-    /// Takes those back in one commit, and answers them.
+    /// Revokes the unexpired tokens that the user `name` created in one commit, and returns them.
     func removeTokens(
         madeBy name: String,
         as caller: Caller
@@ -64,9 +64,9 @@ extension Operations {
         return tokens
     }
 
-    /// Takes a token back, with its sessions; members refuse it once gossip has reached them.
+    /// Revokes a token and its sessions; members reject it once gossip has reached them.
     ///
-    /// - Throws: That `id` is of none of ``tokens(of:as:)``.
+    /// - Throws: If `id` is not among ``tokens(of:as:)``.
     package func removeToken(
         _ id: String,
         of tenant: String? = nil,

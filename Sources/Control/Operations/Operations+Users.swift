@@ -1,4 +1,4 @@
-// Users, as admins look after them.
+// User administration.
 
 package import API
 internal import LockLease
@@ -8,21 +8,24 @@ package import Vocabulary
 /// A user after a change of their roles.
 package struct ChangedUser: Sendable {
     package let user: User
-    /// Whether the user was like this already.
+    /// Whether the change left the user as they were.
     package let isUnchanged: Bool
-    /// Which of `password`, `link` and `sessions` have ended, since their issuer has fewer rights.
+    /// Which of `password`, `link` and `sessions` were revoked because their issuer has fewer
+    /// rights.
     package let ended: [String]
-    /// Of the link that takes the place of a password or link that has ended.
+    /// The code of the sign-in link that replaces a revoked password or link.
     package let code: LoginSecret?
 }
 
-/// What becomes of the tokens that a user has made, when the user is removed.
+/// Whether removing a user also revokes the tokens they created.
 package enum UserTokens: Sendable { case kept, revoked }
 
-/// A tenant's admin sees its users and sets their role in it. All else the admin may do only to
-/// users who have no right beyond that tenant: whoever can make a link can become the user.
+/// A tenant's admin can see its users and set their role in it.
+///
+/// Other operations are limited to users with no rights outside that tenant, because a sign-in link
+/// allows impersonating the user.
 extension Operations {
-    /// The users that the caller may see, by name; with `tenant`, those who have a role in it.
+    /// The users visible to the caller, by name, optionally only those with a role in `tenant`.
     package func users(of tenant: String? = nil, as caller: Caller) async throws(Problem) -> [User]
     {
         try caller.demand(.manageUsers)
@@ -42,7 +45,7 @@ extension Operations {
         return (caller.view(user), caller.governs(user) ? state.login.sessions : [])
     }
 
-    /// Makes a user, a reader unless the request says otherwise, and their invitation's code.
+    /// Creates a user, a reader by default, and returns them with their invitation code.
     package func addUser(
         _ request: NewUserRequest,
         as caller: Caller
@@ -65,9 +68,9 @@ extension Operations {
         }
     }
 
-    /// Changes a user; it holds from their next request on.
+    /// Updates a user, effective from their next request.
     ///
-    /// Rights beyond one tenant end the ways in that an admin of that tenant could have.
+    /// Granting rights beyond one tenant revokes credentials that its admins could hold.
     package func setUser(
         _ name: String,
         _ patch: UserChangeRequest,
@@ -95,7 +98,7 @@ extension Operations {
         }
     }
 
-    /// Changes the user who is the caller.
+    /// Updates the caller's own profile.
     package func setProfile(_ patch: ProfileRequest, as caller: Caller) async throws(Problem) {
         try await accounts.change(.user(caller.name), "user.update", by: caller.source) {
             state throws(Problem) in
@@ -106,7 +109,7 @@ extension Operations {
 
     /// Removes a user with their password and sessions.
     ///
-    /// - Returns: The working tokens that the user has made, as far as the caller may manage them.
+    /// - Returns: The unexpired tokens that the user created and the caller may manage.
     package func removeUser(
         _ name: String,
         tokens fate: UserTokens = .kept,
@@ -114,7 +117,8 @@ extension Operations {
     ) async throws(Problem) -> [ObjectRecord] {
         var revoked: [ObjectRecord] = []
         if fate == .revoked {
-            // First, so that the same request can be sent again if this master dies in between.
+            // Revoke first, so that the request can be repeated if this master dies between the
+            // steps.
             try caller.demand(.manageUsers)
             let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
             try caller.demandGoverning(user)
@@ -168,7 +172,7 @@ extension Caller {
 
     fileprivate var issuer: Issuer { may(.governAccess) ? .cluster : .tenant(tenant) }
 
-    /// `user`, unless there is none called `name` for this caller.
+    /// Returns `user`, or throws "not found" if it is `nil` or hidden from this caller.
     fileprivate func visible(_ user: User?, _ name: String) throws(Problem) -> User {
         guard let user, sees(user) else { throw .noUser(name) }
         return user
@@ -178,13 +182,13 @@ extension Caller {
         may(.governAccess) || user.onlyTenant == tenant
     }
 
-    /// Refuses a tenant's admin a user who has rights elsewhere too.
+    /// Throws if the caller is a tenant admin and `user` also has rights outside that tenant.
     fileprivate func demandGoverning(_ user: User) throws(Problem) {
         guard !governs(user) else { return }
         throw Refusals.people.userBeyondTenant(user.name, tenant)
     }
 
-    /// The user without their roles in tenants that are not the caller's business.
+    /// The user without their roles in tenants that the caller may not see.
     fileprivate func view(_ user: User) -> User {
         var user = user
         user.roles = user.roles.filter { may(.governAccess) || $0.key == tenant }

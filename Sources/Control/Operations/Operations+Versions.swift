@@ -1,4 +1,4 @@
-// What a job has been, and going back to it.
+// A job's version history, and rollbacks.
 
 package import API
 internal import Fields
@@ -7,9 +7,8 @@ internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// A page of the kept versions of a job, also of a deleted one, newest first.
-    ///
-    /// All are older than the version `cursor`.
+    /// A page of a job's retained versions before `cursor`, newest first, even if the job is
+    /// deleted.
     package func versions(
         of name: String,
         before cursor: Int64 = .max,
@@ -25,9 +24,9 @@ extension Operations {
         )
         let all = former.documents + (present < cursor ? [EditTrail.version(of: record)] : [])
         var page = ListPage<Written<JobVersionView>>(limit: limit)
-        // The oldest of a part is shown by the next page, which has the one before it.
+        // Leave the oldest version of a partial read to the next page, which has its predecessor.
         for index in all.indices.dropFirst(former.isAll ? 0 : 1).reversed() {
-            // The UUID lets one ping, which is a start.
+            // The UUID allows pinging the job, which counts as starting it.
             let shown = caller.may(.startJob) ? all[index] : PingUUID.hidden(in: all[index])
             var version = JobVersionView(lenient: shown)
             if index > 0, version.spec != nil {
@@ -42,10 +41,10 @@ extension Operations {
         return page
     }
 
-    /// Refuses `caller` unless they may do the work of the app whose executor was given `run`.
+    /// Throws unless `caller` may act as a worker of the app whose executor received `run`.
     ///
-    /// The job may be edited or deleted by now, and its name another's. So the version that the run
-    /// was claimed under counts, or the newest if that is kept no more.
+    /// The job may have been edited or deleted since, and its name reused. So this checks the
+    /// version that the run was claimed under, or the newest if that one is no longer retained.
     package func demandExecutor(of run: RunRecord, _ caller: Caller) async throws(Problem) {
         var known: [Value] = []
         if let record = try await editor.current(run.name), record.uid == run.key.job {
@@ -63,7 +62,7 @@ extension Operations {
         try caller.demandWork(of: version?["spec"]?["executor"]?["app"]?.string ?? "")
     }
 
-    /// The kept versions of a job whose spec differs from that before, oldest first.
+    /// The retained versions of a job that changed its spec, oldest first.
     package func specEdits(of record: ObjectRecord) async throws(Problem) -> [ObjectHead] {
         var edits: [ObjectHead] = []
         var last: Value?
@@ -95,7 +94,7 @@ extension Operations {
         return (before?.head.version, after?.head.version, lines)
     }
 
-    /// Nothing is hidden in it.
+    /// The job version that `run` was claimed under, without redaction.
     private func version(of run: RunRecord) async throws(Problem) -> JobVersionView? {
         if let record = try await editor.current(run.name), record.revision == run.revision {
             return JobVersionView(lenient: ObjectDocument.value(of: record))
@@ -107,7 +106,7 @@ extension Operations {
         return found.map(JobVersionView.init(lenient:))
     }
 
-    /// The least that a job has kept at any time since `start`; nothing, if that is forgotten.
+    /// The job's lowest retention at any time since `start`, or zero if that history is gone.
     func leastRetention(
         of job: ObjectRecord,
         since start: Instant,
@@ -154,9 +153,9 @@ extension Operations {
         return found.content
     }
 
-    /// Gives a job the spec of a former version, as a new version; its pause stays as it is.
+    /// Restores the spec of an earlier version as a new version, leaving the job's pause unchanged.
     ///
-    /// A deleted job is made anew, with the pause that it had in that version.
+    /// A deleted job is recreated with the pause that it had in that version.
     package func rollBack(
         _ name: String,
         to number: String,

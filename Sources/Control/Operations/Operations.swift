@@ -1,4 +1,4 @@
-// What people can have done to the list and its runs, whichever way they ask.
+// The operations on jobs and runs that all user interfaces share.
 
 package import CronEval
 package import Gossip
@@ -8,15 +8,15 @@ internal import Manifests
 package import Sealing
 package import Vocabulary
 
-/// Carries out what callers ask for, each in the tenant in which they act.
+/// Performs operations for callers, each in the caller's tenant.
 ///
-/// Every operation refuses a caller whose role is too small, as ``Permission`` has it, before it
-/// reads anything. What it throws says what is wrong and what to do instead; faults point into what
-/// was handed in, as into a document. Once it returns, the change is law: the store has it.
+/// Every operation checks the caller's role against ``Permission`` before it reads anything. Errors
+/// say what is wrong and what to do instead, and validation errors point into the input document.
+/// When an operation returns, its change is committed to the store.
 package struct Operations: Sendable {
-    /// Reads the list as the store has it.
+    /// Reads the job list as it currently is in the store.
     package let editor: Editor
-    /// Calendars as this member's copy of the list has them.
+    /// The calendars in this member's replica.
     package let calendars: CalendarCache
     let tailer: StoreTailer
     let fleet: any Fleet
@@ -24,12 +24,12 @@ package struct Operations: Sendable {
     let refusals = RefusalTally()
 
     /// - Parameters:
-    ///   - store: Where changes become law.
-    ///   - replica: This member's copy of the list.
-    ///   - tailer: Brings what others have committed into that copy.
-    ///   - zones: By which schedules are read.
-    ///   - clock: The time that edits are stamped with.
-    ///   - fleet: The nodes, which are told of changes.
+    ///   - store: The store that changes are committed to.
+    ///   - replica: This member's copy of the job list.
+    ///   - tailer: Applies other members' commits to the replica.
+    ///   - zones: The time zones for parsing schedules.
+    ///   - clock: The source of timestamps for edits.
+    ///   - fleet: The nodes to notify of changes.
     package init(
         store: any LeaseStore,
         replica: Replica,
@@ -55,7 +55,7 @@ package struct Operations: Sendable {
     var store: any LeaseStore { editor.store }
     var clock: any EditTime { editor.clock }
 
-    /// Who may sign in, and by what.
+    /// The users and their credentials.
     package var accounts: Accounts { Accounts(store: store, fleet: fleet) { clock.now } }
 
     /// The audit log's entry for what `caller` does now, in their tenant.
@@ -79,7 +79,7 @@ package struct Operations: Sendable {
         ]
     }
 
-    /// Calls the store, with its failures as refusals.
+    /// Calls the store, converting its errors to `Problem`.
     func ask<Answer: Sendable>(
         _ question: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(Problem) -> Answer {
@@ -87,44 +87,44 @@ package struct Operations: Sendable {
     }
 }
 
-/// The time by which a member edits the list.
+/// The clock that timestamps a member's edits.
 package protocol EditTime: Sendable {
     var now: Instant { get }
 
-    /// The moment of an edit, once it can be told well enough.
+    /// Returns the timestamp for an edit, waiting until the time is known accurately enough.
     func moment() async -> Instant
 
-    /// Refuses where the store would go by this member's own clock, and that is wrong.
+    /// Throws if the store would use this member's clock and that clock is wrong.
     func demandRight() throws(Problem)
 }
 
 /// The nodes that jobs run on.
 ///
-/// What they are told here they would find in the store a little later: only speed depends on it.
+/// Notifications only reduce latency: nodes would find the same information in the store later.
 package protocol Fleet: Sendable {
-    /// Every node that is known, also one that is down.
+    /// All known nodes, including those that are down.
     var nodes: [NodeName] { get }
 
     /// The members whose release is too old for `feature`, in the order of their names.
     func lacking(_ feature: ClusterFeature) -> [NodeName]
 
-    /// Whether an admin has removed `member`, which then cannot come back as it was.
+    /// Whether an admin has removed `member`, which prevents it from simply rejoining.
     func hasRemoved(_ member: NodeName) async -> Bool
 
-    /// A message or a silence is in the store.
+    /// Announces that a message or silence has been stored.
     func tellOfPost() async
 
-    /// What all members can open.
+    /// Encrypts values so that every member can decrypt them.
     var vault: Vault { get }
-    /// The list has changed.
+    /// Announces a change to the job list.
     func tell(_ batch: ChangeBatch)
 
-    /// A run of `node` is to end.
+    /// Notifies `node` of a kill order for one of its runs.
     func tell(_ order: KillOrder, to node: NodeName) async
 
-    /// Starts wait in the store.
+    /// Announces that the store has pending starts.
     func tellOfStarts() async
 
-    /// Timers will be due soon.
+    /// Announces that timers will be due soon.
     func tell(_ hint: TimerHint) async
 }

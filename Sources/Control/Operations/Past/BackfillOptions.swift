@@ -1,26 +1,26 @@
-// Which past instants are to run after all.
+// The options of a backfill.
 
 package import API
 internal import Fields
 package import Vocabulary
 
-/// A stretch of the past, and how much of it is wanted.
+/// The past time range to backfill, and which of its scheduled times to run.
 package struct BackfillOptions: Equatable, Sendable {
-    /// More than this have to be asked for by number.
+    /// The maximum number of scheduled times without an explicit limit.
     package static let unasked = 1_000
-    /// At most so many at once.
+    /// The maximum number of scheduled times in one request.
     package static let most = BackfillRequest.mostInstants
 
     package let from: Instant
-    /// The last instant that counts.
+    /// The inclusive end of the range.
     package let to: Instant
-    /// The oldest so many; `nil`: all, unless they are more than ``unasked``.
+    /// How many of the oldest scheduled times to run; `nil` means all, if they fit in ``unasked``.
     package let limit: Int?
-    /// Whether what has run already, or may have, runs once more.
+    /// Whether to repeat scheduled times that have already run, or may have.
     package let isAgain: Bool
-    /// Whether several instants may be in the job's chain at once.
+    /// Whether several scheduled times may be in the job's chain at once.
     package var isParallel = false
-    /// The backfill that this adds to; `nil`: it is a new one.
+    /// The backfill to extend, or `nil` to create one.
     package var continued: String?
 
     package init(from: Instant, to: Instant, limit: Int? = nil, isAgain: Bool = false) {
@@ -30,9 +30,9 @@ package struct BackfillOptions: Equatable, Sendable {
         self.isAgain = isAgain
     }
 
-    /// What `request` asks for.
+    /// Reads the options from `request`.
     ///
-    /// - Throws: That it lacks an end of its stretch.
+    /// - Throws: If either end of the range is missing.
     package init(_ request: BackfillRequest) throws(Problem) {
         guard let from = request.from, let to = request.to else {
             let name = BackfillRequest.name(of: request.from == nil ? \.from : \.to)
@@ -43,7 +43,7 @@ package struct BackfillOptions: Equatable, Sendable {
         continued = request.continued
     }
 
-    /// Refuses what is no stretch of the past, and more than anybody gets.
+    /// Throws if the range is reversed or not in the past, or the limit is out of bounds.
     package func check(at now: Instant) throws(Problem) {
         guard from <= to else {
             throw Self.fault("to", Refusals.starts.toBeforeFrom(to, from))
@@ -56,7 +56,7 @@ package struct BackfillOptions: Equatable, Sendable {
         }
     }
 
-    /// The refusal of the field `name`.
+    /// A validation error for the field `name`.
     private static func fault(_ name: String, _ fault: Reason) -> Problem {
         .fault(fault, at: "#/\(name)")
     }

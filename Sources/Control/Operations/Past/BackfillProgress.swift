@@ -1,21 +1,21 @@
-// How far each instant of a backfill is; pure.
+// The progress of each scheduled time in a backfill; pure.
 
 package import API
 package import LockLease
 package import Vocabulary
 
-/// A backfill, and what has become of its instants in the whole chain.
+/// A backfill, with the state of each scheduled time across the whole chain.
 package struct BackfillProgress: Equatable, Sendable {
     package struct Item: Equatable, Sendable {
         package let instant: Instant
         package let state: BackfillStatusView.InstantState
-        /// The run that is under way, or has gone wrong; else the last.
+        /// The run that is in progress or has failed, otherwise the last run.
         package var run: RunRecord?
-        /// The job whose pause has cut it.
+        /// The job whose pause stopped the chain.
         package var pausedJob: String?
     }
 
-    /// What the store has of the chain's jobs.
+    /// The stored triggers, runs and skips of the chain's jobs.
     package struct Traces {
         package var waiting: [Trigger] = []
         package var runs: [RunRecord] = []
@@ -29,7 +29,7 @@ package struct BackfillProgress: Equatable, Sendable {
     /// Oldest first.
     package let items: [Item]
 
-    /// `keptRuns`: How many runs the first job keeps.
+    /// Derives the progress from `traces`, given that the first job retains `keptRuns` runs.
     package init(_ record: BackfillRecord, _ traces: Traces, keeping keptRuns: Int) {
         self.record = record
         let runs = Dictionary(
@@ -46,7 +46,7 @@ package struct BackfillProgress: Equatable, Sendable {
         let unmet = Set(
             (traces.skips[record.job] ?? []).filter { $0.reason == .after }.map(\.through)
         )
-        // Later runs may have pushed out those of the first instants.
+        // Later runs may have caused the runs of the first scheduled times to be pruned.
         let lastRun = runs.keys.max() ?? (record.cancelledBy == nil ? .endOfTime : .startOfTime)
         let mayBeTrimmed = record.starts.count > keptRuns || record.cancelledBy == nil
         items = record.starts.map { start in

@@ -1,24 +1,24 @@
-// What is remembered of a backfill when its runs are gone; pure.
+// The record of a backfill that outlives its runs; pure.
 
 internal import LockLease
 internal import Vocabulary
 
-/// Instants that one order of a backfill was about.
+/// The range of scheduled times that one backfill request covered.
 ///
-/// Without it, one that came before its job or was skipped would look as if it had never run, once
-/// its run is pruned. Unlike the list of backfills, a backup has it.
+/// Without it, a time that was skipped or predates its job would appear never to have run once its
+/// run is pruned. Unlike the list of backfills, it is included in backups.
 struct BackfilledStretch {
     private static let term = Duration.seconds(5 * 366 * 86_400)
-    /// By so much the store's clock may be behind a master's.
+    /// How far the store's clock may lag behind a master's.
     private static let slack = Duration.seconds(5)
-    /// No store answers more runs at once.
+    /// The maximum number of runs that any store returns in one call.
     private static let countLimit = 10_000
 
     let instants: ClosedRange<Instant>
     let orderedAt: Instant
-    /// What the job kept then; that it keeps more now brings nothing back.
+    /// The job's retention at the time of the request; a later increase restores nothing.
     let keep: Retention
-    /// What jitter added then to its first instant.
+    /// The jitter of the first scheduled time, as of the request.
     let delay: Duration
 
     static func prefix(of job: ObjectRecord) -> String {
@@ -37,19 +37,20 @@ struct BackfilledStretch {
         return [.put(key, writer.bytes), .expire(key, at: orderedAt.advanced(by: Self.term))]
     }
 
-    /// No run of it was claimed before this, by the store's clock.
+    /// A lower bound on the claim time of the backfill's runs, by the store's clock.
     private var start: Instant { orderedAt.advanced(by: .zero - Self.slack) }
 
-    /// After how many runs one of its own may be pruned; `least`: what the job has kept since.
+    /// The run count at which a backfilled run may be pruned, given the `least` retention since.
     func keptRuns(under least: Retention) -> Int { min(keep.runs, least.runs, Self.countLimit) }
 
-    /// `claims`: When the job's newest runs were claimed.
+    /// Whether a backfilled run may have been pruned, given the claim times of the job's newest
+    /// runs.
     func mayBePruned(under least: Retention, claims: [Instant], at now: Instant) -> Bool {
         start.duration(to: now) >= min(keep.age, least.age)
             || claims.count { $0 >= start } >= keptRuns(under: least)
     }
 
-    /// Where its instants lie if the job has forgotten their jitter; `nil` if none has moved.
+    /// The shifted range if the job no longer records the original jitter, or `nil` if unshifted.
     func moved(along timeline: JobTimeline) -> ClosedRange<Instant>? {
         let shift = timeline.delay(at: instants.lowerBound) - delay
         guard shift != .zero else { return nil }

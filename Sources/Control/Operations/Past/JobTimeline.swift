@@ -1,4 +1,4 @@
-// Which schedule was in force when.
+// The history of a job's schedules.
 
 package import CronEval
 package import Vocabulary
@@ -8,14 +8,14 @@ package struct JobTimeline: Sendable {
     /// A stretch of time in which neither the job nor its calendars changed.
     package struct Span: Sendable {
         package let stretch: JobStretch
-        /// Its instants come after this.
+        /// The exclusive start of the span.
         package let after: Instant
         package let through: Instant
-        /// What was due; `nil`: nothing, by hand only, or for want of a calendar.
+        /// The effective schedule, or `nil` if the job was manual-only or a calendar was missing.
         package let schedule: Schedule?
-        /// What would have been due without calendars.
+        /// The schedule without calendars applied.
         package let bare: Schedule?
-        /// The calendars as they were, by name; `nil`: one of them was not there.
+        /// The calendars during the span, by name, or `nil` if one was missing.
         package let calendars: [(name: String, calendar: DayCalendar)]?
     }
 
@@ -29,10 +29,10 @@ package struct JobTimeline: Sendable {
 
     /// Oldest first; the last one has no end.
     package let spans: [Span]
-    /// What names the instants before the job: its present schedule.
+    /// The schedule assumed for times before the job was created: its current one.
     private var unbornSchedule: Schedule? { spans.last?.schedule }
 
-    /// `calendars` are those there are, by name.
+    /// Builds the timeline of `job` from the existing `calendars`, keyed by name.
     package init(
         record: ObjectRecord,
         job: Job,
@@ -86,12 +86,12 @@ package struct JobTimeline: Sendable {
         self.spans = spans
     }
 
-    /// The newest instant that is due at or before `instant`, under whatever was in force then.
+    /// The latest scheduled time at or before `instant`, under the schedule in effect then.
     package func instant(atOrBefore instant: Instant) -> Instant? {
         newest(atOrBefore: instant, \.schedule)
     }
 
-    /// The same as if there were no calendars.
+    /// The latest scheduled time at or before `instant`, ignoring calendars.
     package func bareInstant(atOrBefore instant: Instant) -> Instant? {
         newest(atOrBefore: instant, \.bare)
     }
@@ -110,7 +110,7 @@ package struct JobTimeline: Sendable {
         return nil
     }
 
-    /// The first instant after `instant`, paused or not, whatever is in force by then.
+    /// The first scheduled time after `instant`, paused or not, under the schedule in effect then.
     package func instant(after instant: Instant) -> Instant? {
         for span in spans where span.through > instant {
             let start = max(instant, span.after)
@@ -119,9 +119,9 @@ package struct JobTimeline: Sendable {
         return nil
     }
 
-    /// The instants in `[start, end]`, oldest first, those of pauses included, at most `limit`.
+    /// Up to `limit` scheduled times in `[start, end]`, oldest first, including paused ones.
     ///
-    /// Before the job was made, those that its present schedule would have named.
+    /// Times before the job was created come from its current schedule.
     package func instants(from start: Instant, through end: Instant, limit: Int) -> [Instant] {
         var found: [Instant] = []
         var position = start.advanced(by: .milliseconds(-1))
@@ -143,7 +143,7 @@ package struct JobTimeline: Sendable {
         return found
     }
 
-    /// An instant in `reach` that the present schedule names, from before the job was made.
+    /// A time in `reach` that matches the current schedule but predates the job.
     package func unborn(in reach: ClosedRange<Instant>) -> Instant? {
         guard let born = spans.first?.after, reach.lowerBound <= born else { return nil }
         let before = reach.lowerBound.advanced(by: .milliseconds(-1))
@@ -151,7 +151,7 @@ package struct JobTimeline: Sendable {
         return due <= min(reach.upperBound, born) ? due : nil
     }
 
-    /// The first instant after `instant`, pauses left out.
+    /// The first scheduled time after `instant` that is not paused.
     package func next(after instant: Instant) -> Instant? {
         for span in spans where span.through > instant && !span.stretch.isPaused {
             let start = max(instant, span.after)
@@ -160,7 +160,8 @@ package struct JobTimeline: Sendable {
         return nil
     }
 
-    /// The newest time up to `limit` that was to start by `end`, if an edit has withdrawn it.
+    /// The latest scheduled time up to `limit` that was due to start by `end`, if an edit removed
+    /// it.
     package func withdrawnStart(
         scheduledBy limit: Instant,
         startingBy end: Instant = .endOfTime
@@ -177,7 +178,7 @@ package struct JobTimeline: Sendable {
         return nil
     }
 
-    /// The start, with its delay, of a time that the schedule names in `times`.
+    /// The start time, including jitter, of a scheduled time in `times`.
     package func start(scheduledIn times: ClosedRange<Instant>) -> Instant? {
         for span in spans {
             guard let schedule = span.schedule,
@@ -190,13 +191,13 @@ package struct JobTimeline: Sendable {
         return nil
     }
 
-    /// What jitter adds to the instants around `instant`.
+    /// The jitter added to scheduled times around `instant`.
     func delay(at instant: Instant) -> Duration {
         let span = spans.first { $0.after < instant && instant <= $0.through }
         return (span.map(\.bare) ?? unbornSchedule)?.delay(at: instant) ?? .zero
     }
 
-    /// The span that `instant` falls into; the first one for what was before the job.
+    /// The span that contains `instant`, or the first span if `instant` predates the job.
     package func span(at instant: Instant) -> Span? {
         spans.first { instant <= $0.through }
     }

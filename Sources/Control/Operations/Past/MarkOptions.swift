@@ -1,22 +1,23 @@
-// What a person says of a step that they have done by hand.
+// The options for marking a step as done manually.
 
 package import Vocabulary
 
-/// How a step is to count, and what it hands on.
+/// The outcome to record for a step, and the results to pass downstream.
 package struct MarkOptions: Equatable, Sendable {
     private static let reasonBytes = 1_000
 
     package let state: RunState
-    /// Another job of the run's chain; `nil`: the run's own.
+    /// The job to mark in the run's chain, or `nil` for the run's own job.
     package var job: String?
     package var why = ""
     package var results: [String: String] = [:]
-    /// Whether it is taken also after another instant has been in its serial chain.
+    /// Whether to accept the mark even if another scheduled time has since entered the serial
+    /// chain.
     package var isForced = false
 
     package init(_ state: RunState) { self.state = state }
 
-    /// Refuses a state that is no good end, and what a task could not set either.
+    /// Rejects unsuccessful states, and values that a task could not set either.
     func check() throws(Problem) {
         guard state.wentWell else { throw .field("state", Refusals.starts.markStateWrong()) }
         guard why.utf8.count <= Self.reasonBytes else {
@@ -32,7 +33,7 @@ package struct MarkOptions: Equatable, Sendable {
         }
     }
 
-    /// What the record of the mark says.
+    /// The reason text stored in the mark's run record.
     func reason(by author: String) -> String {
         "marked as \(state.rawValue) by \(author)" + (why.isEmpty ? "" : ": \(why.plain)")
     }

@@ -1,19 +1,19 @@
-// What a retry will run, said beforehand; pure.
+// A preview of the jobs that a retry will run; pure.
 
 internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// The jobs that a retry of one instant starts, and those that follow if all goes well.
+/// The jobs that a retry of one scheduled time starts, and those that follow on success.
 package struct RetryPlan: Equatable, Sendable {
     package let instant: Instant
-    /// Those that start at once.
+    /// The jobs that start immediately.
     package private(set) var jobs: [String] = []
-    /// In the order of the chain.
+    /// The downstream jobs, in chain order.
     package private(set) var following: [String] = []
-    /// Those that would run, and are passed over since they are paused.
+    /// The jobs that would run but are skipped because they are paused.
     package private(set) var paused: [String] = []
-    /// Of a single job: which attempt it is, and how many parts run if not all do.
+    /// For a retry of a single job, the attempt number; `parts` is the shard count if not all run.
     package let attempt: Int?
     package let parts: Int?
 
@@ -27,7 +27,7 @@ package struct RetryPlan: Equatable, Sendable {
         self.instant = instant
         attempt = outcome.attempt
         parts = outcome.parts
-        // How each job that is touched will end, if every run succeeds.
+        // The final state of each affected job, assuming that every run succeeds.
         var ends: [String: RunState] = [:]
         for name in graph.order {
             guard let job = graph.members[name]?.job else { continue }
@@ -35,7 +35,7 @@ package struct RetryPlan: Equatable, Sendable {
             let isBehind = needs.keys.contains { ends[$0] != nil && steps[$0]?.isAlone != true }
             guard isBehind || outcome.jobs.contains(name) else { continue }
             let isMet = needs.allSatisfy { before, wanted in
-                // One that is under way or no longer kept may have gone well.
+                // Assume success for a step that is in progress or no longer retained.
                 let known = steps[before].flatMap { $0.isOver ? $0.state : nil }
                 return wanted.isMet(by: ends[before] ?? known ?? .succeeded)
             }
