@@ -1,15 +1,15 @@
-// Which code answers which command.
+// Maps each command to its implementation.
 
 internal import CommandTable
 
-/// What a command does, by its path.
+/// The implementations of the commands, keyed by command path.
 enum Commands {
     /// Every command of the table but those that need no session; a test compares the two.
     static let all = ObjectNoun.all.flatMap(\.verbs).reduce(into: others) { all, verb in
         all[verb.command.path.joined(separator: " ")] = verb.action
     }
 
-    /// Those that no kind of object brings with it.
+    /// The commands that are not defined by an object kind.
     private static let others: [String: Verb.Action] = [
         "dev": Dev.run,
         "status": Status.show,

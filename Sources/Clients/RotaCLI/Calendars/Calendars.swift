@@ -1,4 +1,4 @@
-// Calendars: a year of one, and whether a day is in.
+// Commands that show a year of a calendar and test whether it includes a day.
 
 internal import API
 internal import CommandTable
@@ -83,7 +83,7 @@ enum Calendars {
         return facts.text(styler: session.settings.styler)
     }
 
-    /// `mon tue wed thu fri, 3 included, 7 excluded, 1 period`.
+    /// Returns a summary such as `mon tue wed thu fri, 3 included, 7 excluded, 1 period`.
     static func summary(_ spec: SpecTree<CalendarSpec>) -> String {
         let included = spec.entries(\.included).count
         let excluded = spec.entries(\.excluded).count

@@ -1,12 +1,12 @@
-// Changing the keys that gossip is sealed with: add, use, take the old one away.
+// Rotates the keys that encrypt gossip: add a key, use it, remove the old one.
 
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Commands about the cluster's keys; each says which comes next.
+/// The `cluster key` commands, each of which prints the next step.
 enum ClusterKeys {
-    /// How long a new key may take to reach everybody before the command says who lacks it.
+    /// The number of polls for a new key before reporting which members still lack it.
     private static let patience = 40
     private static let pause = Duration.milliseconds(250)
 
@@ -46,7 +46,7 @@ enum ClusterKeys {
         ]
     }
 
-    /// What to type after looking at the list; `nil` if there is nothing to do.
+    /// Returns the next step of a key rotation, or `nil` if there is nothing to do.
     private static func nextStep(_ keys: [KeyView]) -> String? {
         if let waiting = keys.first(where: { $0.head.state == .waiting }) {
             let lacking = names(waiting.lacking)
@@ -82,7 +82,7 @@ enum ClusterKeys {
         return .done
     }
 
-    /// Who has not got the key after some seconds.
+    /// Waits for the key to propagate, and returns the members that still lack it.
     private static func waited(
         for id: Int,
         _ session: Session

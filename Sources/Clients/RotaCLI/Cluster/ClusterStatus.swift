@@ -1,4 +1,4 @@
-// Is every member well?
+// Reports the health of every cluster member.
 
 internal import API
 internal import Gossip
@@ -38,9 +38,9 @@ enum ClusterStatus {
         return code
     }
 
-    /// The list of members with the items of all its pages.
+    /// Fetches all pages of the member list and merges them.
     ///
-    /// Masters of release 0.2.0 have one page, and refuse `limit`.
+    /// Masters of release 0.2.0 return one page, and reject `limit`.
     private static func allMembers(
         _ session: Session
     ) async throws(Failure) -> Written<MemberListing> {

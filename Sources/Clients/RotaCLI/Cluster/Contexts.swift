@@ -1,10 +1,10 @@
-// Which clusters the user knows, and which one commands go to.
+// Commands that manage the user's saved clusters and select the current one.
 
 internal import ClusterAccess
 internal import CommandTable
 internal import Vocabulary
 
-/// Commands about contexts; none asks a cluster.
+/// The `context` commands, which work on the local context file.
 enum Contexts {
     static let invitation = Option.text(
         "invitation",
@@ -31,7 +31,7 @@ enum Contexts {
         return .done
     }
 
-    /// Those that a shell may offer, each with its masters.
+    /// Returns the context names for shell completion, each with its master URLs.
     static func names(in world: World) throws(Failure) -> [CompletionWord] {
         try ContextFile.usable(in: world).contexts.sorted { $0.key < $1.key }
             .map { CompletionWord($0.key, $0.value.shownURLs.joined(separator: ",")) }
@@ -75,7 +75,7 @@ enum Contexts {
         file.contexts[name] = ClusterContext(
             urls: try ClusterContext.urls(in: urls),
             tenant: given.text(GlobalOption.tenant),
-            // Settings have read it already: standard input can be read only once.
+            // Reuse the token from the settings: standard input can be read only once.
             token: given.text(GlobalOption.tokenFile) == nil
                 ? nil : try session.settings.token.get(),
             authority: given.has(GlobalOption.authorityFile)
@@ -144,7 +144,7 @@ enum Contexts {
         )
     }
 
-    /// Without the token: it is nobody's to see.
+    /// Returns the context as a document for output, with the token removed.
     private static func shown(_ name: String, _ context: ClusterContext) -> Value {
         var visible = context
         visible.token = nil

@@ -1,4 +1,4 @@
-// Every check, with what fixes it.
+// Runs the health checks and prints each finding with its fix.
 
 internal import API
 internal import CommandTable
@@ -54,7 +54,7 @@ enum Doctor {
         return findings
     }
 
-    /// One line for all members that have the same finding.
+    /// Formats the findings, with one line for all members that share a finding.
     private static func report(_ findings: [FindingView], _ settings: Settings) -> String {
         var lines: [String] = []
         var counts: [String] = []

@@ -1,4 +1,4 @@
-// Inviting a host, and being invited.
+// Creates and accepts invitations to a cluster.
 
 internal import API
 internal import ClusterAccess
@@ -35,7 +35,7 @@ enum Invitations {
         return .done
     }
 
-    /// The master that an invitation names, and the authority that it has proved to have.
+    /// Returns the URL of the inviting master and its verified certificate authority.
     static func follow(
         _ text: String?,
         in world: World

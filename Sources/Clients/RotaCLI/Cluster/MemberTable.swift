@@ -1,10 +1,10 @@
-// One member as a row, the same for nodes and for the whole cluster.
+// The member table shared by the node and cluster commands.
 
 internal import API
 internal import Gossip
 internal import Vocabulary
 
-/// Columns about members, and what stands in them.
+/// The columns of a table of cluster members.
 struct MemberTable {
     /// How much of a member is shown.
     enum Breadth {
@@ -15,7 +15,7 @@ struct MemberTable {
 
     let columns: [ListColumn<MemberView>]
 
-    /// `clocks`: Also off wide tables: who asks for the cluster's state wants to see them.
+    /// Selects the columns; `clocks` adds the clock columns to a brief table, for cluster status.
     init(_ breadth: Breadth, clocks: Bool) {
         var fields = Self.always
         if breadth == .whole || clocks { fields += Self.measured }
@@ -52,7 +52,7 @@ struct MemberTable {
         Field(.elastic("TAGS")) { Cell(tags($0)) },
     ]
 
-    /// What matters most of it, in one word.
+    /// Returns the member's most significant state, as one word.
     private static func stateWord(_ member: MemberView) -> String {
         guard member.state == .alive else { return member.state.text }
         if member.isStale { return "stale" }
@@ -69,7 +69,7 @@ struct MemberTable {
         return count == 0 ? Cell("0") : Cell("\(count)", .warning)
     }
 
-    /// Such as `+12ms`: how far it is ahead of the answering master's.
+    /// Returns how far the member's clock is ahead of the responding master's, as in `+12ms`.
     private static func clock(_ member: MemberView) -> Cell {
         guard let offset = member.clockOffsetMilliseconds else { return Cell("-", .dim) }
         let text = offset.magnitude >= 10_000 ? "\(offset / 1_000)s" : "\(offset)ms"

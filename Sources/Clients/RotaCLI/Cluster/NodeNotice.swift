@@ -1,13 +1,13 @@
-// A word about nodes that are named and are not there.
+// Warnings about node names and tags that match no node.
 
 internal import API
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Says it when a job is to run on nodes that are not there, which a slip of the keyboard does.
+/// Warns when a job selects nodes that do not exist, which suggests a typo.
 enum NodeNotice {
-    /// The same for nodes that a filter names, and of which nothing was found.
+    /// Warns about unknown `nodes` in a filter that matched nothing.
     static func tell(nodes: [String], _ session: Session) async {
         guard !nodes.isEmpty else { return }
         var selector = NodeSelector()
@@ -15,14 +15,14 @@ enum NodeNotice {
         await tell(selector, session)
     }
 
-    /// `selector`: The member `where` of a spec.
+    /// Warns about unmatched nodes or tags in `selector`, the `where` field of a spec.
     static func tell(_ selector: Value?, _ session: Session) async {
         guard let selector, selector != .null else { return }
         let spec = JobSpec(lenient: .object([JobSpec.name(of: \.selector): selector]))
         await tell(spec.selector, session)
     }
 
-    /// Looks for nodes that fit; that they cannot be asked for is no fault.
+    /// Warns about unmatched nodes or tags; does nothing if the nodes cannot be listed.
     private static func tell(_ selector: NodeSelector, _ session: Session) async {
         guard let nodes = await ifAvailable({ try await session.api.list(Endpoints.nodes()) })
         else { return }

@@ -1,4 +1,4 @@
-// The machines that run jobs.
+// Commands that list, show, drain and remove nodes.
 
 internal import API
 internal import CommandTable
@@ -15,7 +15,7 @@ enum Nodes {
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let format = session.settings.format
-        // Programs are shown no columns, and may filter by all.
+        // Machine-readable output prints no columns, so it can filter by all of them.
         let breadth: MemberTable.Breadth = format == .wide || !format.isForPeople ? .whole : .brief
         try session.list(
             try await session.api.list(Endpoints.nodes()),
@@ -41,7 +41,7 @@ enum Nodes {
 
     static func drain(_ session: Session) async throws(Failure) -> ExitCode {
         let name = name(session)
-        // Read first, so that nobody is asked about a command that cannot be followed.
+        // Validate first, so that the user is not asked to confirm an invalid command.
         let end = try session.time(deadline)
         if let end, end < session.times.now {
             throw .usage("--deadline has passed, and would kill every run. For that, write now")
@@ -117,6 +117,6 @@ enum Nodes {
 }
 
 extension MemberView {
-    /// As `-o name` prints it; masters are removed and listed as nodes, too.
+    /// The name that `-o name` prints; masters use `node/` too, as node commands handle them.
     var title: String { "node/\(news.name)" }
 }

@@ -1,4 +1,4 @@
-// The question asked first: is all well?
+// Prints an overview of the cluster's health.
 
 internal import API
 internal import ClusterAccess
@@ -59,7 +59,7 @@ enum Status {
         "\(count) need\(count == 1 ? "s" : "") you"
     }
 
-    /// What the console's overview quotes of each failed run; the status is of use without it.
+    /// Fetches the last log line of each failed run, as shown in the console; errors are ignored.
     private static func lastLines(
         in cluster: ClusterView,
         _ session: Session

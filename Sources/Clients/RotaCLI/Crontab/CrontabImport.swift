@@ -1,4 +1,4 @@
-// Takes over a crontab: told line by line first, then asked, then done.
+// Imports a crontab: reports on each line, asks for confirmation, then applies the jobs.
 
 internal import API
 internal import CommandTable
@@ -115,7 +115,7 @@ enum CrontabImport {
         return caller
     }
 
-    /// The zone of lines without one, which is said whenever it is guessed; `nil`: UTC.
+    /// Returns the default time zone for the lines (`nil` for UTC), printing a note if inferred.
     private static func zone(for file: CrontabFile, _ session: Session) throws(Failure) -> String? {
         session.warnOfDisplayZone()
         var zone = session.invocation.text("tz")
@@ -161,7 +161,7 @@ enum CrontabImport {
         session.print("Add them: the same without --plan. Take them back: \(plan.undoing)\n")
     }
 
-    /// What is not imported has to be known, also by those who want to hear nothing else.
+    /// Prints the plan; quiet and machine-readable modes still report rejected lines on stderr.
     private static func tell(_ plan: CrontabPlan, _ session: Session) {
         guard session.settings.format.isForPeople, session.settings.verbosity != .quiet else {
             return session.world.terminal.write(Array(plan.refusals.utf8), to: .errors)

@@ -1,4 +1,4 @@
-// The plan of an import as people read it before anything happens.
+// Formats a crontab import plan for the user to review.
 
 internal import Crontab
 internal import Fields
@@ -6,14 +6,14 @@ internal import Manifests
 internal import Vocabulary
 
 extension CrontabPlan {
-    /// Each line whole, as it has to be checked, and below it what becomes of it.
+    /// Returns each crontab line in full, for review, with its outcome below it.
     func text(styler: Styler) -> String {
         let width = lines.map { "\($0.number)".count }.max() ?? 1
         return lines.map { line in
             let number = "\(line.number)"
             let lead = String(repeating: " ", count: width - number.count)
             let margin = String(repeating: " ", count: width + 7)
-            // Tabs divide fields as well, and would be shown as something strange.
+            // Tabs are valid field separators, but `plain` would not show them as whitespace.
             let source = line.text.replacing("\t", with: " ").plain
             let start = "line \(lead)\(number)  \(source)\n\(margin)"
             switch line.outcome {
@@ -28,7 +28,7 @@ extension CrontabPlan {
         }.joined()
     }
 
-    /// The lines that are not imported, for whoever wants to read nothing else.
+    /// Only the rejected lines with their reasons, for when the full plan is not printed.
     var refusals: String {
         lines.map { line in
             guard case .refused(let reason) = line.outcome else { return "" }
@@ -36,7 +36,7 @@ extension CrontabPlan {
         }.joined()
     }
 
-    /// What is not as under cron, and what a host must allow; empty without jobs.
+    /// Notes on differences from cron and on required host rules; empty if there are no jobs.
     var remarks: String {
         guard !jobs.isEmpty else { return "" }
         var text = ""
@@ -61,14 +61,14 @@ extension CrontabPlan {
         return text + "  What jobs print is kept in their logs, and mailed to nobody.\n"
     }
 
-    /// How to take the import back.
+    /// The command that undoes the import.
     var undoing: String { "rota job rm --label \(options.label.shellQuoted)" }
 
     var refusedInWords: String { "\(refusedCount.counted("line")) not imported" }
 }
 
 extension String {
-    /// The text with blanks after it up to `width` columns.
+    /// Returns the string padded with trailing spaces to `width` columns.
     func filled(to width: Int) -> String {
         self + String(repeating: " ", count: max(0, width - displayWidth))
     }

@@ -1,4 +1,4 @@
-// Brings the jobs of a crontab into the cluster: tried out first, and in portions.
+// Sends a crontab's jobs to the cluster in batches, after a dry run.
 
 internal import API
 internal import Crontab
@@ -7,12 +7,12 @@ internal import Vocabulary
 
 /// The requests of an import.
 enum CrontabSending {
-    /// What one request holds at most; masters take 10,000 manifests and a few MiB.
+    /// The limits for one request; masters accept 10,000 manifests and a few MiB.
     private static let batchCount = 1_000
     private static let batchBytes = 2 << 20
 
-    /// Has the masters check all jobs, takes back those that cannot be, and answers the names of
-    /// those that would change.
+    /// Validates all jobs in a dry run, marks the rejected ones in `plan`, and returns the names of
+    /// existing jobs that would change.
     static func tryOut(
         _ plan: inout CrontabPlan,
         _ session: Session
@@ -27,7 +27,7 @@ enum CrontabSending {
                     changed += answer.results.filter { $0.action == .update }.map(\.name)
                 } catch {
                     let found = faults(of: error, in: batch)
-                    // Who is not signed in has no faulty lines.
+                    // Errors such as failed authentication do not belong to any line.
                     guard !found.isEmpty else { throw error }
                     reasons.merge(found) { first, _ in first }
                 }
@@ -38,7 +38,7 @@ enum CrontabSending {
         return []
     }
 
-    /// The faults by the places of their manifests.
+    /// Returns the first validation error of each manifest, keyed by its index in the plan.
     private static func faults(of failure: Failure, in batch: Batch) -> [Int: String] {
         var found: [Int: String] = [:]
         for fault in failure.faults {

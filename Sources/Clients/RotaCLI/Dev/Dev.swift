@@ -1,4 +1,4 @@
-// A whole cluster in the foreground.
+// Runs a development cluster in the foreground.
 
 internal import ClusterAccess
 internal import CommandTable
@@ -48,7 +48,7 @@ struct Dev: Sendable {
         ]
     )
 
-    /// Long enough to see the others take over, and to be told of it.
+    /// The delay before a dead node restarts, long enough to see the takeover and the alert.
     private static let nodeRest = Duration.seconds(60)
     private static let masterRest = Duration.seconds(5)
 
@@ -74,7 +74,7 @@ struct Dev: Sendable {
         }
         let listener = Task {
             for await _ in signals.requests {
-                // The kernel then ends the members.
+                // The kernel terminates the members when this process exits.
                 if life.isCancelled { Terminal.exitAtOnce(ExitCode.failed.rawValue) }
                 life.cancel()
             }
@@ -146,7 +146,7 @@ struct Dev: Sendable {
         } catch { throw Failure(.failed, "No port is free for alerts: \(error)") }
     }
 
-    /// Says what has happened while it runs.
+    /// Prints a labelled event while the cluster runs.
     private func tell(_ word: String, _ text: String) {
         session.note("\(session.settings.errorPaint.apply(.warning, word))  \(text.plain)")
     }
@@ -183,7 +183,7 @@ struct Dev: Sendable {
         }
     }
 
-    /// Starts members again that have died, until it is cancelled.
+    /// Restarts members that die, until the task is cancelled.
     private func reviveMembers() async {
         await withDiscardingTaskGroup { group in
             for await death in members.deaths {
@@ -211,7 +211,7 @@ struct Dev: Sendable {
 
     private func stop() async {
         session.note("Stopping; Ctrl-C once more does not wait.")
-        // Only its node ends a runner, with the runs that it has.
+        // Restart dead nodes first: only a node can stop its runner and that runner's runs.
         await bestEffort {
             try await members.start(
                 await members.dead.filter { !$0.isMaster },

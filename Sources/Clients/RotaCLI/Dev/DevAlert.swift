@@ -3,9 +3,9 @@
 internal import Messages
 package import Vocabulary
 
-/// What the terminal prints for a webhook channel.
+/// Formats webhook messages for the terminal.
 package enum DevAlert {
-    /// The one line for a webhook's `body`; it names the tenant, unless that is the first one.
+    /// Returns one line for a webhook's `body`, prefixed with the tenant unless it is the default.
     package static func line(of body: Value) -> String {
         let data = body["data"] ?? .null
         let message = MessageDocument(data)

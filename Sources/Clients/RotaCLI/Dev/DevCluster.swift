@@ -1,4 +1,4 @@
-// From an empty folder to a cluster that answers.
+// Sets up the files and example jobs of the `rota dev` cluster.
 
 internal import API
 internal import CommandTable
@@ -7,12 +7,12 @@ internal import Manifests
 internal import Platform
 internal import Vocabulary
 
-/// Makes what a ``DevPlan`` needs besides its processes; what is there already is kept.
+/// Creates everything a ``DevPlan`` needs except its processes, keeping whatever exists.
 struct DevCluster {
     let plan: DevPlan
     let world: World
 
-    /// Makes its folder, its key, its store and an admin's token.
+    /// Creates the cluster's folder, key, store and admin token.
     func prepare() throws(Failure) {
         try Failure.reading { () throws(SystemError) in
             try FileStore.makePrivateFolder(plan.folder)
@@ -25,7 +25,7 @@ struct DevCluster {
         try make(plan.tokenFile, by: ["token", "create", "--store", plan.storeURL] + rights)
     }
 
-    /// Keeps what the master prints for `words` at `path`.
+    /// Runs `rota-master` with `words` and saves its output at `path`, unless the file exists.
     private func make(_ path: String, by words: [String]) throws(Failure) {
         guard !FileStore.exists(path) else { return }
         let program = try DevMembers.path(of: plan.master.program, in: world)
@@ -35,7 +35,8 @@ struct DevCluster {
         try Failure.reading { () throws(SystemError) in try FileStore.replace(path, with: printed) }
     }
 
-    /// Notes where this terminal takes alerts now, and forgets a former cluster of its address.
+    /// Records the alert URL, and clears the revision cached for a previous cluster at this
+    /// address.
     func note(alertsAt url: String) throws(Failure) {
         try Failure.reading { () throws(SystemError) in
             try FileStore.replace(plan.alertsFile, with: Array(url.utf8))
@@ -44,7 +45,7 @@ struct DevCluster {
             .forget(at: plan.master.url)
     }
 
-    /// Loads and starts the examples, unless it has before: they may have been changed since.
+    /// Loads and starts the examples, but only once, because the user may have edited them since.
     func addExamples() async throws(Failure) {
         guard !FileStore.exists(plan.examplesFile) else { return }
         let bytes = Array(DevExamples.text(alertsAt: plan.alertsFile).utf8)
@@ -72,12 +73,12 @@ struct DevCluster {
         }
     }
 
-    /// A link that signs in to its console.
+    /// Returns a sign-in link for the cluster's console.
     func consoleLink() async throws(Failure) -> String {
         try await api.change(Endpoints.linkSession()).answer.link
     }
 
-    /// Goes to this cluster, whatever the caller's flags, variables and contexts say.
+    /// A client for this cluster that ignores the user's flags, variables and contexts.
     private var api: APIClient {
         get throws(Failure) {
             APIClient(

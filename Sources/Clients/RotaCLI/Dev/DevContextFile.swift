@@ -5,24 +5,24 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// A context in a file, which counts for as long as a lock beside it is held.
+/// A context file that is valid only while the lock file next to it is held.
 ///
-/// So nothing is left that counts when its process is killed.
+/// A killed process therefore leaves no stale context behind.
 final class DevContextFile: Sendable {
-    /// The name of its context; many have one called `dev` of their own.
+    /// The context's name, which avoids `dev` because many users already have one by that name.
     static let contextName = "rota-dev"
 
     static let fileNames = [lockName, contextFileName]
     private static let lockName = "lock"
     private static let contextFileName = "context.json"
 
-    /// Where it is, and the cluster's data unless another place is named.
+    /// The folder of the context file, and the default folder for the cluster's data.
     let folder: String
     private let lock: Mutex<FileLock>
 
-    /// Takes the first of the user's places that can be written to.
+    /// Takes the lock in the first writable candidate folder.
     ///
-    /// - Throws: That there is none, or that another `rota dev` of this user runs.
+    /// - Throws: If no folder is writable, or if this user is already running `rota dev`.
     init(in world: World) throws(Failure) {
         let places = Self.places(in: world)
         let usable = places.first { folder in
@@ -38,7 +38,7 @@ final class DevContextFile: Sendable {
             )
         }
         folder = usable
-        // Whoever only looks holds the lock for a moment too.
+        // Wait briefly, because a process that only checks the lock also holds it for a moment.
         guard ifSuccessful({ try lock.lock(within: .milliseconds(200)) }) == true else {
             throw Failure(
                 .conflict,
@@ -51,14 +51,14 @@ final class DevContextFile: Sendable {
         FileStore.discard(Self.contextFile(in: folder))
     }
 
-    /// Lets other commands go to `context`.
+    /// Writes `context` to the file, so that other commands can reach the cluster.
     func publish(_ context: ClusterContext) throws(SystemError) {
         var file = ContextFile()
         file.contexts[Self.contextName] = context
         try FileStore.replace(Self.contextFile(in: folder), with: file.bytes)
     }
 
-    /// That of this user's `rota dev`, if one runs.
+    /// Returns the context of this user's running `rota dev`, if any.
     static func context(in world: World) -> ClusterContext? {
         let folder = places(in: world).first { folder in
             ifSuccessful { try FileLock.isHeld(path: lockFile(in: folder)) } == true
@@ -70,7 +70,7 @@ final class DevContextFile: Sendable {
         return ContextFile(bytes)?.contexts[contextName]
     }
 
-    /// A user without a home can still write to the folder that they have unpacked.
+    /// The candidate folders; the program's own folder is the fallback for users without a home.
     private static func places(in world: World) -> [String] {
         ([world.folders.state] + [OwnProgram.folder].compactMap(\.self)).map { $0 + "/dev" }
     }

@@ -1,13 +1,13 @@
-// What `rota dev --examples` puts into its cluster.
+// The example manifests that `rota dev --examples` loads.
 
 internal import Vocabulary
 
 /// Manifests whose tasks need nothing but a shell.
 package enum DevExamples {
-    /// These are started at once, so that there is something to see.
+    /// The jobs that are started immediately, so that there are runs to look at.
     package static let firstStarts = ["hello", "orders/extract", "backup"]
 
-    /// `path`: The file with the address at which the terminal takes alerts.
+    /// Returns the manifests as YAML; `path` is the file that holds the terminal's alert URL.
     package static func text(alertsAt path: String) -> String {
         jobs + """
 

@@ -5,7 +5,7 @@ internal import Vocabulary
 
 /// Starts and ends the members of a ``DevPlan``; none outlives this process.
 actor DevMembers {
-    /// A member that has ended without being told to.
+    /// An unexpected exit of a member.
     struct Death: Sendable {
         let member: DevPlan.Member
         let exit: ChildExit
@@ -19,7 +19,7 @@ actor DevMembers {
     private let loop = EventLoop(name: "rota-dev")
     private var children: [String: ChildProcess] = [:]
     private var ending: Set<String> = []
-    /// Those that have died, and were not started again.
+    /// The members that have died and have not been restarted.
     private(set) var dead: [DevPlan.Member] = []
 
     nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
@@ -29,9 +29,9 @@ actor DevMembers {
         self.world = world
     }
 
-    /// The path of one of Rota's daemons.
+    /// Returns the path of one of Rota's daemons.
     ///
-    /// - Throws: That it is not installed.
+    /// - Throws: If the daemon is not installed.
     static func path(of program: String, in world: World) throws(Failure) -> String {
         let onPath = (world.variable("PATH") ?? "").split(separator: ":").map { "\($0)/\(program)" }
         guard let path = OwnProgram.sibling(program) ?? onPath.first(where: FileStore.exists) else {
@@ -46,7 +46,7 @@ actor DevMembers {
 
     func processID(of member: DevPlan.Member) -> Int32? { children[member.name]?.processID }
 
-    /// Starts those of `members` that do not run, and returns when all are ready.
+    /// Starts any of `members` that are not running, and returns when all are ready.
     func start(_ members: [DevPlan.Member], within limit: Duration = patience) async throws(Failure)
     {
         for member in members where children[member.name] == nil { try spawn(member) }
@@ -62,11 +62,11 @@ actor DevMembers {
         }
     }
 
-    /// Has `members` end their work, and kills those that take too long over it.
+    /// Stops `members` gracefully, and kills any that exceed the timeout.
     func stop(_ members: [DevPlan.Member]) async {
         let names = Set(members.map(\.name))
         ending.formUnion(names)
-        // Only the member itself: a task that is signalled behind its runner's back has failed.
+        // Signal only the member: a task that is not stopped by its runner counts as failed.
         for name in names { children[name]?.end(.terminate) }
         let deadline = SystemClock.monotonic.advanced(by: Self.patience)
         while !names.isDisjoint(with: children.keys) {
@@ -79,7 +79,7 @@ actor DevMembers {
 
     private func spawn(_ member: DevPlan.Member) throws(Failure) {
         let program = try Self.path(of: member.program, in: world)
-        // A file and no pipe: a node's runner goes on writing when the node is killed.
+        // Log to a file, not a pipe: a runner keeps writing after its node is killed.
         var command = ChildCommand(
             program: "/bin/sh",
             arguments: ["-c", #"exec "$@" >>"$0" 2>&1"#, plan.logFile(of: member), program]
@@ -89,7 +89,7 @@ actor DevMembers {
         command.endsWithItsStarter = true
         let direct = [world.variable("no_proxy") ?? world.variable("NO_PROXY"), DevPlan.host]
         command.environment["no_proxy"] = direct.compactMap(\.self).joined(separator: ",")
-        // The scripts of runs are put there.
+        // Runs need a temporary folder for their scripts.
         if !FileStore.exists(world.variable("TMPDIR") ?? "/tmp") {
             command.environment["TMPDIR"] = plan.folder
         }
@@ -109,7 +109,7 @@ actor DevMembers {
 
     private func note(_ exit: ChildExit, of member: DevPlan.Member) {
         children.removeValue(forKey: member.name)?.release()
-        // The number may go to another process.
+        // The PID may be reused by another process.
         FileStore.discard(plan.processFile(of: member))
         guard !ending.contains(member.name) else { return }
         dead.append(member)

@@ -1,4 +1,4 @@
-// What a cluster for trying things consists of.
+// The layout of the development cluster.
 
 package import ClusterAccess
 internal import Vocabulary
@@ -9,7 +9,7 @@ package struct DevPlan: Sendable {
     package struct Member: Equatable, Sendable {
         package let name: String
         package let isMaster: Bool
-        /// That of its HTTP; it gossips on the next.
+        /// The HTTP port; gossip uses the next port.
         package let port: Int
 
         var program: String { isMaster ? "rota-master" : "rota-node" }
@@ -18,7 +18,7 @@ package struct DevPlan: Sendable {
     }
 
     static let host = "127.0.0.1"
-    /// Clear of those of an installed master and node.
+    /// The default first port, chosen to avoid the ports of an installed master and node.
     package static let firstPort = 8480
     package static let nodeLimit = 9
     private static let labelName = "made-by-rota-dev"
@@ -42,12 +42,13 @@ package struct DevPlan: Sendable {
         nodes = Array(members.dropFirst())
     }
 
-    /// How many nodes a folder with these entries has had; one that is left out would be missed.
+    /// Returns how many nodes have used a folder with these entries; any not started would be
+    /// missing.
     package static func nodeCount(among names: [String]) -> Int {
         (1...nodeLimit).last { names.contains(nodeName($0)) } ?? 0
     }
 
-    /// Whether a folder with these entries is empty, or was made for such a cluster.
+    /// Whether a folder with these entries is empty or was created by `rota dev`.
     package static func mayUseFolder(with names: [String]) -> Bool {
         names.contains(labelName) || Set(names).isSubset(of: DevContextFile.fileNames)
     }
@@ -62,7 +63,7 @@ package struct DevPlan: Sendable {
     var tokenFile: String { folder + "/token" }
     var ruleFile: String { folder + "/host.rule" }
     var secretsFolder: String { folder + "/secrets" }
-    /// It has the address at which the terminal takes alerts, for a channel to name as its `url`.
+    /// The file that holds the terminal's alert URL, which a channel can reference as its `url`.
     var alertsFile: String { secretsFolder + "/terminal" }
     var examplesFile: String { folder + "/examples.yaml" }
 
@@ -70,14 +71,14 @@ package struct DevPlan: Sendable {
     func logFile(of member: Member) -> String { folder(of: member) + "/log" }
     func processFile(of member: Member) -> String { folder(of: member) + "/pid" }
 
-    /// How `rota` reaches it.
+    /// The context that `rota` uses to reach this cluster.
     package var context: ClusterContext {
         var context = ClusterContext(urls: [master.url])
         context.tokenFile = tokenFile
         return context
     }
 
-    /// What `member` is started with; nothing of an installed Rota's settings counts for it.
+    /// Returns the arguments for `member`, which ignores the settings of an installed Rota.
     package func arguments(of member: Member) -> [String] {
         let common = [
             "--name", member.name, "--data", folder(of: member), "--store", storeURL,

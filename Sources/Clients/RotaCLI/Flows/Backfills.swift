@@ -1,4 +1,4 @@
-// Backfills that have been asked for: listed, followed and cancelled.
+// Commands that list, follow and cancel backfills.
 
 internal import API
 internal import CommandTable
@@ -12,9 +12,9 @@ enum Backfills {
 
     private typealias Status = BackfillStatusView
 
-    /// Between two looks at one that is waited for.
+    /// The polling interval while waiting for a backfill.
     private static let pace = Duration.milliseconds(500)
-    /// So many instants are listed for people.
+    /// The maximum number of scheduled times in human-readable output.
     private static let shown = 100
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
@@ -57,7 +57,7 @@ enum Backfills {
         return .done
     }
 
-    /// Stays with a backfill until it is over, and shows it then.
+    /// Polls a backfill until it finishes, then prints it.
     static func follow(_ id: String, _ session: Session) async throws(Failure) -> ExitCode {
         let deadline = Deadline(session.invocation.duration(Running.timeout), session.world.clock)
         var asking = RetryingPoller(session, deadline)
@@ -106,10 +106,10 @@ enum Backfills {
 }
 
 extension BackfillStatusView {
-    /// As `-o name` prints it.
+    /// The name that `-o name` prints.
     var title: String { "backfill/\(id)" }
 
-    /// Such as `12 of 30 succeeded, 1 running, 17 waiting`.
+    /// A progress summary, such as `12 of 30 succeeded, 1 running, 17 waiting`.
     fileprivate var progress: String {
         let others = InstantState.allCases.reversed().filter {
             $0 != .succeeded && count(of: $0) > 0

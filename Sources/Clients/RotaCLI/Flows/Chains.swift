@@ -1,10 +1,10 @@
-// Chains, seen and steered, and approvals.
+// Commands that show, retry and kill chains, and that approve or refuse runs.
 
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Commands about several jobs at one instant.
+/// Commands that act on a chain of jobs for one scheduled time.
 enum Chains {
     static let instant = TimeOption("at", looking: .back, "Another instant, as in yesterday 03:00")
     static let reason = Option.text("reason", "TEXT", "Why; it stays with the run")
@@ -58,7 +58,7 @@ enum Chains {
         return .done
     }
 
-    /// Waits until the instant of a run is over in `job`, or in all of its chain.
+    /// Waits until `job`, or else the whole chain, has finished for the scheduled time of `run`.
     static func end(
         of run: RunID,
         only job: String? = nil,
@@ -77,10 +77,10 @@ enum Chains {
         }
     }
 
-    /// The end of an instant for which no start waits, if it has gone well without any run.
+    /// Returns the outcome of a scheduled time that has no pending start and succeeded with no run.
     ///
-    /// - Returns: `nil` while `graph` says that more will come of it.
-    /// - Throws: Why it has failed without a run, or that its start was cancelled.
+    /// - Returns: `nil` while `graph` shows the step as unfinished.
+    /// - Throws: If the step failed without a run, or its start was cancelled.
     static func endWithoutRun(of job: String, in graph: GraphView) throws(Failure) -> StartEnd? {
         let step = graph.items.first { $0.name == job }
         if step?.goesOn == true { return nil }
