@@ -1,14 +1,14 @@
-// What is said of a tenant: its defaults and its quotas.
+// A tenant's spec: its job defaults and its quotas.
 
 package import CronEval
 package import Fields
 internal import Messages
 package import Vocabulary
 
-/// A tenant's settings; one that nobody has set anything for has an empty one.
+/// A tenant's settings, which are empty until they are configured.
 package struct TenantSpec: Equatable, Sendable {
     package private(set) var description = ""
-    /// Fields of a job, as they were written.
+    /// The default values for job fields, as the user wrote them.
     package private(set) var defaults: [String: Value] = [:]
     package private(set) var quotas: [Quota: Int] = [:]
 
@@ -19,19 +19,19 @@ package struct TenantSpec: Equatable, Sendable {
         try self.init(checking: value, zones: zones, at: "#/spec")
     }
 
-    /// What ``init(_:zones:)`` reads back.
+    /// The spec as a mapping that ``init(_:zones:)`` can parse.
     package var value: Value { written }
 
-    /// Puts together what ``stored`` has parted.
+    /// Reassembles a spec from the two parts that ``stored`` returns.
     package init(stored spec: Value?, laterQuotas: Value?) throws(Problem) {
         try self.init(spec ?? [:])
-        // Those of a later release are passed over.
+        // Quotas introduced by a later release are ignored.
         for (name, limit) in laterQuotas?.object ?? [:] {
             if let quota = Quota(rawValue: name) { quotas[quota] = limit.integer.map { Int($0) } }
         }
     }
 
-    /// Its ``value`` as far as every release reads it, and the other quotas if it has any.
+    /// The stored form: the part of ``value`` that every release can parse, and any newer quotas.
     package var stored: (spec: Value, laterQuotas: Value?) {
         var earliest = self
         earliest.quotas = quotas.filter { Quota.earliest.contains($0.key) }
@@ -43,16 +43,16 @@ package struct TenantSpec: Equatable, Sendable {
     /// The name of the field that holds its quotas.
     package static let quotasField = name(of: \.writtenQuotas)
 
-    /// The same with other quotas.
+    /// Returns a copy with its quotas replaced.
     package func with(quotas: [Quota: Int]) -> Self {
         var spec = self
         spec.quotas = quotas
         return spec
     }
 
-    /// A job's `spec` with the defaults for what it leaves out.
+    /// Returns a job's `spec` with omitted fields filled in from the defaults.
     ///
-    /// A field that the `present` job leaves out as well stays out. So applying an export, or one
+    /// A field that the `present` job also omits stays omitted, so applying an export, or one
     /// manifest twice, changes nothing.
     package func completing(_ spec: Value, replacing present: ObjectRecord?) -> Value {
         guard !defaults.isEmpty, var fields = spec.object else { return spec }
@@ -121,7 +121,7 @@ private struct Quotas: Document, Equatable {
 }
 
 extension Format<[String: Value]> {
-    /// The fields of a job that a tenant may give; with zones, they are checked as a job's are.
+    /// The format of a tenant's job defaults, which are validated like a job's if zones are given.
     fileprivate static var jobDefaults: Self {
         let fields = JobSpec.table.descriptions.filter { $0.traits.contains(.tenantDefault) }
         let known = KnownNames(of: fields)

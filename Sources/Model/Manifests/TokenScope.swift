@@ -1,4 +1,4 @@
-// What a token is for and may do, as the list has it.
+// A token's purpose and permissions, as stored in the job list.
 
 internal import Documents
 package import LockLease
@@ -13,17 +13,17 @@ package struct TokenScope: Equatable, Sendable {
         case maker = "made_by"
     }
 
-    /// Whom or what it is for.
+    /// The name of the token's holder or purpose.
     package let name: String
-    /// `*`: every tenant, and the cluster itself.
+    /// The tenant that the token may access; `*` means every tenant and the cluster itself.
     package let tenant: String
     package let role: Role
-    /// It reaches only the job of this name, the jobs below `app/`, and their runs.
+    /// If set, limits the token to the job of this name, the jobs under `app/`, and their runs.
     package var app: String?
     package var expires: Instant?
-    /// The user who has made it, be it by way of other tokens.
+    /// The user who created the token, directly or through other tokens.
     ///
-    /// Of a token that does not say so, it is the author of its edit.
+    /// If the body does not record one, this is the author of the token's edit.
     package var maker: String?
 
     package init(name: String, tenant: String, role: Role) {
@@ -32,7 +32,7 @@ package struct TokenScope: Equatable, Sendable {
         self.role = role
     }
 
-    /// `nil` for a token that was taken back, or that this release cannot read.
+    /// Parses a token's record; returns `nil` if it was revoked or this release cannot read it.
     package init?(_ record: ObjectRecord) {
         let body = Body(JSON.parseIfValid(record.body) ?? .null)
         let limits = body[.limited].map { Body($0) }
@@ -45,23 +45,24 @@ package struct TokenScope: Equatable, Sendable {
         maker = body[.maker]?.string ?? record.author
     }
 
-    /// Where the token with this digest is kept in the list.
+    /// The job list key of the token with this digest.
     package static func key(of digest: String) -> ObjectKey {
         ObjectKey(tenant: "system", kind: .token, name: digest)
     }
 
-    /// Where the ledger says when and from where that token was last used.
+    /// The ledger key that records when and from where a token was last used.
     package static func useKey(of digest: String) -> String { "token-use/" + digest }
 
-    /// By what people name that token.
+    /// The short ID by which users refer to the token with this digest.
     package static func id(of digest: String) -> String { String(digest.prefix(12)) }
 
-    /// Whether a token of `app` reaches the job `name`.
+    /// Whether a token limited to `app` may access the job `name`.
     package static func app(_ app: String?, reaches name: String) -> Bool {
         app.map { name == $0 || name.hasPrefix($0 + "/") } ?? true
     }
 
-    /// Release 0.1.0 finds no role in a token with limits, and so refuses what it cannot limit.
+    /// The stored body; a limited token's role is nested so that release 0.1.0, which has no
+    /// limits, refuses it.
     package var body: [UInt8] {
         var body: Body = [
             .name: .string(name), .tenant: .string(tenant), .maker: maker.map(Value.string),
@@ -75,7 +76,7 @@ package struct TokenScope: Equatable, Sendable {
         return JSON.bytes(body.value)
     }
 
-    /// The edit that makes the token with `digest` one of this scope.
+    /// Returns the edit that creates the token with `digest` and this scope.
     package func edit(for digest: Digest) -> ObjectEdit {
         ObjectEdit(
             key: Self.key(of: digest.description),

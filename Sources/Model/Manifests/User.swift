@@ -9,11 +9,11 @@ package struct User: Equatable, Sendable {
     package var mail: String?
     package var language: String?
     package var zone: String?
-    /// By tenant.
+    /// The user's role in each tenant.
     package var roles: [String: Role] = [:]
-    /// Counts in every tenant, and for what all of them share.
+    /// The role that applies in every tenant, and to resources that all tenants share.
     package var clusterRole: Role?
-    /// Who this is to the provider of single sign-on, which then decides the roles.
+    /// The user's ID at the single sign-on provider; if it is set, the provider decides the roles.
     package var subject: String?
 
     /// A user without any role.
@@ -32,7 +32,7 @@ package struct User: Equatable, Sendable {
 
     private init() {}
 
-    /// Reads what ``value`` wrote.
+    /// Parses the stored form that ``value`` returns.
     package init(_ value: Value) { self.init(lenient: value) }
 
     /// Whether `name` is `[a-z0-9][a-z0-9._@+-]{0,99}`.
@@ -44,14 +44,14 @@ package struct User: Equatable, Sendable {
             && name.utf8.allSatisfy { isLetter($0) || "._@+-".utf8.contains($0) }
     }
 
-    /// As it is stored.
+    /// The user's stored form.
     package var value: Value { written.with(["kind": "user"]) }
 }
 
 extension User: Document {
     package static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// The fields of a user's record in the ledger.
     package static let table = FieldTable<Self>(
         [
             Field("name", \.name, .anyText, help: "By which the user signs in."),

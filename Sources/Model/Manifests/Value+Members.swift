@@ -1,9 +1,9 @@
-// Which members a mapping may have.
+// The check for unknown members in a mapping.
 
 package import Vocabulary
 
 extension Value {
-    /// Refuses a mapping that has other members than `known`; `pointer` is where it stands.
+    /// Throws if this mapping, located at `pointer`, has members that are not in `known`.
     package func demandMembers(_ known: [String], at pointer: String = "#") throws(Problem) {
         let unknown = (object ?? [:]).keys.filter { !known.contains($0) }.sorted()
             .prefix(Problem.faultLimit + 1)

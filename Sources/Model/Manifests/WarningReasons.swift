@@ -1,4 +1,4 @@
-// What a spec may say, and probably should not.
+// The warnings for specs that are valid but probably mistaken.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let warnings = WarningReasons()
 }
 
-/// The warnings in answers about jobs, channels and tenants.
+/// The warnings in responses about jobs, channels and tenants.
 package final class WarningReasons: Catalogue {
     package let pingWithoutUUID = PlainSentence(
         "ping-without-uuid",

@@ -1,9 +1,9 @@
-// Which app a node's tag speaks of.
+// Parsing of app names from node tags.
 
 extension AppName {
-    /// The app whose ``tag`` or ``goneTag`` this is; `nil` for any other tag.
+    /// Parses an app's ``tag`` or ``goneTag``; returns `nil` for any other tag.
     ///
-    /// A host's owner may have a tag such as `app.tier=web`: its value tells it apart.
+    /// A tag set by the host's owner, such as `app.tier=web`, is distinguished by its value.
     package init?(tag: String, value: String) {
         guard let dot = tag.firstIndex(of: ".") else { return nil }
         let qualified = tag[dot...].dropFirst()

@@ -1,4 +1,4 @@
-// Tasks that are carried out elsewhere: by workers, by executors, and by whoever sends pings.
+// Tasks that run outside Rota: in workers, in executors, or in programs that send pings.
 
 /// A function inside an application; see `docs/jobs/workers.md`.
 package struct WorkerTask: Hashable, Sendable {
@@ -6,10 +6,11 @@ package struct WorkerTask: Hashable, Sendable {
 
     package var app: String
     package var handler: String
-    /// The oldest build that may run it.
+    /// The oldest application build that may run this task.
     package var build = 0
     package var payload = Value.null
-    /// Whether the worker's process ends if the handler ignores a cancellation beyond its grace.
+    /// Whether the worker process exits if the handler ignores a cancellation beyond its grace
+    /// period.
     package var exitsIfDeaf = false
 
     package init(app: String, handler: String) { (self.app, self.handler) = (app, handler) }
@@ -17,10 +18,10 @@ package struct WorkerTask: Hashable, Sendable {
 
 /// A handler of an XXL-JOB executor; see `docs/reference/compat.md`.
 package struct ExecutorTask: Hashable, Sendable {
-    /// Which of the app's executors is asked first.
+    /// The strategy for choosing which of the app's executors to try first.
     package enum Pick: String, CaseIterable, Sendable { case first, last, round, hash, idle }
 
-    /// Inputs of a run: the app's executors, and what a start by hand has asked for.
+    /// The names of run inputs for the app's executors, and for the options of a manual start.
     package static let executorsInput = "executor.all"
     package static let paramInput = "executor.param"
     package static let addressesInput = "executor.addresses"
@@ -29,7 +30,7 @@ package struct ExecutorTask: Hashable, Sendable {
     package var handler: String
     package var param = ""
     package var pick = Pick.first
-    /// The job's number for executors and scripts; `nil`: it is made from the job's uid.
+    /// The job's numeric ID for executors and scripts; `nil` to derive it from the job's uid.
     package var id: Int?
 
     package init(app: String, handler: String) { (self.app, self.handler) = (app, handler) }
@@ -46,12 +47,12 @@ package struct ExecutorTask: Hashable, Sendable {
     }
 }
 
-/// Work that runs without Rota and reports by pings; each end becomes a run.
+/// Work that runs outside Rota and reports by pings; each completion is recorded as a run.
 package struct PingTask: Hashable, Sendable {
-    /// Inputs of a run: why it has failed, and what the ping has said.
+    /// The names of run inputs for the failure reason and the ping's text.
     package static let failureInput = "ping.failure"
     package static let textInput = "ping.text"
-    /// The exit code that it has told, and how long ago it had told of its start.
+    /// The names of run inputs for the reported exit code and the time since the start ping.
     package static let exitInput = "ping.exit"
     package static let lengthInput = "ping.length"
 
@@ -59,7 +60,8 @@ package struct PingTask: Hashable, Sendable {
     /// Cron text in the job's time zone, in place of the period.
     package var schedule: String?
     package var grace = Duration.seconds(3_600)
-    /// What its address ends in, a secret; `nil`: the job's uid, which every reader sees.
+    /// The secret at the end of the ping URL; `nil` to use the job's uid, which every reader can
+    /// see.
     package var uuid: String?
 
     package init() {}
@@ -73,7 +75,7 @@ package struct PingTask: Hashable, Sendable {
 }
 
 extension TaskSpec {
-    /// The application that carries it out.
+    /// The application that runs the task, for worker and executor tasks.
     package var app: String? {
         switch self {
         case .worker(let task): task.app
@@ -82,7 +84,7 @@ extension TaskSpec {
         }
     }
 
-    /// Whether a start can give it inputs that its job does not declare.
+    /// Whether a start can pass this task inputs that its job does not declare.
     package var hasOwnInputs: Bool {
         switch self {
         case .executor, .ping: true

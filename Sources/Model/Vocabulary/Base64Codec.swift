@@ -1,13 +1,13 @@
-// Base64 for bytes that are no secret, fast.
+// Fast Base64 for data that is not secret.
 
 /// Base64 with padding (RFC 4648 section 4), to and from bytes.
 ///
-/// `Sealing` has one whose time does not depend on what it reads; keys and values need speed.
+/// `Sealing` has a constant-time codec; this one is for keys and values, which need speed.
 package enum Base64Codec {
     private static let alphabet = Array(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8
     )
-    /// 64 for bytes that are no digit.
+    /// The value of each byte as a Base64 digit, or 64 if it is not one.
     private static let digits: [UInt8] = {
         var digits = [UInt8](repeating: 64, count: 256)
         for (value, byte) in alphabet.enumerated() { digits[Int(byte)] = UInt8(value) }

@@ -1,4 +1,4 @@
-// Room in bytes for what an input comes to.
+// A size limit for the data that an input expands to.
 
 /// Adds up the sizes of parts, so that a whole that would be too large is never built.
 package struct ByteBudget: Sendable {
@@ -6,7 +6,7 @@ package struct ByteBudget: Sendable {
     private let minimumPart: Int
     private var spent = 0
 
-    /// `minimumPart`: What a smaller part counts as, since each costs something besides its bytes.
+    /// Creates a budget; each part counts as at least `minimumPart` bytes, to cover its overhead.
     package init(_ limit: Int, minimumPart: Int = 0) {
         self.limit = limit
         self.minimumPart = minimumPart
@@ -14,7 +14,7 @@ package struct ByteBudget: Sendable {
 
     package var remaining: Int { max(0, limit - spent) }
 
-    /// Counts a part, and answers whether all parts so far are within the limit.
+    /// Counts a part, and returns whether all parts so far are within the limit.
     package mutating func spend(_ bytes: Int) -> Bool {
         spent += max(bytes, minimumPart)
         return spent <= limit

@@ -1,11 +1,11 @@
-// Regular expressions whose work is bounded, for texts that strangers send.
+// Regular expressions with bounded running time, for untrusted input.
 
-/// A regular expression that is looked for in bytes.
+/// A regular expression that matches bytes.
 ///
-/// The usual signs: `.` (any byte but a newline), `[a-z]`, `[^…]`, `\d \w \s` and their
-/// opposites, `* + ?`, `{2,5}`, `|`, groups, `\b`, `^` and `$` for the text's ends, and `(?i)` in
-/// front for letters of either case. There are no references back: looking takes time in
-/// proportion to the bytes times the expression's length (at most 1,000 steps).
+/// It supports `.` (any byte but a newline), `[a-z]`, `[^…]`, `\d \w \s` and their negations, `* +
+/// ?`, `{2,5}`, `|`, groups, `\b`, `^` and `$` for the input's ends, and a leading `(?i)` to ignore
+/// case. There are no backreferences, so matching takes time proportional to the input's size times
+/// the expression's length (at most 1,000 steps).
 ///
 /// - SeeAlso: Thompson, Regular Expression Search Algorithm, CACM 11 (1968).
 package struct BytePattern: Equatable, Sendable {
@@ -21,13 +21,13 @@ package struct BytePattern: Equatable, Sendable {
         case either(Int, Int)
     }
 
-    /// Why a text is no pattern, with what to write instead.
+    /// The reason why a pattern is invalid, with a suggested fix.
     package struct ValidationError: Error, Equatable, Sendable {
         package let detail: String
     }
 
     private let steps: [Step]
-    /// Whether it has `\b` or a lazy repetition, which release 0.2.0 cannot read.
+    /// Whether the pattern uses `\b` or a lazy repetition, which release 0.2.0 cannot parse.
     package let hasLaterSigns: Bool
 
     package init(_ text: String) throws(ValidationError) {
@@ -36,7 +36,7 @@ package struct BytePattern: Equatable, Sendable {
         hasLaterSigns = reader.hasLaterSigns
     }
 
-    /// Whether it is found anywhere in `bytes`.
+    /// Whether the pattern matches anywhere in `bytes`.
     ///
     /// - Complexity: O(bytes × steps).
     package func isFound(in bytes: some Collection<UInt8>) -> Bool {
@@ -60,7 +60,7 @@ package struct BytePattern: Equatable, Sendable {
     /// The bytes on both sides of a place in the text.
     private typealias Gap = (before: UInt8?, after: UInt8?)
 
-    /// Adds a thread at `start` and at wherever that leads without a byte; `true` at the end.
+    /// Adds threads at `start` and at all steps reachable without input; returns `true` on a match.
     private func add(_ start: Int, to threads: inout Threads, in gap: Gap) -> Bool {
         var waiting = [start]
         while let place = waiting.popLast() {
@@ -83,7 +83,7 @@ package struct BytePattern: Equatable, Sendable {
     }
 }
 
-/// The places in a pattern that are being tried, each once.
+/// The set of pattern positions that are currently being tried.
 private struct Threads {
     private(set) var places: [Int] = []
     private var isIn: [Bool]
@@ -123,7 +123,7 @@ struct ByteSet: Equatable, Sendable {
         for index in words.indices { other.words[index] = ~words[index] }
         return other
     }
-    /// With both cases of every letter in it.
+    /// This set with both cases of each of its letters.
     var ignoringCase: Self {
         var other = self
         for byte in UInt8(0x41)...0x5A where contains(byte) || contains(byte | 0x20) {

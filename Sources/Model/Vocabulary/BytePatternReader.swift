@@ -1,4 +1,4 @@
-// Reads a regular expression into the steps that look for it.
+// The compiler from a regular expression to its matching steps.
 
 /// A recursive descent over the expression; groups nest at most 20 deep.
 struct BytePatternReader {
@@ -117,7 +117,7 @@ struct BytePatternReader {
         } else {
             return atom
         }
-        // Lazy or greedy, it is found in the same texts.
+        // Lazy and greedy repetitions match the same inputs.
         if accept("?") { hasLaterSigns = true }
         guard let next, "*+?{".utf8.contains(next) else { return tree }
         throw validationError("this is repeated already; put it in a group to repeat it again")
@@ -135,7 +135,7 @@ struct BytePatternReader {
         return .repeated(atom, least: least, most: most)
     }
 
-    /// At most 1,000, which is more than fits anyway.
+    /// Parses a repeat count, capped at 1,000, which already exceeds the step limit.
     private mutating func number() -> Int? {
         var value: Int?
         while let next, ByteSet.digits.contains(next) {
@@ -171,7 +171,7 @@ struct BytePatternReader {
         }
     }
 
-    /// Behind the `[`, through the `]`.
+    /// Parses a character class, from after the `[` through the `]`.
     private mutating func set() throws(ValidationError) -> ByteSet {
         let isInverted = accept("^")
         var set = ByteSet()
@@ -226,7 +226,7 @@ struct BytePatternReader {
             for _ in 0..<least {
                 let count = steps.count
                 try emit(part, into: &steps)
-                // Nothing, a thousand times over, is nothing.
+                // Repeating an empty expression emits nothing, so stop early.
                 if steps.count == count { break }
             }
             guard let most else { return try emitLoop(part, into: &steps) }

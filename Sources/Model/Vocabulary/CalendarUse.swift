@@ -1,14 +1,14 @@
 // How a job uses calendars.
 
-/// Which calendars say on which days a job may be due, by name.
+/// The names of the calendars that decide on which days a job may be due.
 package struct CalendarUse: Hashable, Sendable {
     package static let exceptLimit = 8
 
-    /// The calendar whose days are kept; `nil` for every day.
+    /// The calendar of allowed days; `nil` allows every day.
     package var only: String?
     /// Calendars whose days and periods are left out.
     package var except: [String]
-    /// What becomes of instants on other days; `nil`: they are left out.
+    /// How scheduled times on disallowed days are moved; `nil` drops them.
     package var shift: CalendarShift?
 
     package init(only: String? = nil, except: [String] = [], shift: CalendarShift? = nil) {
@@ -17,11 +17,11 @@ package struct CalendarUse: Hashable, Sendable {
         self.shift = shift
     }
 
-    /// All calendars it goes by, `only` first.
+    /// The names of all calendars in use, with `only` first.
     package var names: [String] { (only.map { [$0] } ?? []) + except }
 }
 
-/// Where an instant goes whose day is not allowed: to the next or previous day that is.
+/// Whether a scheduled time on a disallowed day moves to the next or the previous allowed day.
 package enum CalendarShift: String, CaseIterable, Hashable, Sendable {
     case next, previous
 }

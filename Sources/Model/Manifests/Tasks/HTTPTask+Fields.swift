@@ -182,7 +182,7 @@ extension HTTPFiles: Document {
     ])
 }
 
-/// ``HTTPCredentials`` as they are written.
+/// The manifest form of ``HTTPCredentials``.
 private struct WrittenCredentials: Document {
     var user: String?
     var password: String?
@@ -273,7 +273,7 @@ extension Format<String> {
         }
     }
 
-    /// `nil` unless the scheme is HTTP's.
+    /// Returns the URL's authority, or `nil` unless its scheme is HTTP or HTTPS.
     private static func authority(of url: String) -> Substring? {
         let start = String(url.prefix(8)).lowercased()
         return ["http://", "https://"].first(where: start.hasPrefix).map { scheme in
@@ -291,7 +291,7 @@ extension Format<String> {
 }
 
 extension Format<ClosedRange<Int>> {
-    /// A code, or a text such as `"200-299"`.
+    /// The format of a status code, or of a range such as `"200-299"`.
     fileprivate static var statuses: Self {
         let all = Limits.expectedStatus
         let range = Shape.phrase(forms: ["\"NNN-NNN\""], pattern: "[0-9]{3}-.*[0-9]{3}")

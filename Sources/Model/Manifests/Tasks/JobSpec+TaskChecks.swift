@@ -1,11 +1,11 @@
-// What a task asks of the other fields of its job.
+// Validation of a task against the other fields of its job.
 
 internal import Fields
 internal import Messages
 internal import Vocabulary
 
 extension JobSpec {
-    /// Reads `sql` where it stands beside a message, whose rows it then gives.
+    /// Parses the `sql` field of a message job as the query that supplies the message's rows.
     static func readQuery(_ spec: inout Self, _ members: Members<Self>) {
         let name = TaskKind.sql.rawValue
         guard var task = spec.task.messageTask, let value = members[name] else { return }
@@ -13,7 +13,7 @@ extension JobSpec {
         spec.task = .message(task)
     }
 
-    /// Tells of fields that the task lacks, or that do not go with it.
+    /// Records faults for job fields that the task needs but lacks, or that conflict with it.
     static func checkTask(_ spec: Self, _ members: Members<Self>) {
         switch spec.task {
         case .message(let task):

@@ -1,4 +1,4 @@
-// The fields of a task that writes to people, and of one that waits for a person.
+// The fields of message tasks and approval tasks.
 
 package import Fields
 internal import Messages
@@ -58,17 +58,18 @@ extension MessageTask: Document {
         members.fault(\.template, Reasons.tasks.nameOfAlerts(name))
     }
 
-    /// Also one that lacks a field, since what its job says beside it has faults of its own.
+    /// The task's format, which returns even an incomplete task, so that related job fields are
+    /// checked.
     package static let format = Format<Self>(
         table.format.shape,
         read: { table.read($0, at: $1)?.document },
         write: table.format.write
     )
 
-    /// Whether it cannot do without the rows of a statement.
+    /// Whether the message requires the rows of an SQL statement.
     var needsRows: Bool { attachment != nil || names.contains { $0.hasPrefix(Self.rowPrefix) } }
 
-    /// The names of the values that it asks for.
+    /// The variable names that the task's templates use.
     private var names: [String] {
         (texts + template.allTexts.sorted()).flatMap { text in
             ifValid { try MessageTemplate.parse(text) }?.names ?? []

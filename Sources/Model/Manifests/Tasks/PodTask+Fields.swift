@@ -76,11 +76,12 @@ extension PodTask: Document {
         ),
     ]
 
-    /// Only what Rota depends on; Kubernetes checks the rest when the Pod is created.
+    /// Validates only the fields that Rota depends on; Kubernetes checks the rest when it creates
+    /// the Pod.
     private static func check(_ spec: Value, at place: Place) {
         let size = JSON.bytes(spec).count
         if size > specBytes { place.fault(Reasons.fields.tooManyBytes(size, specBytes)) }
-        // As `rota job set` makes it of `containers[0].image`.
+        // `rota job set` produces such keys from a path like `containers[0].image`.
         for name in (spec.object ?? [:]).keys.sorted() where name.contains("[") {
             place[name].fault(Reasons.tasks.podFieldIndexed())
         }

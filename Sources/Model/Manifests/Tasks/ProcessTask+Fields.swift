@@ -4,7 +4,7 @@ internal import Fields
 internal import Messages
 internal import Vocabulary
 
-// Each takes its property: a key path made here would not equal the one by which code names it.
+// Callers pass the key path, because one made here would not equal the one that other code uses.
 extension ProgramTask where Self: Document {
     static func environmentField(_ path: Field<Self>.Path<[String: String]>) -> Field<Self> {
         Field(
@@ -80,7 +80,7 @@ extension Format<[Int]> {
         list(of: .integer(in: Limits.exitCode), count: Limits.exitCodes)
     }
 
-    /// `[0]` is the same as saying nothing.
+    /// The format of successful exit codes, where `[0]` is the same as omitting the field.
     fileprivate static var successCodes: Self {
         exitCodes.inspected { value, place in
             if value == [] { place.fault(Reasons.tasks.noSuccessfulExit()) }

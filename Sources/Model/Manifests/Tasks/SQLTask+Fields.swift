@@ -90,7 +90,7 @@ extension SQLTask: Document {
         ),
     ]
 
-    /// When a statement had nothing to do.
+    /// The condition under which a statement's run counts as skipped.
     private enum Skip: String, CaseIterable {
         case noRows = "no-rows"
     }
@@ -111,7 +111,7 @@ extension SQLTask: Document {
 }
 
 extension Format<String?> {
-    /// Databases are given the text that somebody wrote, and make of it what they want.
+    /// The format of a bound parameter, which is passed as a string for the database to convert.
     fileprivate static var boundValue: Self {
         let limit = Limits.parameterBytes
         return Self(.oneOf([.scalar(bytes: limit), .null])) { value, place in

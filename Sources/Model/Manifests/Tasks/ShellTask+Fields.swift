@@ -12,7 +12,7 @@ extension ShellTask: Document {
             $0.fault(\.command, Reasons.faults.fieldMissing("a command, argv or a script"))
         }
 
-    /// The mapping, or the command alone where nothing else is said.
+    /// The task's format: a mapping, or just the command if no other field is set.
     package static let format = table.format.or(.command) {
         $0.string != nil
     } expand: {
@@ -126,13 +126,13 @@ extension ShellTask: Document {
         skipField(\.skipCodes),
     ]
 
-    /// The line for the shell, if that is what runs.
+    /// The shell command line; `nil` if the task has another form.
     package var command: String? {
         get { if case .line(let line) = form { line } else { nil } }
         set { form = newValue.map(Form.line) ?? form }
     }
 
-    /// The program and its arguments, if that is what runs.
+    /// The program and its arguments; `nil` if the task has another form.
     package var program: [String]? {
         get { if case .program(let words) = form { words } else { nil } }
         set { form = newValue.map(Form.program) ?? form }
@@ -202,7 +202,7 @@ extension Format<String> {
 }
 
 extension Format<[String]> {
-    /// A path and its arguments: all of them, or none.
+    /// The format of a program's path and arguments; one invalid item rejects the whole list.
     fileprivate static var program: Self {
         let limit = Limits.commandBytes
         let list = list(of: Format<String>.text(bytes: limit), count: Limits.arguments)
@@ -236,7 +236,8 @@ extension Format<[String]> {
 }
 
 extension Format<Int> {
-    /// Text such as `022`, lest YAML and JSON read the digits to different bases.
+    /// The format of a umask: a string such as `022`, as YAML and JSON would disagree on a number's
+    /// base.
     fileprivate static var umask: Self {
         parsed(
             .phrase(forms: ["\"NNN\""], pattern: "^0?[0-7]{3}$"),

@@ -1,11 +1,11 @@
-// Where a shell would not do what the author of a command expects.
+// Warnings about shell commands that may not behave as their author expects.
 
 package import Vocabulary
 internal import Fields
 
 extension JobSpec {
-    /// Where its shell may hide a failure; this is only said when it is saved, since it is often
-    /// meant.
+    /// Warnings that the shell may hide a failure, shown only on saving since that is often
+    /// intended.
     package var notesOnTask: [Reason] {
         guard let started = task.shellTask?.asStarted else { return [] }
         // The runner splits the arguments of a shell in a pasted command.
@@ -13,7 +13,7 @@ extension JobSpec {
         return (isSplit ? [] : started.notesOnFirstLine) + started.hiddenFailures
     }
 
-    /// The shell that runs its command although a `#!` line names another program.
+    /// The shell that runs the job's command, if its `#!` line names a different program.
     var shellInPlaceOfFirstLine: String? {
         var started = task.shellTask?.asStarted
         if let container = task.containerTask, container.words.count == 3,
@@ -29,20 +29,21 @@ extension JobSpec {
 extension ShellTask {
     private static let shells: Set<Substring> = ["sh", "bash", "dash", "ash", "ksh", "zsh"]
 
-    /// Whether its command has a `#!` line for another program than its shell.
+    /// Whether the command has a `#!` line for a program other than the task's shell.
     fileprivate var namesOtherProgram: Bool {
         func name(_ path: String?) -> Substring? { path?.split(separator: "/").last }
         return pastedScript.map { name($0.interpreter.last) != name(shell) } == true
     }
 
-    /// Whether its command or script is for a shell of the Bourne family.
+    /// Whether the command or script is run by a shell of the Bourne family.
     package var isRunByShell: Bool { interpreterWords.contains(where: Self.shells.contains) }
 
     private var interpreterWords: [Substring] {
         (script?.interpreter ?? [shell]).flatMap { $0.split { " /".contains($0) } }
     }
 
-    /// Perl and `env -S` split their one argument themselves; shells and plain `env` do not.
+    /// Warns of several `#!` arguments, which Perl and `env -S` split but shells and plain `env` do
+    /// not.
     fileprivate var notesOnFirstLine: [Reason] {
         guard script != nil, isRunByShell || executable.hasSuffix("/env"),
             let argument = arguments.first,
@@ -53,7 +54,7 @@ extension ShellTask {
 
     fileprivate var hiddenFailures: [Reason] {
         guard let text = command ?? script?.text, isRunByShell else { return [] }
-        // What follows a here-document or `case` cannot be judged without parsing the shell's
+        // Code after a here-document or `case` cannot be checked without parsing the shell's
         // grammar.
         var code = Self.code(in: text)
         for word in ["<<", "case "] {

@@ -1,10 +1,10 @@
-// How the script and the files of a shell task are written.
+// The manifest formats of a shell task's script and files.
 
 internal import Fields
 internal import Vocabulary
 
 extension Format<TaskFile> {
-    /// A text that begins with a `#!` line.
+    /// The format of a script, which must begin with a `#!` line.
     static var script: Self {
         Format<String>.fileText.converted { text, _ in
             TaskFile(script: text)
@@ -19,7 +19,7 @@ extension Format<TaskFile> {
 }
 
 extension Format<[TaskFile]> {
-    /// Texts by their paths within one folder.
+    /// The format of a map from paths within one folder to file contents.
     static var files: Self {
         Format<[String: String]>.map(of: .fileText, count: TaskFile.Limits.count) { name, _ in
             TaskFile.validationError(ofName: name)
@@ -45,7 +45,7 @@ extension Format<String> {
 }
 
 extension ShellTask {
-    /// Tells if its script, its files and their names are too much together.
+    /// Records a fault if the script, files and file names together exceed the size limit.
     func checkAttachedSize(at place: Place) {
         let bytes = files.reduce(script?.text.utf8.count ?? 0) {
             $0 + $1.name.utf8.count + $1.text.utf8.count
@@ -58,7 +58,7 @@ extension ShellTask {
 }
 
 extension TaskFile {
-    /// Why it could not be started, or `nil`.
+    /// The reason why this file cannot run as a script, or `nil` if it can.
     fileprivate var errorAsScript: String? {
         guard text.unicodeScalars.first != "\u{FEFF}" else {
             return "a byte order mark stands before its #!; save it as UTF-8 without one"

@@ -3,11 +3,12 @@
 internal import Fields
 package import Vocabulary
 
-/// What a job may do; its word is the name of the field that says it.
+/// A kind of task; its raw value is the name of the job field that defines it.
 package enum TaskKind: String, CaseIterable, Sendable {
     case shell, http, sql, message, approval, worker, executor, ping, container, pod
 
-    /// Which starts cannot run a task is said by the fields that ask for those starts.
+    /// This kind's row in the job's field table; limits on starts are declared by the starts' own
+    /// fields.
     var row: ScopedField<JobSpec> {
         field.obeyed(by: .all, tasks: self == .sql ? [.sql, .message] : [self])
     }
@@ -58,7 +59,7 @@ package enum TaskKind: String, CaseIterable, Sendable {
 }
 
 extension TaskSpec {
-    /// Which field of a job says it.
+    /// The task's kind, which names the job field that defines it.
     package var kind: TaskKind {
         switch self {
         case .shell: .shell
@@ -75,7 +76,7 @@ extension TaskSpec {
     }
 }
 
-// Each kind as a property, which a field needs. Setting one makes the task of that kind.
+// Fields need key paths, so each kind has a property. Setting one changes the task to that kind.
 extension TaskSpec {
     var shellTask: ShellTask? {
         get { if case .shell(let task) = self { task } else { nil } }
@@ -97,7 +98,7 @@ extension TaskSpec {
         set { self = newValue.map(Self.http) ?? self }
     }
 
-    /// Also the statement that fills a message.
+    /// The SQL task, or the query that supplies a message task's rows.
     var sqlTask: SQLTask? {
         get { if case .sql(let task) = self { task } else { messageTask?.query } }
         set { self = newValue.map(Self.sql) ?? self }

@@ -1,4 +1,4 @@
-// What is wrong with the fields of a task.
+// The error messages for invalid task fields.
 
 package import Vocabulary
 
