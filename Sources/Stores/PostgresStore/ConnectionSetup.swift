@@ -1,14 +1,15 @@
-// What is said and asked at the start of every connection.
+// The settings and checks at the start of every connection.
 
 internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// Which tables on which server a connection has reached.
+/// Identifies the server and tables that a connection has reached.
 struct ServerIdentity: Equatable, Sendable {
-    /// Changes with a restart, a promotion, and a restore of the server, database or tables.
+    /// A fingerprint that changes on a restart, a promotion, or a restore of the server, database
+    /// or tables.
     let mark: String
-    /// The first half of this store's advisory locks: the schema's number.
+    /// The first half of this store's advisory lock keys: the schema's OID.
     let lockSpace: Int64
     let types: RowTypes
     let isPooled: Bool
@@ -31,10 +32,10 @@ struct ConnectionSetup {
     let connection: Connection
     private let deadline: Connection.Deadline
 
-    /// Connects, with the settings that the store relies on.
+    /// Connects with the settings that the store relies on.
     ///
-    /// A transaction whose process was stopped must not hold its locks for ever; a commit must
-    /// last; and plans are to stay with the indexes however empty a table is when they are made.
+    /// A stopped process's transaction must not hold its locks forever, commits must be durable,
+    /// and query plans must use indexes even if a table is empty when they are planned.
     init(
         _ url: SchemaAddress,
         _ settings: PostgresStoreSettings,
@@ -65,7 +66,7 @@ struct ConnectionSetup {
         } catch { throw StoreError(error, at: url, isCommitSent: false) }
     }
 
-    /// Brings the schema to this release, and says what was reached.
+    /// Migrates the schema to this release, and returns the server's identity.
     func identify() throws(StoreError) -> ServerIdentity {
         try checkServer()
         let lockSpace = try StoreTables(server: self).prepare()
@@ -96,7 +97,7 @@ struct ConnectionSetup {
         }
     }
 
-    /// Refuses a server that a store cannot be on.
+    /// Throws if the server is too old, is a standby, or has `fsync` off.
     private func checkServer() throws(StoreError) {
         let (place, version) = (connection.place, connection.serverVersion)
         guard version >= Self.oldestVersion else {

@@ -1,4 +1,4 @@
-// What the lanes of one store have in common: its connections, and whether they may be used.
+// The connections that a store's lanes share, and whether they may be used.
 
 internal import LockLease
 internal import Postgres
@@ -6,14 +6,14 @@ internal import Synchronization
 
 /// The state that the lanes of one store share.
 ///
-/// Once any of them has lost the server, none is used until somebody has asked who the store is:
-/// what answers then may be a restored one. And a lane never works with another server than the
-/// one that was identified.
+/// Once any lane loses the server, none is used until the store has been identified again, because
+/// it may have been restored from a backup. A lane only ever works with the server that was
+/// identified.
 final class ConnectionState: Sendable {
     private struct State {
         var severedBy: String?
         var server: ServerIdentity?
-        /// Counts the losses; what was read before one says nothing about the store after it.
+        /// The number of connection losses; data read before a loss is not valid after it.
         var generation = 0
         var isUnconfirmed = false
         /// How many writes the store had counted when it was last asked.
@@ -32,7 +32,7 @@ final class ConnectionState: Sendable {
         self.url = url
         self.settings = settings
         connectionLimit = url.connections ?? 3
-        // With two, a claim that meets a renewal does not have to connect first.
+        // Keep two open, so that a claim that coincides with a renewal need not connect first.
         pool = ConnectionPool(limit: connectionLimit, keeping: min(2, connectionLimit))
     }
 
@@ -54,12 +54,12 @@ final class ConnectionState: Sendable {
         if let reason { throw .unavailable(reason) }
     }
 
-    /// Has no lane use the store until it has been identified again.
+    /// Blocks all lanes from using the store until it has been identified again.
     func sever(_ reason: String) {
         state.withLock { state in
             state.severedBy = reason
             state.generation += 1
-            // The witness judges the history from here on.
+            // From here on, the history check after identification detects lost writes.
             state.writes = 0
         }
         pool.closeAll()
@@ -70,7 +70,7 @@ final class ConnectionState: Sendable {
         state.withLock { $0.severedBy = nil }
     }
 
-    /// Whether an earlier commit of this store may not have reached every copy it was meant to.
+    /// Whether an earlier commit may not have reached every standby that it was meant to.
     var isUnconfirmed: Bool { state.withLock { $0.isUnconfirmed } }
 
     func setUnconfirmed(_ flag: Bool) {
@@ -83,9 +83,9 @@ final class ConnectionState: Sendable {
 
     // MARK: Connecting
 
-    /// Opens a connection; it severs the line if another server answers than before.
+    /// Opens a connection, and blocks all lanes if it reaches a different server than before.
     ///
-    /// - Throws: The last failure at once, while that is fresh.
+    /// - Throws: The last failure, immediately, until its backoff has passed.
     func connect(until deadline: Connection.Deadline) throws(StoreError) -> Connection {
         if let last = state.withLock({ $0.lastFailure }), ContinuousClock.now < last.retryAt {
             throw last.error
@@ -96,7 +96,8 @@ final class ConnectionState: Sendable {
             if server != nil { settings.makesStore = false }
             let greeting = try ConnectionSetup(url, settings, until: deadline)
             let found = try greeting.identify()
-            // A snapshot of a running machine comes back with the same identity.
+            // Check the write count too: a machine restored from a live snapshot keeps its
+            // identity.
             if try greeting.writes() < writes || server ?? found != found {
                 sever("another server answers at \(greeting.connection.place) than before")
             }
@@ -112,9 +113,10 @@ final class ConnectionState: Sendable {
         }
     }
 
-    /// Throws if `connection` is a further one of this member, and one of the last for its user.
+    /// Throws if this member already has a connection and the database user is near its limit.
     ///
-    /// Three are left to processes that have none: a master, a runner, and a reader of logs.
+    /// Three connections are reserved for processes that have none: a master, a runner, and a log
+    /// reader.
     func demandRoomForOthers(
         beside connection: Connection,
         until deadline: Connection.Deadline
@@ -134,7 +136,7 @@ final class ConnectionState: Sendable {
         )
     }
 
-    /// Full jitter: all nodes that lost one server must not come back in step.
+    /// Backs off with full jitter, so that nodes that lost a server do not all reconnect at once.
     private func backOff(after failure: StoreError) {
         let (first, longest) = settings.retryLimits
         state.withLock { state in

@@ -1,26 +1,25 @@
-// The difference that a call made, as statements: few, and each for any number of rows.
+// Writes a call's changes as a few SQL statements, each for any number of rows.
 
 internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// Whose row counts a write: one that all calls wrote would have them commit one by one.
+/// The row in which a write is counted; a single shared row would serialize all commits.
 enum WriteCounter: Equatable {
     case session(SessionID)
-    /// The same, of a call that only a live session may make.
+    /// The session's row, for a call that only a live session may make.
     case liveSession(SessionID)
-    /// For calls that nobody's session stands behind.
+    /// The store's row, for calls that belong to no session.
     case store
-    /// For calls that come by the thousand, and whose loss the sessions' beats would show.
+    /// No row, for high-volume calls whose loss the session beats would reveal anyway.
     case nobody
 }
 
 /// Turns a ``StoreDelta`` into statements.
 ///
-/// Rows are written in the order in which all callers lock them: cursors, what they stand for, then
-/// the session, then the store's own row. A statement that finds something else than the decision
-/// was made by would write NULL where there must be a value; then nothing of the transaction is
-/// done.
+/// Rows are written in the order in which all callers lock them: cursors, the rows they guard, the
+/// session, then the store's own row. If a row has changed since the decision was made, its
+/// statement writes NULL to a NOT NULL column, which aborts the whole transaction.
 struct DeltaWriter {
     private let before: StoreModel
     private let turns: [UID: Int64]
@@ -43,15 +42,15 @@ struct DeltaWriter {
         steps = slice.guards
     }
 
-    /// The statements for everything in the delta, without BEGIN and COMMIT.
+    /// Returns the statements for everything in the delta, without BEGIN and COMMIT.
     ///
     /// - Parameters:
-    ///   - delta: What a call has changed in `slice`.
-    ///   - slice: What it was decided by.
-    ///   - counter: Whose row counts the write.
-    ///   - items: What a claim asked for; its memory is packed against it.
-    ///   - types: The server's numbers for what rows are sent as.
-    /// - Returns: Statements in the order in which they are to be sent.
+    ///   - delta: The changes that a call made to `slice`.
+    ///   - slice: The data that the decision was based on.
+    ///   - counter: The row in which the write is counted.
+    ///   - items: A claim's items, relative to which its recorded outcome is encoded.
+    ///   - types: The server's OIDs for the row types.
+    /// - Returns: The statements, in the order in which to send them.
     static func steps(
         for delta: StoreDelta,
         from slice: Slice,
@@ -84,8 +83,9 @@ struct DeltaWriter {
         steps.append(Step(sql, [types.rows(type, rows)]))
     }
 
-    /// The same with a statement of its own for one row, which is what most claims write: to take
-    /// an array apart costs the server as much as to write a row.
+    /// Adds a statement for `rows`, using a dedicated one for a single row, as most claims write.
+    ///
+    /// Unnesting an array costs the server as much as writing a row.
     private mutating func add(
         _ sql: (many: String, one: String),
         _ type: String,
@@ -154,7 +154,7 @@ struct DeltaWriter {
         \(JobCursor.postgresColumns.assignments(except: ["uid"], from: "excluded"))
         """
 
-    /// Apart from `job_state`, a type that older releases send as well.
+    /// Writes flows separately, because older releases also send the `job_state` type.
     private static let putFlow = """
         UPDATE cursor SET flow=v.flow FROM unnest($1::text[], $2::bytea[]) AS v(uid, flow)
         WHERE cursor.uid=v.uid
@@ -222,7 +222,7 @@ struct DeltaWriter {
             """
     }()
 
-    /// Runs that have ended in another cluster.
+    /// Inserts restored runs, which ended in another cluster.
     private mutating func putRestoredRuns() {
         let runs = delta.runs.put.filter { $0.isNew && !$0.value.record.state.isOpen }.map(\.value)
         guard !runs.isEmpty else { return }
@@ -252,9 +252,10 @@ struct DeltaWriter {
         )
     }
 
-    /// Apart from the types of runs, which older releases send as well; most runs have none.
+    /// Writes run details, which most runs lack, outside the row types that older releases also
+    /// send.
     ///
-    /// The reason goes with them, because a late report changes both for a run that is closed.
+    /// The reason is written with them, because a late report changes both on a closed run.
     private mutating func putRunDetails() {
         let changed = delta.runs.put.lazy.map(\.value.record).filter { [before] run in
             run.details != before.runs[run.id]?.record.details ?? []
@@ -309,7 +310,7 @@ struct DeltaWriter {
 
     // MARK: Requests and counters
 
-    /// Behind the jobs' rows, by which readers of 0.3.0 tell who may still add events.
+    /// Inserts events after the job rows, which 0.3.0 readers use to see who may still add events.
     private mutating func putEvents(at now: Instant) {
         guard !delta.events.isEmpty else { return }
         add(
@@ -364,7 +365,7 @@ struct DeltaWriter {
             if !session.view.isLive {
                 add(Self.endSession, [.integer(entry.key), .instant(session.endedAt)])
             }
-            // Renewals raise the beat meanwhile, so it grows by as much, not to as much.
+            // Renewals raise the beat concurrently, so add the difference instead of setting it.
             let known = before.sessions[entry.key]?.view.beat.rawValue ?? 0
             beats += session.view.beat.rawValue - known
         }

@@ -10,7 +10,7 @@ internal import Synchronization
 final class FlowLanes<Lane: Sendable>: Sendable {
     private struct Entry {
         let lane: Lane
-        /// Whose calls are under way, once for each call.
+        /// The tenant of each call in progress on this lane.
         var tenants: [String] = []
     }
 
@@ -21,7 +21,7 @@ final class FlowLanes<Lane: Sendable>: Sendable {
 
     var all: [Lane] { entries.withLock { $0.map(\.lane) } }
 
-    /// The lane for a call of `tenant`, and its place for ``leave(_:for:)``.
+    /// Returns the lane for a call of `tenant`, and its index to pass to ``leave(_:for:)``.
     func enter(for tenant: String, making make: () -> Lane) -> (place: Int, lane: Lane) {
         entries.withLock { entries in
             var place =

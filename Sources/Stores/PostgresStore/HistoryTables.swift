@@ -1,4 +1,4 @@
-// The tables of closed runs and skips, and the way to them from daily partitions.
+// The tables of closed runs and skips, and their migration from daily partitions.
 
 internal import LockLease
 internal import Postgres
@@ -19,12 +19,12 @@ struct HistoryTables {
         "NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent='closed_run'::regclass)"
 
     private static let batchSize = 1_000
-    /// For so long one round of upkeep moves rows.
+    /// The time limit for moving rows in one round of maintenance.
     private static let roundLimit = Duration.seconds(20)
 
     let link: ServerLink
 
-    /// Does the next part of the merge; what is locked, as by a dump, is left to a later round.
+    /// Continues the merge, leaving locked tables, as during a dump, to a later round.
     func merge() throws(StoreError) {
         let end = link.deadline(Self.roundLimit)
         let found = try link.read([
@@ -50,6 +50,8 @@ struct HistoryTables {
         }
     }
 
+    /// SQL that moves a batch of runs, except lost runs whose job is locked.
+    ///
     /// A late report changes a lost run under its job's lock, and must find the row where it was.
     private static func moveRuns(from partition: String) -> String {
         let columns = StoredRun.postgresColumns.names()
@@ -81,10 +83,11 @@ struct HistoryTables {
         """
     }
 
-    /// Changes only the catalog, and drops the partitions that have never held a row.
+    /// SQL that replaces the partitioned tables in the catalog only, and drops never-used
+    /// partitions.
     ///
-    /// `failure` has every failed run that may be its job's newest. A trigger fills it, so that the
-    /// runs of earlier releases' members are there too.
+    /// `failure` lists every failed run that may be its job's newest. A trigger fills it, so that
+    /// it includes runs written by members of earlier releases.
     static let conversion = """
         DO $$ DECLARE parent text; part regclass; rights text[]; command text; BEGIN
         LOCK TABLE closed_run, skip NOWAIT;

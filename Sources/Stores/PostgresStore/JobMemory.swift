@@ -1,30 +1,31 @@
-// Jobs as a store last saw them: a claim of those that nobody else has touched needs no look.
+// A cache of job state, so that claiming jobs that no other process has changed needs no read.
 
 internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// What a store object remembers of jobs that it has moved, of sessions, and of the server's clock.
+/// A cache of the jobs that this store instance has advanced, of sessions, and of the server's
+/// clock.
 ///
-/// Nothing here is believed: a claim that is decided by it counts only if the turn of each job is
-/// still the remembered one and the session lives, which the writing statements see to; and only if
-/// it wins every item, because nothing looks again at what is refused. Jobs move to and fro between
-/// nodes seldom, so nearly every claim takes one round trip instead of two.
+/// The cache is never trusted. A claim decided from it counts only if each job's `turn` is
+/// unchanged and the session is alive, which the write statements enforce. It must also win every
+/// item, because refusals are not verified. Jobs rarely move between nodes, so nearly every claim
+/// takes one round trip instead of two.
 struct JobMemory {
     fileprivate struct Known {
         let cursor: JobCursor
         let turn: Int64
     }
 
-    /// Beyond this many jobs all are forgotten.
+    /// The number of cached jobs above which the cache is cleared.
     private static let jobLimit = 10_000
     private static let sessionLimit = 1_000
-    /// How long the server's clock is taken to go as ours does.
+    /// How long a reading of the server's clock is extrapolated with the local clock.
     private static let clockLimit = Duration.seconds(10)
-    /// After how many remembered requests old ones are forgotten.
+    /// The number of recorded requests between deletions of old ones.
     private static let sweepInterval = 500
 
-    /// Divides by zero if one of the keys is there.
+    /// SQL that fails with a division by zero if any of the ledger keys exists.
     private static let demandNone = "SELECT 1 / (count(*) = 0)::int4 FROM ledger WHERE key=ANY($1)"
 
     /// Tenants that had a quota when last seen.
@@ -35,8 +36,8 @@ struct JobMemory {
     private var clock: (reading: Instant, at: ContinuousClock.Instant)?
     private var requestCount = 0
 
-    /// Forgets everything if `generation` is another: what answers after a loss may be a
-    /// restored store, whose turns are counted anew.
+    /// Clears the cache if `generation` has changed, since after a connection loss the store may be
+    /// a restored one that reuses `turn` values.
     mutating func join(_ generation: Int) {
         guard generation != self.generation else { return }
         self = Self()
@@ -70,7 +71,7 @@ struct JobMemory {
         return requestCount % Self.sweepInterval == 0
     }
 
-    /// What `items` are decided by, if all of it is known.
+    /// Returns the slice needed to decide `items`, if all of it is cached.
     func slice(
         for session: SessionID,
         _ items: [ClaimItem],
@@ -91,7 +92,7 @@ struct JobMemory {
         return slice
     }
 
-    /// The server's clock, if it was read a little while ago; late by the time of half a call.
+    /// The server's time, estimated from a recent reading if there is one; half a round trip late.
     private var now: Instant? {
         guard let clock else { return nil }
         let since = clock.at.duration(to: .now)
@@ -100,7 +101,7 @@ struct JobMemory {
 }
 
 extension JobMemory.Known {
-    /// Whether nothing but the job's own row has a say in a claim of its instants.
+    /// Whether a claim of the job's scheduled times depends only on the job's own row.
     fileprivate var isPlain: Bool {
         switch cursor.gate.overlap {
         case .forbid, .allow: cursor.gate.flow == nil

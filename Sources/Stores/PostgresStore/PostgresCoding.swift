@@ -1,4 +1,4 @@
-// Our values from the columns of PostgreSQL's rows.
+// Decoding store values from PostgreSQL rows.
 
 internal import LockLease
 internal import Postgres
@@ -6,8 +6,7 @@ internal import Vocabulary
 
 /// Reads the columns of one row from left to right.
 ///
-/// A value that is not there, or of another type, makes the row unsound; whoever reads it looks at
-/// that once, at the end.
+/// A missing or wrongly typed value clears `isSound`, which the caller checks once at the end.
 struct RowReader {
     private let row: Row
     private var next = 0
@@ -36,7 +35,7 @@ struct RowReader {
         return Revision(epoch: epoch, sequence: UInt64(clamping: integer()))
     }
 
-    /// `value`, without which the row makes no sense.
+    /// Returns `value`, or marks the row as invalid and returns `other` if it is `nil`.
     private mutating func sound<Value>(_ value: Value?, or other: Value) -> Value {
         if value == nil { isSound = false }
         return value ?? other
@@ -49,7 +48,7 @@ struct RowReader {
 }
 
 extension Rows {
-    /// Every row as `Value`, all of which must make sense.
+    /// Decodes every row as `Value`, and throws if any is invalid.
     func all<Value>(
         _ what: String,
         _ read: (inout RowReader) -> Value?
@@ -238,7 +237,7 @@ extension RunKey {
 }
 
 extension SkipRange {
-    /// From `since, through, count, reason`.
+    /// Decodes the columns `since, through, count, reason`.
     init?(_ columns: inout RowReader) {
         let (from, through) = (columns.instant(), columns.instant())
         let count = Int(columns.integer())
@@ -248,9 +247,10 @@ extension SkipRange {
 }
 
 extension SessionView {
-    /// From `id, node, boot_id, pid, address, beat, term_ms, live` and the number of open runs.
+    /// Decodes `id, node, boot_id, pid, address, beat, term_ms, live` and the number of open runs.
     ///
-    /// A connection that broke tells nothing of the process behind it, so none is known to be gone.
+    /// `isGone` is always false, because a broken connection does not prove that its process has
+    /// exited.
     init?(_ columns: inout RowReader) {
         self.init(
             id: SessionID(columns.integer()),

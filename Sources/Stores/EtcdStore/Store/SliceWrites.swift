@@ -1,22 +1,22 @@
-// From what a call has changed in its slice to what is written to etcd.
+// Translates a call's changes to its slice into etcd writes.
 
 internal import LockLease
 internal import Vocabulary
 
-/// What a call writes of one job, and what must still be as it was read.
+/// A call's writes to one job, and the conditions that the job is unchanged.
 struct JobWrite {
     let job: UID
     var conditions: [KeyCondition]
     var operations: [KeyOperation]
-    /// The job as it is once this is written; its revisions are then the transaction's.
+    /// The job's state after this write; its revisions are then those of the transaction.
     var after: EtcdSlice.StoredJob
-    /// Its open runs that were written, and its runs that were closed.
+    /// The open runs that this write stores; `closed` lists the runs that it closes.
     var opened: [StoredRun] = []
     var closed: [RunID] = []
-    /// What became of its runs, as the last of its operations tells it.
+    /// The job's run events, which the last of `operations` writes.
     var events: [RunEvent] = []
 
-    /// As a transaction inside of one that leaves room for `width` more.
+    /// Returns the write as a nested transaction that fits within the remaining `width`.
     func nested(width: Int) -> KeyOperation {
         .nested(
             EtcdTransaction(
@@ -28,7 +28,7 @@ struct JobWrite {
 }
 
 extension EtcdSlice {
-    /// What `delta` writes of each job that it touches, in the order of their uids.
+    /// Splits `delta` into one write per affected job, ordered by uid.
     func jobWrites(_ delta: StoreDelta, to after: StoreModel, _ keys: StoreKeys) -> [JobWrite] {
         var parts: [UID: JobPart] = [:]
         for cursor in delta.cursors.put { parts[cursor.key, default: JobPart()].isMoved = true }
@@ -95,7 +95,8 @@ extension EtcdSlice {
         let (id, record) = (run.key, run.value.record)
         write.operations.append(.put(keys.run(id), run.value.bytes))
         guard record.state.isOpen else {
-            // A mark is closed from the first, and a late report changes a run that was closed.
+            // It may not have been open: a mark is created closed, and a late report changes a
+            // closed run.
             if model.runs[id]?.record.state.isOpen == true { cursor.open.remove(id) }
             write.closed.append(id)
             write.operations.append(.delete(keys.open(id, by: record.session)))
@@ -164,7 +165,7 @@ private struct JobPart {
 }
 
 extension Cause {
-    /// Whether a claim of instants asks if such a trigger waits.
+    /// Whether a claim of scheduled times checks for waiting triggers with this cause.
     fileprivate var isAskedForByClaims: Bool {
         switch self {
         case .queued, .replacement: true

@@ -1,4 +1,4 @@
-// Where everything is: the keys of the etcd store.
+// The key layout of the etcd store.
 
 internal import LockLease
 internal import Vocabulary
@@ -18,27 +18,28 @@ struct StoreKeys: Sendable {
 
     // MARK: The store itself
 
-    /// What moves with edits, triggers and kills; watched for that.
+    /// The prefix that is watched to detect edits, triggers and kills.
     var meta: EtcdKey { key("m/") }
     var identity: EtcdKey { key("m/store") }
     var head: EtcdKey { key("m/head") }
     var counters: EtcdKey { key("m/counters") }
-    /// Their versions count the moves of each pulse that ``counters`` has not counted.
+    /// A key whose version, like that of `killPulse`, counts the increments that ``counters``
+    /// missed.
     var triggerPulse: EtcdKey { key("m/pulse/triggers") }
     var killPulse: EtcdKey { key("m/pulse/kills") }
     var sessionCount: EtcdKey { key("m/sessions") }
-    /// There while a history is being accepted.
+    /// A key that exists only while a restored history is being accepted.
     var accepting: EtcdKey { key("m/accepting") }
-    /// Never there.
+    /// A key that never exists.
     ///
-    /// Deleting it writes nothing and yet goes through consensus, so a transaction with that in it
-    /// reads what is true, also where etcd's own reads are not to be trusted: 3.4.23 can answer old
-    /// states after a pause of its process and around a change of leader (etcd PR 21385, 21423).
+    /// Deleting it writes nothing but still goes through consensus. A transaction that does so
+    /// reads current data even when etcd's own reads cannot be trusted: 3.4.23 can return stale
+    /// data after a process pause and around a leader change (etcd PR 21385, 21423).
     var nothing: EtcdKey { key("m/nothing") }
-    /// Never there either; a transaction may name a key only once.
+    /// More keys that never exist, numbered because a transaction may name a key only once.
     func nothing(_ number: Int) -> EtcdKey { key("m/nothing/", hex(Int64(number))) }
 
-    /// Its version counts the blocks of trigger ids that were given out.
+    /// The key whose version counts the allocated blocks of trigger ids.
     var triggerBlocks: EtcdKey { key("c/triggers") }
 
     /// Calls that wait for their turn at some jobs.
@@ -54,7 +55,7 @@ struct StoreKeys: Sendable {
         key("o/", name.tenant, "\u{0}", name.kind.rawValue, "\u{0}", name.name)
     }
 
-    /// Behind `name` and all that is before it.
+    /// The smallest key that sorts after the object `name`.
     func objectAfter(_ name: ObjectKey) -> EtcdKey { EtcdKey(object(name).bytes + [0]) }
     func batch(_ sequence: UInt64) -> EtcdKey { key("b/", hex(sequence)) }
 
@@ -115,7 +116,7 @@ struct StoreKeys: Sendable {
         key("x/", hex(session.rawValue), "/", id.text)
     }
 
-    /// Orders for open runs, by session.
+    /// Kill orders for open runs, by session.
     func kills(for session: SessionID) -> EtcdKey { key("y/", hex(session.rawValue), "/") }
     func kill(_ id: RunID, for session: SessionID) -> EtcdKey {
         key("y/", hex(session.rawValue), "/", id.text)
@@ -123,7 +124,7 @@ struct StoreKeys: Sendable {
 
     // MARK: The index of runs
 
-    /// How far the index has got; it lies beside ``runs`` so that one watch covers both.
+    /// The key that records the index's progress, next to ``runs`` so that one watch covers both.
     var runIndexState: EtcdKey { key("r-index") }
     var runsAndIndexState: EtcdKey { key("r") }
     var runIndex: EtcdKey { key("i/") }
@@ -158,7 +159,7 @@ struct StoreKeys: Sendable {
     var timerJobs: EtcdKey { key("z/j/") }
     func timerJob(_ uid: UID) -> EtcdKey { key("z/j/", uid.text) }
 
-    /// A job's timers by state and place.
+    /// A job's timers, by state and queue position.
     func places(of uid: UID) -> EtcdKey { key("z/p/", uid.text, "/") }
     func places(of uid: UID, _ state: TimerState) -> EtcdKey {
         key("z/p/", uid.text, "/\(state.code)/")
@@ -187,7 +188,7 @@ struct StoreKeys: Sendable {
 
     // MARK: Events
 
-    /// What the last transactions have made of runs; what earlier ones did is in etcd's history.
+    /// The run events of the latest transactions; earlier events are in etcd's history.
     var events: EtcdKey { key("e/") }
     /// One of the keys that a transaction writes its events to: one for each job that it touches.
     func events(_ place: Int) -> EtcdKey { key("e/", hex(UInt64(place))) }
@@ -210,7 +211,7 @@ struct StoreKeys: Sendable {
 
     // MARK: Reading keys
 
-    /// The text behind the last slash, of a key of which that is text.
+    /// The part of `key` after its last slash, which must be text.
     func lastPart(_ key: EtcdKey) -> String {
         let start = key.bytes.lastIndex(of: UInt8(ascii: "/")).map { $0 + 1 } ?? 0
         return String(decoding: key.bytes[start...], as: UTF8.self)
@@ -252,7 +253,7 @@ struct StoreKeys: Sendable {
         return EtcdKey(bytes)
     }
 
-    /// Negative numbers before positive ones.
+    /// Encodes `number` so that negative numbers sort before positive ones.
     private func hex(_ number: Int64) -> String {
         hex(UInt64(bitPattern: number) ^ Self.sign)
     }
@@ -262,7 +263,7 @@ struct StoreKeys: Sendable {
         return String(repeating: "0", count: 16 - digits.count) + digits
     }
 
-    /// Sorts as the ids do, the other way round; the end keeps an id behind those it begins.
+    /// Encodes `id` to sort in reverse order; the terminator puts it after any id that it prefixes.
     private func complement(_ id: RunID) -> [UInt8] {
         id.text.utf8.map { ~$0 } + [0xFF]
     }

@@ -1,31 +1,31 @@
-// Ids for triggers in etcd, without a counter that all commits would meet at.
+// Allocates trigger ids in etcd without a counter that all commits would contend on.
 
 internal import LockLease
 internal import Vocabulary
 
-/// The block of trigger ids that this process gives out.
+/// The block of trigger ids that this process allocates from.
 ///
-/// Ids of two processes say nothing of which trigger is older.
+/// Comparing ids from two processes does not show which trigger is older.
 struct TriggerNumbers {
-    /// More than one transaction of etcd's can hold.
+    /// The number of ids in a block, more than one etcd transaction can use.
     static let blockSize: Int64 = 100_000
-    /// The upper half of an epoch's numbers: members of 0.2.0 count through the lower one.
+    /// The start of the upper half of an epoch's ids; members running 0.2.0 use the lower half.
     private static let offset = StoreHistory.firstNumber(ofEpoch: 1) / 2
 
     /// The id before the next one.
     private(set) var last: Int64 = 0
     private var end: Int64 = 0
 
-    /// None at all.
+    /// Creates an empty block.
     init() {}
 
-    /// The block that was given out as the `number`th.
+    /// Creates the block with the sequence number `number` in `epoch`.
     init(block number: Int64, in epoch: UInt32) {
         last = StoreHistory.firstNumber(ofEpoch: epoch) + Self.offset + number * Self.blockSize
         end = last + Self.blockSize
     }
 
-    /// Gives out the next `count`, if there are so many.
+    /// Allocates the next `count` ids, or returns `false` if too few are left.
     mutating func take(_ count: Int64) -> Bool {
         guard last + count <= end else { return false }
         last += count
@@ -34,7 +34,7 @@ struct TriggerNumbers {
 }
 
 extension EtcdLeaseStore {
-    /// Takes a new block, for a call that needs `count` ids; nobody can be faster at that.
+    /// Reserves a new block for a call that needs `count` ids, in a write that cannot conflict.
     func renewTriggerNumbers(for count: Int64) async throws(StoreError) {
         guard count <= TriggerNumbers.blockSize else {
             throw .tooLarge("\(count) starts are too many for one commit. Do it in parts")

@@ -1,23 +1,23 @@
-// A queue for calls that others keep being faster than.
+// A queue for calls that repeatedly lose write conflicts.
 
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// A call's place in the queue for some jobs: calls that come later leave those jobs alone.
+/// A call's place in the queue for some jobs, which later calls then leave alone.
 ///
-/// Reservations only make etcd fair. What is written is safe by its conditions, whoever ignores
-/// them.
+/// Reservations only provide fairness. Transaction conditions keep writes safe even if a caller
+/// ignores reservations.
 struct Reservation: Equatable {
-    /// So many jobs and keys of a group are enough to meet the calls that it meets.
+    /// The maximum number of a group's jobs, and of its keys, to store: enough to detect overlaps.
     private static let limit = 200
 
     let key: EtcdKey
-    /// The revision at which it was made.
+    /// The revision at which the reservation was created.
     let place: Int64
     let group: JobGroup
 
-    /// A value that makes no sense stands in nobody's way.
+    /// Parses a reservation; one with an unreadable value blocks no other call.
     init(_ entry: KeyEntry) {
         var reader = CompactReader(entry.value)
         let jobs = ifValid { try reader.texts() } ?? []
@@ -30,33 +30,33 @@ struct Reservation: Equatable {
     static func bytes(for group: JobGroup) -> [UInt8] {
         var writer = CompactWriter()
         writer.put(each: Array(group.jobs.sorted().prefix(limit))) { $0.put($1.text) }
-        // From the end: the keys of pools and quotas come behind those of steps.
+        // Keep the last keys, because those of pools and quotas sort after those of steps.
         writer.put(each: Array(group.ledgerKeys.sorted().suffix(limit))) { $0.put($1) }
         return writer.bytes
     }
 }
 
-/// How one call stands with those that it races against.
+/// The retry and queueing state of one call that competes with others.
 struct Turn {
-    /// The call, as an error names it.
+    /// A description of the call for error messages.
     let what: () -> String
     fileprivate var rounds = 0
     fileprivate var reservation: EtcdKey?
-    /// What of flows the last round has not written.
+    /// The flow jobs and ledger keys that the last round did not manage to write.
     fileprivate var contested = JobGroup()
     fileprivate var hasYielded = false
 
-    /// Those of `reservations` that come before this call at `group`, the first first.
+    /// Returns the reservations that overlap `group` and are ahead of this call, oldest first.
     func reservations(before group: JobGroup, among reservations: [Reservation]) -> [Reservation] {
         let place = reservations.first { $0.key == reservation }?.place ?? .max
         return reservations.filter { $0.place < place && $0.group.overlaps(group) }
             .sorted { $0.place < $1.place }
     }
 
-    /// Notes that somebody else was faster at `group`.
+    /// Records that this call lost a write conflict on `group`.
     mutating func lose(_ group: JobGroup) { contested.add(group) }
 
-    /// Notes that `group` was left to somebody's reservation.
+    /// Records that this call skipped `group` because another call has reserved it.
     mutating func yield(_ group: JobGroup) {
         contested.add(group)
         hasYielded = true
@@ -66,8 +66,7 @@ struct Turn {
 extension EtcdLeaseStore {
     var reservationRange: KeyRange { .all(under: keys.reservations, limit: 2_000) }
 
-    /// Makes a call that may have to be decided anew, and gives its reservation back however it
-    /// ends.
+    /// Runs a call that may need retries, and releases its reservation however it ends.
     func withTurn<Answer>(
         _ what: @autoclosure @escaping () -> String,
         _ call: (inout Turn) async throws(StoreError) -> Answer
@@ -83,7 +82,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Waits before the next round: for a moment, or in the queue once chance has not helped.
+    /// Waits before the next round: a short random backoff first, then in the queue if that fails.
     func wait(for turn: inout Turn) async throws(StoreError) {
         turn.rounds += 1
         let contested = exchange(&turn.contested, with: JobGroup())
@@ -106,12 +105,13 @@ extension EtcdLeaseStore {
             let isDead =
                 first.map { $0.since.duration(to: now) > settings.reservationPatience } == true
             steps = isDead ? [.delete(next.key)] : []
-            // The further back, the less often: all who wait ask the same etcd.
+            // Poll less often further back in the queue, since all waiters load the same etcd.
             await Task.pause(for: .milliseconds(min(500, 2 + 10 * (ahead.count - 1))))
         }
     }
 
-    /// A reservation that stays holds others up for ``EtcdSettings/reservationPatience``, once.
+    /// Deletes the call's reservation; a leftover one delays others once, by
+    /// ``EtcdSettings/reservationPatience``.
     private func leave(_ turn: Turn) async {
         guard let reservation = turn.reservation, ifSuccessful({ try reach.check() }) != nil else {
             return
@@ -121,7 +121,8 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Removes all reservations, since nobody meets a dead process's at jobs that no longer run.
+    /// Deletes all reservations, since no call would clear a dead process's on jobs that no longer
+    /// run.
     func forgetReservations() async throws(StoreError) {
         _ = try await sendAside([.deleteAll(.all(under: keys.reservations))])
     }

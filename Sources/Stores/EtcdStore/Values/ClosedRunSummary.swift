@@ -3,11 +3,11 @@
 internal import LockLease
 internal import Vocabulary
 
-/// What the index of a job's closed runs tells without the record.
+/// The facts about a closed run that its job's index provides without reading the record.
 struct ClosedRunSummary: Equatable {
     var instant: Instant
     var finishedAt: Instant
-    /// Unknown of what release 0.1.0 has written, and taken for a success.
+    /// Whether the run failed; entries written by 0.1.0 lack this and count as successes.
     var isFailure = false
 }
 

@@ -3,11 +3,10 @@
 internal import LockLease
 internal import Vocabulary
 
-/// What an edit of a job decides: one of its two keys, written by edits alone.
+/// The value of the job key that only edits write, one of a job's two keys.
 ///
-/// Apart from the cursor, so that an edit neither holds up the claims of its job nor waits for
-/// them, and so that one commit can change any number of jobs: it compares the list's head, not
-/// every job.
+/// It is separate from the cursor so that edits and claims of a job do not block each other, and so
+/// that one commit can change any number of jobs: it compares the job list's head, not every job.
 struct GateValue: Equatable {
     var name: ObjectKey
     var revision: Revision
@@ -16,15 +15,16 @@ struct GateValue: Equatable {
     var deletedAt: Instant?
 }
 
-/// What moves with a job's runs: the other key, which everything that changes anything of the job's
-/// runs and triggers writes anew, so that comparing its revision holds all of that still.
+/// The value of the job key that is rewritten by every change to the job's runs and triggers.
+///
+/// Comparing this key's revision therefore detects any such change.
 struct CursorValue: Equatable {
     var at: Instant
     var fence: Fence
     var open = OpenRuns()
     /// How many triggers wait.
     var waiting = 0
-    /// Those among them of cause `queued` and `replacement`, which claims ask for.
+    /// The waiting triggers with cause `queued` or `replacement`, which claims check for.
     var special: [TriggerID] = []
 }
 
@@ -36,7 +36,7 @@ struct OpenRuns: Equatable {
     static let limit = 8
 
     private(set) var count = 0
-    /// Oldest first; `nil`: too many to name, until all of them have ended.
+    /// The run ids, oldest first; `nil` from when there are too many until all runs have ended.
     private(set) var ids: [RunID]? = []
 
     init() {}
@@ -52,7 +52,7 @@ struct OpenRuns: Equatable {
             ids = nil
             return
         }
-        // Nearly always the newest.
+        // Search from the end, since `id` is nearly always the newest.
         ids.insert(id, at: ids.lastIndex { $0 < id }.map { $0 + 1 } ?? 0)
         self.ids = ids
     }

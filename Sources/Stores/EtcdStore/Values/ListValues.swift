@@ -28,13 +28,13 @@ extension ChangeBatch {
     }
 }
 
-/// The list's own key, which every commit compares and writes.
+/// The head of the job list, which every commit compares and rewrites.
 struct HeadValue: Equatable {
     var epoch: UInt32 = 1
     var head = Position.start
     /// The newest commit that pruning removed.
     var floor: UInt64 = 0
-    /// The highest fence of any job that pruning removed.
+    /// The highest fencing token of any job that pruning removed.
     var fenceFloor = Fence(0)
 
     var bytes: [UInt8] {
@@ -58,7 +58,7 @@ extension HeadValue {
     }
 }
 
-/// What is compared and written only by calls that move it.
+/// Counters that are compared and written only by the calls that change them.
 struct CounterValue: Equatable {
     var triggers: Int64 = 0
     var triggerPulse: Int64 = 0
@@ -82,7 +82,7 @@ extension CounterValue {
     }
 }
 
-/// Whose prefix this is; the first key written and never changed.
+/// Identifies the store that owns the prefix; the first key written, and never changed.
 struct IdentityValue: Equatable {
     static let mark = "rota store"
     static let schema: Int64 = 1
@@ -104,18 +104,18 @@ extension IdentityValue {
         var reader = CompactReader(bytes)
         guard try reader.text() == Self.mark else { throw UnreadableValue() }
         schema = try reader.number()
-        // What a newer release writes behind this is not ours to read.
+        // Ignore any fields that a newer release writes after this one.
         id = try reader.text()
     }
 }
 
-/// A session; that it lives is that its key is there.
+/// A stored session, which is alive as long as its key exists.
 struct SessionValue: Equatable {
     var node: NodeIdentity
     var term: Duration
-    /// Of the call that opened it, by which its repetition knows its own.
+    /// The nonce of the call that opened the session, which lets a retry recognize it.
     var nonce: UInt64
-    /// Of a dead one: the last beat, when it ended, and the call that ended it.
+    /// For an ended session: the last beat, the end time, and the nonce of the call that ended it.
     var end: End?
 
     struct End: Equatable {
@@ -147,7 +147,7 @@ struct SessionValue: Equatable {
             beat: end?.beat ?? beat,
             term: term,
             isLive: end == nil,
-            // Only a store on one host could tell.
+            // Only a single-host store can detect that a process is gone.
             isGone: false,
             openRuns: openRuns
         )

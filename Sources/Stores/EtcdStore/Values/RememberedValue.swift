@@ -1,11 +1,11 @@
-// What is remembered of a request, for a repetition of it.
+// The recorded outcome of a request, kept in case the request is retried.
 
 internal import LockLease
 internal import Vocabulary
 
 /// The outcome of one request, in bytes.
 enum RememberedValue: Equatable {
-    /// What was planned for each item; whether a win came true is told by its runs.
+    /// The planned outcome of each item; its runs show whether a win was actually committed.
     case claim([RememberedOutcome])
     case commit(UInt64)
     case trigger(Trigger)

@@ -1,4 +1,4 @@
-// What the index of runs lists, and how far it has got.
+// The lists in the run index, and the index's progress.
 
 internal import LockLease
 internal import Vocabulary
@@ -7,7 +7,7 @@ internal import Vocabulary
 enum RunList {
     case tenant(String)
     case node(NodeName)
-    /// The runs in trouble of one tenant, or of all.
+    /// The runs with a state in ``RunState/troubles``, for one tenant or for all.
     case troubles(String?)
 
     /// The list that has all runs of `filter` and probably the fewest others, if there is one.
@@ -25,9 +25,9 @@ enum RunList {
     }
 }
 
-/// How far the index of runs has got.
+/// The progress of the run index.
 struct RunIndexState {
-    /// The index has all changes through this revision, at which this state was written; 0: none.
+    /// The revision through which the index is current and at which this state was written, or 0.
     var revision: Int64 = 0
     /// The key of the first record that is not indexed yet; empty once all are.
     var resumeKey: [UInt8] = []
