@@ -1,16 +1,16 @@
-// What may be claimed now, and when there is more.
+// The triggers that can be claimed now, and when the next one is due.
 
 package import Vocabulary
 
-/// The waiting triggers, divided by one reading of the store's clock: each is due or still to come.
+/// The pending triggers, split into due and upcoming by one reading of the store's clock.
 package struct TriggerOutlook: Equatable, Sendable {
-    /// Those that may be claimed, oldest first: due, and not waiting for another run of their job.
+    /// The claimable triggers, oldest first: due, and not waiting for another run of their job.
     package var due: [Trigger]
-    /// When the first of those that are not due yet will be; `nil`: there is none.
+    /// When the earliest upcoming trigger is due; `nil` if there is none.
     package var next: Instant?
     /// The reading of the store's clock.
     package var clock: Instant
-    /// How many starts of each job wait, due or not; shards are not counted.
+    /// The number of pending starts of each job, due or not; shards are not counted.
     package var waiting: [UID: Int]
 
     package init(due: [Trigger], next: Instant?, clock: Instant, waiting: [UID: Int] = [:]) {
@@ -21,14 +21,14 @@ package struct TriggerOutlook: Equatable, Sendable {
     }
 }
 
-/// Starts of one job that wait for the same things, so that the first few stand for all.
+/// A group of one job's starts that wait on the same conditions, so the first few represent all.
 private struct StartQueue: Hashable {
     enum Kind: Hashable {
-        /// These pass a pause.
+        /// Manual starts, which bypass a pause.
         case manual
-        /// These pass the overlap policy, and may be bound to a node.
+        /// Shards, which bypass the overlap policy and may be bound to a node.
         case shards(on: NodeName?)
-        /// These start one by one.
+        /// Backfills of a job with a flow, which start one at a time.
         case backfillOfFlow
         case other
     }
@@ -49,7 +49,7 @@ private struct StartQueue: Hashable {
             }
     }
 
-    /// How many of them could start now.
+    /// Returns how many triggers of this queue could start now.
     func room(in job: JobCursor) -> Int {
         switch kind {
         case .shards: .max

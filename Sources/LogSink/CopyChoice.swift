@@ -2,11 +2,11 @@
 
 package import Vocabulary
 
-/// Chooses who keeps copies, the same on every machine that knows the same nodes.
+/// Chooses the node that keeps log copies; the same set of nodes gives the same choice everywhere.
 package enum CopyChoice {
-    /// `nodes` without `holder`, the one first that keeps copies of the logs of `holder`.
+    /// Ranks the `nodes` other than `holder`; the first keeps copies of the logs of `holder`.
     ///
-    /// By rendezvous hashing: when a node comes or goes, only those change their neighbour whose
+    /// It uses rendezvous hashing, so a node that joins or leaves affects only the nodes whose
     /// neighbour it is or was. Cost: O(n log n) in the number of nodes.
     package static func ranked(_ nodes: [NodeName], for holder: NodeName) -> [NodeName] {
         nodes.filter { $0 != holder }

@@ -1,4 +1,4 @@
-// Logs in memory: for tests of whatever writes or reads logs.
+// An in-memory log store, for testing code that writes or reads logs.
 
 internal import Platform
 package import Vocabulary
@@ -24,7 +24,7 @@ package actor InMemoryLogSink: LogSink {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// - Parameter clock: Stamps the closing of logs, which retention goes by.
+    /// - Parameter clock: Supplies the closing time of each log, on which retention is based.
     package init(clock: @escaping @Sendable () -> Instant = { SystemClock.wall }) {
         loop = EventLoop(name: "rota-log")
         self.clock = clock
@@ -134,7 +134,7 @@ package actor InMemoryLogSink: LogSink {
         return closed.first { bytes[tenants[$0.value.job]] == most }?.key
     }
 
-    /// Removes what is too old or too much of one job, whose runs come with the newest first.
+    /// Removes one job's logs that exceed the age or count limit; `runs` must be newest first.
     private func pruneJob(_ runs: [RunID], _ policy: LogRetention) {
         guard let newest = runs.first, let keep = logs[newest]?.keep else { return }
         let oldest = policy.now.advanced(by: .zero - min(policy.age, keep.age))

@@ -1,12 +1,11 @@
-// Consecutive lines of output as they travel: one array of bytes, not one for each line.
+// A batch of consecutive output lines, held in one byte array rather than one per line.
 
 internal import Platform
 package import Vocabulary
 
-/// Consecutive lines of one run, with what stream and time they came from.
+/// Consecutive lines of one run, with their streams and timestamps.
 ///
-/// Lines that came together cost nothing each: they are one stretch of bytes, whatever their
-/// number.
+/// Lines that arrived together share one range of bytes, so there is no cost per line.
 package struct LogBatch: Equatable, Sendable {
     /// Lines that came from one stream at one time.
     package struct Stretch: Equatable, Sendable {
@@ -22,25 +21,25 @@ package struct LogBatch: Equatable, Sendable {
         }
     }
 
-    /// The very bytes that were printed.
+    /// The exact bytes that were printed.
     package private(set) var text: [UInt8] = []
-    /// Where the text comes from, in order; their sizes add up to the text's.
+    /// The stream and time of each section of the text, in order; their sizes add up to the text's.
     package private(set) var stretches: [Stretch] = []
 
     package init() {}
 
-    /// The lines one after the other; a newline within one makes two of it.
+    /// Concatenates `lines`; a newline inside a line splits it in two.
     package init(_ lines: [LogLine]) {
         for line in lines { append(line) }
     }
 
     package var isEmpty: Bool { text.isEmpty }
-    /// By how much it moves a log's end.
+    /// The number of bytes by which the batch extends a log.
     package var size: Int { text.count }
-    /// Counted anew at each call.
+    /// The number of newlines, recounted on each access.
     package var lineCount: Int { text.count(of: LogLine.newline) }
 
-    /// The lines by themselves; an array for each, so not for what has to be fast.
+    /// The individual lines; allocates an array for each, so avoid it on hot paths.
     package var lines: [LogLine] {
         var lines: [LogLine] = []
         eachLine { lines.append(line(in: $0, of: $1)) }
@@ -58,7 +57,7 @@ package struct LogBatch: Equatable, Sendable {
         if !line.isOpen { text.append(LogLine.newline) }
     }
 
-    /// Adds the lines of `other` behind those that are here.
+    /// Appends the lines of `other`.
     package mutating func append(_ other: LogBatch) {
         guard let first = other.stretches.first else { return }
         extend(by: first.size, from: first.stream, at: first.at)
@@ -66,9 +65,9 @@ package struct LogBatch: Equatable, Sendable {
         stretches += other.stretches.dropFirst()
     }
 
-    /// Adds the lines in `bytes[range]`, of the first of which `start` is the beginning.
+    /// Appends the lines in `bytes[range]`, with `start` as a prefix of the first line.
     ///
-    /// If the last byte is no newline, the last line stays open.
+    /// If the last byte is not a newline, the last line stays open.
     package mutating func append(
         _ bytes: [UInt8],
         in range: Range<Int>,
@@ -81,7 +80,7 @@ package struct LogBatch: Equatable, Sendable {
         text += bytes[range]
     }
 
-    /// Without its first `size` bytes.
+    /// Returns the batch without its first `size` bytes.
     package func dropping(_ size: Int) -> LogBatch {
         var rest = LogBatch()
         var place = 0
@@ -96,7 +95,7 @@ package struct LogBatch: Equatable, Sendable {
         return rest
     }
 
-    /// Calls `body` with where each line is, its newline included, and what stretch it is of.
+    /// Calls `body` with each line's byte range, including its newline, and its ``Stretch``.
     func eachLine(_ body: (Range<Int>, Stretch) -> Void) {
         var place = 0
         for stretch in stretches {
@@ -109,12 +108,12 @@ package struct LogBatch: Equatable, Sendable {
         }
     }
 
-    /// Behind the newline of the line that starts `range`, or where the range ends without one.
+    /// Returns the index after the first newline in `range`, or the range's end if it has none.
     func endOfLine(in range: Range<Int>) -> Int {
         text.firstIndex(of: LogLine.newline, in: range).map { $0 + 1 } ?? range.upperBound
     }
 
-    /// The line at `range`, as ``eachLine(_:)`` says where it is.
+    /// Returns the line at a `range` that ``eachLine(_:)`` supplied.
     func line(in range: Range<Int>, of stretch: Stretch) -> LogLine {
         let isOpen = text[range.upperBound - 1] != LogLine.newline
         return LogLine(
@@ -125,9 +124,9 @@ package struct LogBatch: Equatable, Sendable {
         )
     }
 
-    /// Has the stretches reach as far as the text soon will; call it before the text is added.
+    /// Extends `stretches` by `size` bytes; call it before appending the text.
     ///
-    /// What follows an open line is a stretch of its own: so no line grows without a limit.
+    /// Text after an open line starts a new stretch, so that no line grows without limit.
     private mutating func extend(by size: Int, from stream: LogStream, at now: Instant) {
         guard size > 0 else { return }
         if let last = stretches.indices.last, stretches[last].stream == stream,
@@ -143,6 +142,6 @@ package struct LogBatch: Equatable, Sendable {
 extension LogLine {
     package static let newline: UInt8 = 0x0A
 
-    /// What it adds to the offset: its text, and the newline if it has one.
+    /// The line's length in bytes, including the newline if it has one.
     package var size: Int { isOpen ? text.count : text.count + 1 }
 }

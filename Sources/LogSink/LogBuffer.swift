@@ -1,22 +1,22 @@
-// When what was printed is stored: at once, or together with what follows.
+// Buffering of log output: whether a batch is stored at once or together with later ones.
 
 internal import Vocabulary
 
-/// The log of one run as its writer holds it, ahead of what is stored by little or nothing.
+/// The writer's state of one run's log, which may be slightly ahead of the stored log.
 ///
-/// A log within its limit is stored with every batch. One beyond it, of which a batch pushes out
-/// what an earlier one brought, is stored every now and then: what came and went in between costs
-/// one copy in memory.
+/// A log within its size limit is stored with every batch. Beyond the limit, new batches evict
+/// older lines and the log is stored only periodically: lines added and evicted in between cost one
+/// copy in memory.
 struct LogBuffer: Sendable {
     /// The longest that a batch waits to be stored.
     static let patience = Duration.milliseconds(40)
-    /// The most bytes of text that wait.
+    /// The maximum number of bytes of buffered text.
     private static let limit = 1 << 20
 
-    /// Its row's number.
+    /// The log's row number.
     let number: Int64
     private(set) var layout: LogLayout
-    /// When the oldest bytes that wait may wait no longer; unless any do, when it was stored last.
+    /// The time until which batches may be buffered: `patience` after the log was last stored.
     private var due: MonotonicInstant?
 
     init(number: Int64, layout: LogLayout) {
@@ -24,7 +24,7 @@ struct LogBuffer: Sendable {
         self.layout = layout
     }
 
-    /// Whether a batch for `offset` that comes `now` may wait with others for a while.
+    /// Whether a batch for `offset` that arrives `now` may be buffered.
     func mayWait(for offset: Int64?, at now: MonotonicInstant) -> Bool {
         guard offset == nil || offset == layout.end else { return false }
         guard !layout.missing.isEmpty, let due, now < due else { return false }
@@ -35,8 +35,8 @@ struct LogBuffer: Sendable {
         layout.add(batch)
     }
 
-    /// Has what waits in `other`, the same log as somebody knew it before another wrote to it,
-    /// follow what is here.
+    /// Appends the unstored lines of `other`, a state of this log from before another writer's
+    /// change.
     mutating func takeWaiting(of other: LogBuffer) {
         layout.takeUnstored(of: other.layout)
     }
@@ -50,7 +50,7 @@ struct LogBuffer: Sendable {
         due = now.advanced(by: Self.patience)
     }
 
-    /// What of a batch that starts at `offset` the log does not have yet; `nil`: there is a gap.
+    /// Returns the part of a batch at `offset` that is not in the log yet; `nil` if there is a gap.
     func news(in batch: LogBatch, at offset: Int64?) -> LogBatch? {
         guard let offset, offset != layout.end else { return batch }
         guard offset < layout.end else { return nil }

@@ -1,10 +1,10 @@
-// A stretch of consecutive lines of one log, and the bytes it is stored as.
+// A chunk of consecutive lines of one log, and its stored encoding.
 
 internal import Vocabulary
 
 /// Consecutive lines, stored and dropped as one.
 struct LogChunk: Equatable, Sendable {
-    /// Where its first line starts.
+    /// The log offset of the chunk's first line.
     let start: Int64
     private(set) var batch = LogBatch()
 
@@ -24,11 +24,13 @@ struct LogChunk: Equatable, Sendable {
 
 // MARK: - Stored
 
-/// How a chunk is stored: a mark, how many stretches there are, of each its size with the stream in
-/// the two lowest bits and the milliseconds since the one before it, and then the text.
+/// The stored format: a marker byte, the number of stretches, a header for each, and the text.
 ///
-/// The first releases stored each line behind its own size and time. A line's size never had both
-/// lowest bits set, as the mark has, so their chunks can be told and are still read.
+/// A header holds the size, with the stream in the two lowest bits, and the milliseconds since the
+/// previous stretch.
+///
+/// The first releases prefixed each line with its own size and time. That size never had both
+/// lowest bits set, as the marker does, so their chunks can be recognized and are still read.
 extension LogChunk {
     private static let mark: UInt8 = 0x03
 
@@ -49,7 +51,7 @@ extension LogChunk {
         return packed
     }
 
-    /// The chunk that was stored; what cannot be unpacked ends it.
+    /// Decodes a stored chunk, stopping at the first invalid data.
     init(start: Int64, packed: [UInt8]) {
         self.init(start: start)
         var place = 0
@@ -72,7 +74,7 @@ extension LogChunk {
         }
     }
 
-    /// Reads what the first releases stored.
+    /// Decodes a chunk in the per-line format of the first releases.
     private mutating func takeLines(from packed: [UInt8]) {
         var place = 0
         var time: Int64 = 0

@@ -1,19 +1,18 @@
-// Which lines of one log stay: its head, its tail, and what is dropped between them.
+// The layout of a size-limited log: its head, its tail, and the dropped range between them.
 
 internal import Platform
 
-/// Decides where the lines of one log go; a back end only stores what it says.
+/// Assigns the lines of one log to chunks; a back end only stores the resulting changes.
 ///
-/// Lines are moved as stretches of bytes: what it costs to add some grows with their bytes and the
-/// number of chunks, not with the number of lines. What comes and goes between two changes that a
-/// back end asks for is never stored. Memory: one number per chunk of the tail, and the chunks that
-/// wait to be stored.
+/// Lines are moved as byte ranges, so the cost of adding them grows with bytes and chunks, not with
+/// the number of lines. Lines that are added and dropped between two stored changes are never
+/// written. Memory: one number per chunk of the tail, and the chunks not yet stored.
 struct LogLayout: Equatable, Sendable {
-    /// What a back end has to do so that what is stored is what the layout says.
+    /// The writes and removals that bring the stored log up to date with the layout.
     struct Change: Equatable, Sendable {
-        /// To be stored, in order; a chunk replaces the one with the same start.
+        /// The chunks to store, in order; each replaces any chunk with the same start.
         let writes: [LogChunk]
-        /// Chunks that start in here are to be removed, if they are there.
+        /// Any stored chunk that starts in this range must be removed.
         let dropped: Range<Int64>
     }
 
@@ -24,9 +23,9 @@ struct LogLayout: Equatable, Sendable {
 
     private let headLimit: Int
     private let tailLimit: Int
-    /// No chunk grows beyond this unless one line does.
+    /// The maximum size of a chunk, unless it holds a single longer line.
     private let chunkLimit: Int
-    /// After everything printed so far.
+    /// The offset after everything printed so far.
     private(set) var end: Int64 = 0
     /// The head is `[0, headEnd)`, the tail `[tailStart, end)`.
     private(set) var headEnd: Int64 = 0
@@ -38,7 +37,7 @@ struct LogLayout: Equatable, Sendable {
     private var sealed: [LogChunk] = []
     /// The newest chunk, while it can take more lines.
     private var open: LogChunk?
-    /// Where the log ended, and the tail began, when it was stored.
+    /// The values of `end` and `tailStart` when the log was last stored.
     private(set) var storedEnd: Int64 = 0
     private var storedTailStart: Int64 = 0
 
@@ -47,7 +46,7 @@ struct LogLayout: Equatable, Sendable {
         let limit = max(0, limit)
         headLimit = limit / 2
         tailLimit = limit - headLimit
-        // Small beside the tail, so that dropping a chunk leaves most of it.
+        // Chunks are small relative to the tail, so that dropping one leaves most of the tail.
         chunkLimit = min(max(limit / 64, min(1_024, tailLimit / 8)), 16_384)
     }
 
@@ -70,7 +69,7 @@ struct LogLayout: Equatable, Sendable {
     /// Bytes of text that are kept.
     var kept: Int64 { headEnd + (end - tailStart) }
     var isStored: Bool { storedEnd == end }
-    /// Bytes of text that are still to be stored, more or less.
+    /// The approximate number of bytes of text not yet stored.
     var unstored: Int { sealed.reduce(open?.size ?? 0) { $0 + $1.size } }
 
     /// Adds the lines of `batch`.
@@ -82,9 +81,9 @@ struct LogLayout: Equatable, Sendable {
         }
     }
 
-    /// Notes that what comes up to `offset` is missing.
+    /// Records that the output up to `offset` is missing.
     ///
-    /// What is kept of the tail goes with it, since only one stretch of a log can be missing.
+    /// The current tail is dropped too, since a log can have only one missing range.
     mutating func skip(to offset: Int64) {
         guard offset > end else { return }
         switch region {
@@ -100,12 +99,12 @@ struct LogLayout: Equatable, Sendable {
         tailStart = offset
     }
 
-    /// Has what `other` has not stored yet follow what is here: another writer of the same log was
-    /// noticed, and nobody's lines are to be lost.
+    /// Appends the unstored lines of `other`, so that none are lost when a second writer is
+    /// detected.
     mutating func takeUnstored(of other: LogLayout) {
         var place = other.storedEnd
         for chunk in other.sealed + (other.open.map { [$0] } ?? []) where chunk.end > place {
-            // What its limit dropped meanwhile is missing here as well.
+            // Lines that `other` dropped for its size limit are missing here as well.
             if chunk.start > place { skip(to: end + chunk.start - place) }
             add(chunk.batch.dropping(Int(max(0, place - chunk.start))))
             place = chunk.end
@@ -113,9 +112,9 @@ struct LogLayout: Equatable, Sendable {
         if other.end > place { skip(to: end + other.end - place) }
     }
 
-    /// What is to be stored and removed since ``markStored()``.
+    /// The writes and removals accumulated since ``markStored()``.
     var change: Change {
-        // The head's chunks stay, also those that come with this change.
+        // The head's chunks are never dropped, including those that this change writes.
         let start = max(storedTailStart, headEnd)
         return Change(
             writes: sealed + (isStored ? [] : open.map { [$0] } ?? []),
@@ -123,15 +122,16 @@ struct LogLayout: Equatable, Sendable {
         )
     }
 
-    /// The change has been carried out.
+    /// Records that ``change`` has been stored.
     mutating func markStored() {
         sealed = []
         storedEnd = end
         storedTailStart = tailStart
     }
 
-    /// Adds as many lines from the front of `bytes[range]` as go into one chunk; answers where they
-    /// end, which is where they start if another chunk has to be begun first.
+    /// Adds as many leading lines of `bytes[range]` as fit one chunk, and returns their end index.
+    ///
+    /// It returns the start of the range if a new chunk must be started first.
     private mutating func add(
         _ bytes: [UInt8],
         in range: Range<Int>,
@@ -154,7 +154,7 @@ struct LogLayout: Equatable, Sendable {
             seal()
             return range.lowerBound
         }
-        // A line longer than any chunk has one of its own.
+        // A line longer than the chunk limit gets a chunk of its own.
         append(bytes, in: range.lowerBound..<cut, of: stretch)
         return cut
     }
@@ -176,7 +176,7 @@ struct LogLayout: Equatable, Sendable {
             open = LogChunk(start: end)
             if region == .tail { tailChunks.append(end) }
         }
-        // In place: a copy of the chunk would be a copy of its text.
+        // Mutates in place, because copying the chunk would copy its text.
         open?.add(bytes, in: range, of: stretch)
         end += Int64(range.count)
         switch region {

@@ -1,23 +1,23 @@
-// A line of a log as people and programs read it.
+// The JSON form of a log line, and page sizes for reading logs.
 
 internal import Documents
 package import Vocabulary
 
 extension LogPage {
-    /// How much of a log is read at once by who goes through all of it.
+    /// The page size in bytes for reading through a whole log.
     package static let readingBytes = 65_536
-    /// The same for who takes stretches as they are.
+    /// The page size in bytes for copying a log without splitting it into lines.
     package static let copyingBytes = 1 << 20
 }
 
 extension LogLine {
-    /// `{"o":offset,"t":time,"s":"out","l":"text"}`.
+    /// Returns the line as `{"o":offset,"t":time,"s":"out","l":"text"}`.
     ///
-    /// Text that is no UTF-8 is there once more as `"b"`, in base64; `"open":true` says that no
-    /// newline followed.
+    /// Text that is not valid UTF-8 is also included in base64 as `"b"`; `"open":true` means that
+    /// no newline followed.
     package func value(at offset: Int64) -> Value { value(at: offset, time: at.description) }
 
-    /// The same, where `time` is that of the line as text already.
+    /// Returns the line's JSON form, given its timestamp already formatted as `time`.
     package func value(at offset: Int64, time: String) -> Value {
         var members: [String: Value] = [
             "o": .integer(offset), "t": .string(time),

@@ -1,12 +1,12 @@
-// The model's timers: what an order makes of them.
+// The model's timers, and how a timer order changes them.
 
 package import Vocabulary
 
-/// What a back end reads for an order besides its timers, its job and ``Acceptance/key``.
+/// The data that a back end reads for an order besides its timers, job and ``Acceptance/key``.
 package struct TimerFacts {
-    /// For a claim: a number that has grown since any earlier claim of the same timers.
+    /// For a claim, a number greater than at any earlier claim of the same timers.
     package var number: Int64?
-    /// For a claim: timers that wait and are not loaded, the first of them at least.
+    /// For a claim, the positions of waiting timers that are not loaded; at least the earliest.
     package var ahead: [TimerPlace] = []
 }
 
@@ -73,13 +73,13 @@ extension StoreModel {
             guard job != nil else { return TimerOutcome(.gone, at: now) }
             for timer in saved where timers[timer.id] == nil { restore(timer, &call) }
         }
-        // Nodes ask for triggers only if one may have waited for the places that are free now.
+        // Nodes query triggers only if one may have been waiting for the slots just freed.
         isInFlow = false
         if call.outcome.hasChanged || call.outcome.removed > 0 { count(triggers: call.freesPool) }
         return call.outcome
     }
 
-    /// A timer as it is, once the last acceptance has had its say.
+    /// Returns a timer, as failed and in doubt if it was due when a restored store was accepted.
     func timer(_ id: TimerID, _ call: TimerCall) -> TimerRecord? {
         guard var timer = timers[id] else { return nil }
         let accepted = call.acceptance
@@ -96,7 +96,7 @@ extension StoreModel {
         let old = timers[timer.id]
         guard timer != old else { return }
         var timer = timer
-        // A run from before an acceptance is known as such until it is closed.
+        // A run from before an accepted restore keeps its old epoch until it is closed.
         if timer.state != .running || old?.state != .running { timer.epoch = call.acceptance.epoch }
         set(timer, as: timer.id)
         call.outcome.hasChanged = true
@@ -155,7 +155,7 @@ extension StoreModel {
         for place in attempt.places {
             call.freesPool = leave(place, at: call.now) || call.freesPool
         }
-        // What became of it in the lost part of the history is unknown, and so of the next round.
+        // The lost history may have finished this run, and may have run the next round too.
         let isOfLostHistory = timer.epoch < call.acceptance.epoch
         let link = timer.plan.link
         timer.end(completion, under: isOfLostHistory ? nil : gate, at: call.now)
@@ -178,11 +178,11 @@ extension StoreModel {
     }
 }
 
-/// What one order has come to so far.
+/// The state accumulated while one timer order is applied.
 struct TimerCall {
     let acceptance: Acceptance
     var outcome: TimerOutcome
-    /// Whether it has freed places of a pool that other jobs use.
+    /// Whether the order has freed slots in a pool that other jobs use.
     var freesPool = false
 
     init(_ acceptance: Acceptance, at now: Instant) {
@@ -194,7 +194,7 @@ struct TimerCall {
 }
 
 extension Completion {
-    /// The end of a timer's run that its node cannot tell of.
+    /// Creates the completion of a timer run whose node cannot report its end.
     package init(losing run: TimerAttempt, as state: RunState = .lost, because reason: Reason) {
         self.init(
             run: run.run,

@@ -1,23 +1,24 @@
-// What can be asked of the timers of one job, and what comes of it.
+// Requests that change one job's timers, and their results.
 
 package import Vocabulary
 
 /// One change to timers of one job; the store makes it in one commit.
 package struct TimerOrder: Equatable, Sendable {
     package enum Action: Equatable, Sendable {
-        /// Each change sees those before it. `room`: how many more timers may come to be.
+        /// Applies changes in order; `room` is how many more timers may be created.
         case change([TimerChange], revision: Revision, room: Int)
         case claim(TimerClaim)
         case finish([TimerEnd])
-        /// Records the order for a run under way, or takes away the attempt that waits behind it.
+        /// Records a kill order for a run in progress, or drops the attempt waiting to follow it.
         ///
-        /// Unless it `cancels`, nobody has given the timer up: it fails with its run, and one that
-        /// waits is left alone.
+        /// If `cancels` is false, the timer is not cancelled: it fails with its run, and a waiting
+        /// timer is left alone.
         case kill(TimerKey, KillOrder, cancels: Bool = true)
-        /// Removes the oldest of a state up to `through`: settled ones, or any of a deleted job
-        /// that do not run.
+        /// Removes the oldest timers in a state, up to `through`.
+        ///
+        /// Only settled timers qualify or, for a deleted job, any that are not running.
         case purge(TimerState, through: Instant, limit: Int)
-        /// Adds those of a backup that are not there.
+        /// Adds the timers from a backup that do not exist yet.
         case restore([TimerRecord])
     }
 
@@ -29,7 +30,8 @@ package struct TimerOrder: Equatable, Sendable {
         self.action = action
     }
 
-    /// The timers that it names, which a back end loads and holds still.
+    /// The timers that the order names; a back end loads them and guards against concurrent
+    /// changes.
     package var ids: [TimerID] {
         let keys: [TimerKey] =
             switch action {
@@ -44,7 +46,7 @@ package struct TimerOrder: Equatable, Sendable {
 
     package var claim: TimerClaim? { if case .claim(let claim) = action { claim } else { nil } }
 
-    /// The same as two orders, for a store that cannot take it whole; `nil`: it has one item.
+    /// The order split in two, if it is too large for a store; `nil` if it has only one item.
     package var halves: (Self, Self)? {
         func split<Item>(_ items: [Item], _ action: ([Item]) -> Action) -> (Self, Self)? {
             guard items.count > 1 else { return nil }
@@ -63,25 +65,25 @@ package struct TimerOrder: Equatable, Sendable {
         }
     }
 
-    /// The same with less room, once `outcome` has taken some.
+    /// Returns the order with its `room` reduced by the timers that `outcome` added.
     package func following(_ outcome: TimerOutcome) -> Self {
         guard case .change(let changes, let revision, let room) = action else { return self }
         return Self(.change(changes, revision: revision, room: room - outcome.added), of: job)
     }
 }
 
-/// What a caller wants of one timer.
+/// A request to set, cancel or retry one timer.
 package struct TimerChange: Equatable, Sendable {
     package enum Request: Equatable, Sendable {
         case set(TimerSetting)
         case cancel
-        /// Gives one that has failed or expired its next attempt.
+        /// Schedules another attempt of a failed or expired timer.
         case retry
     }
 
     package let key: TimerKey
     package let options: Request
-    /// Of a cancel or a retry that has an idempotency key; a setting carries its own.
+    /// Identifies a cancel or retry that has an idempotency key; a setting carries its own stamp.
     package var stamp: UInt64?
 
     package init(_ options: Request, _ key: TimerKey) {
@@ -90,11 +92,11 @@ package struct TimerChange: Equatable, Sendable {
     }
 }
 
-/// A timer as a caller sets it.
+/// The parameters of a request that sets a timer.
 package struct TimerSetting: Equatable, Sendable {
     package enum Time: Equatable, Sendable {
         case at(Instant)
-        /// By the store's clock.
+        /// A delay, measured on the store's clock.
         case after(Duration)
 
         func instant(from now: Instant) -> Instant {
@@ -108,13 +110,13 @@ package struct TimerSetting: Equatable, Sendable {
     package var time: Time
     package var latest: Time?
     package var data = TimerData()
-    /// Whether it takes the place of one with the same key.
+    /// Whether to replace an existing timer with the same key.
     package var replaces = false
     /// The job's `timers.keep`, after which the key of an expired timer is free again.
     package var keep: Duration?
-    /// The same for a repetition of the request, and otherwise not.
+    /// An idempotency token: equal for retries of one request, and different otherwise.
     package var stamp: UInt64
-    /// The request, if it is traced.
+    /// The request's trace context, if it is traced.
     package var link: TraceContext?
 
     package init(_ time: Time, stamp: UInt64) {
@@ -123,41 +125,41 @@ package struct TimerSetting: Equatable, Sendable {
     }
 }
 
-/// What has become of one ``TimerChange``.
+/// The result of one ``TimerChange``.
 package struct TimerAnswer: Equatable, Sendable {
     package enum Result: Equatable, Sendable {
         case created, replaced
-        /// One with this key was there, and stays as it is.
+        /// A timer with this key already exists, and is unchanged.
         case kept
-        /// It has not started, and never will.
+        /// The timer has not started, and never will.
         case cancelled
-        /// The cancel has come too late.
+        /// The timer started before the cancellation arrived.
         case started
         case retried
-        /// There is none that has failed or expired.
+        /// No failed or expired timer has this key.
         case nothingToRetry
         case overQuota
     }
 
     package let result: Result
-    /// As it is now.
+    /// The timer's state after the change.
     package let timer: TimerRecord?
 }
 
-/// A node's wish to start what is due.
+/// A node's request to start the timers that are due.
 package struct TimerClaim: Equatable, Sendable {
-    /// How far ahead an outcome tells of timers.
+    /// How far ahead an outcome reports upcoming timers.
     package static let horizon = Duration.seconds(10)
 
     package var session: SessionID
-    /// The job's, as the claimant knows it.
+    /// The job's revision in the claimant's replica.
     package var revision: Revision
     package var nonce: ClaimNonce
     package var limit: Int
-    /// The lanes in which it goes first; in the others it takes what is late by `patience`.
+    /// The lanes in which the node goes first; in the others it claims timers late by `patience`.
     package var lanes = TimerLanes.all
     package var patience = Duration.zero
-    /// Nothing waits before this, as far as it knows; stores need not look at what has gone there.
+    /// The node's lower bound on the times of waiting timers; stores need not scan before it.
     package var floor = Instant.epoch
     /// How late a first attempt may be.
     package var deadline: Duration?
@@ -169,13 +171,14 @@ package struct TimerClaim: Equatable, Sendable {
         self.limit = limit
     }
 
-    /// Where to look for the first timer that it may not take yet: in its lanes, and in the others.
+    /// Returns where to find the first timer not yet claimable, in the node's lanes and in the
+    /// rest.
     package func probes(at now: Instant) -> [(lanes: TimerLanes, after: Instant)] {
         [(lanes, now), (TimerLanes.all.subtracting(lanes), now.advanced(by: .zero - patience))]
             .filter { !$0.0.isEmpty }
     }
 
-    /// When it may take the timer that waits at `place`.
+    /// Returns when the node may claim the timer that waits at `place`.
     package func turn(at place: TimerPlace) -> Instant {
         lanes.has(place.mark) ? place.at : place.at.advanced(by: patience)
     }
@@ -192,32 +195,32 @@ package struct TimerEnd: Equatable, Sendable {
     }
 }
 
-/// What has come of a ``TimerOrder``.
+/// The result of a ``TimerOrder``.
 package struct TimerOutcome: Equatable, Sendable {
     /// Why nothing was done, or why a claim has left timers that are due.
     package enum Obstacle: Equatable, Sendable {
         case gone
-        /// The job has another revision.
+        /// The job's revision differs from that in the order.
         case stale
         case paused, pool, rate, quota
     }
 
     package var obstacle: Obstacle?
-    /// One for each change, unless there is an obstacle.
+    /// The result of each change; empty if there is an obstacle.
     package var answers: [TimerAnswer] = []
     package var grants: [Grant] = []
-    /// One for each end.
+    /// The result of each reported end of a run.
     package var ends: [FinishOutcome] = []
-    /// The runs that it has ended; a repetition has none.
+    /// The spans of the runs that the order ended; empty if the order was already applied.
     package var spans: [RunSpan] = []
-    /// How many timers it has made, and removed.
+    /// The numbers of timers that the order created and removed.
     package var added = 0
     package var removed = 0
-    /// Whether it has written anything but removals.
+    /// Whether the order wrote anything other than removals.
     package var hasChanged = false
-    /// Those that it has left waiting for a time within ``TimerClaim/horizon``.
+    /// The timers that the order left waiting and that are due within ``TimerClaim/horizon``.
     package var soon: [TimerPlace] = []
-    /// When the same claim may win more; `nil`: not within the horizon.
+    /// When repeating the claim may win more timers; `nil` if not within the horizon.
     package var next: Instant?
     /// The store's clock.
     package var clock: Instant
@@ -227,7 +230,7 @@ package struct TimerOutcome: Equatable, Sendable {
         self.clock = clock
     }
 
-    /// Takes in that of the order's second half.
+    /// Merges in the outcome of the second half of a split order.
     package mutating func append(_ other: Self) {
         obstacle = obstacle ?? other.obstacle
         answers += other.answers

@@ -1,42 +1,42 @@
-// What can be read of timers.
+// Queries that read timers.
 
 package import Vocabulary
 
 /// Which timers to read.
 package enum TimerQuery: Equatable, Sendable {
-    /// All that have this mark, of any job.
+    /// The timers of any job that have this hash.
     case marked(TimerHash)
-    /// Those of a job in one state, in the order of their places.
+    /// A page of a job's timers in one state, ordered by ``TimerPlace``.
     case page(UID, TimerState, after: TimerPlace?, limit: Int)
-    /// Those of all jobs, in an order that no change moves them in.
+    /// A page of the timers of all jobs, in an order that is stable under changes.
     case all(after: TimerID?, limit: Int)
 }
 
-/// How many timers each job has, in one question.
+/// The number of timers of each job, read in one query.
 package struct TimerSummary: Equatable, Sendable {
     package struct Job: Equatable, Sendable {
-        /// `nil`: it is deleted.
+        /// The job's name, or `nil` if the job is deleted.
         package var name: ObjectKey?
-        /// Only of states that have any.
+        /// The number of timers in each state that has any.
         package var counts: [TimerState: Int] = [:]
-        /// The earliest ``TimerRecord/at`` in each of them.
+        /// The earliest ``TimerRecord/at`` in each state.
         package var oldest: [TimerState: Instant] = [:]
 
         package init() {}
 
         package var total: Int { counts.values.reduce(0, +) }
-        /// How many wait, run or have failed.
+        /// The number of waiting, running and failed timers.
         package var unsettled: Int { counts.filter { !$0.key.isSettled }.values.reduce(0, +) }
     }
 
-    /// Those that have any.
+    /// The jobs that have timers.
     package var jobs: [UID: Job] = [:]
     /// The store's clock.
     package var clock: Instant
 
     package init(at clock: Instant) { self.clock = clock }
 
-    /// Notes that a job has `count` in `state`.
+    /// Records that `job` has `count` more timers in `state`.
     package mutating func add(
         _ count: Int,
         _ state: TimerState,
@@ -56,12 +56,12 @@ package struct TimerSummary: Equatable, Sendable {
 package struct RunningTimers: Sendable {
     package var runs: [(key: TimerKey, attempt: TimerAttempt)] = []
     package var living: Set<SessionID> = []
-    /// The runs for whose end a replacement of their timer is waiting.
+    /// The runs that must end before a pending replacement of their timer takes effect.
     package private(set) var replaced: Set<RunID> = []
 
     package init() {}
 
-    /// Adds those of the running `timers` that began no later than `through`.
+    /// Adds the runs of the running `timers` that started no later than `through`.
     package mutating func add(_ timers: [TimerRecord], through: Instant) {
         for timer in timers where timer.at <= through {
             guard let attempt = timer.run else { continue }
@@ -70,7 +70,7 @@ package struct RunningTimers: Sendable {
         }
     }
 
-    /// The ends of those whose node is gone.
+    /// The completions that close as lost the runs whose node is gone.
     package var lost: [TimerEnd] {
         runs.filter { !living.contains($1.session) }.map { key, attempt in
             let reason = Reasons.endings.nodeLost(attempt.node)
@@ -90,16 +90,16 @@ extension LeaseStore {
         return try await timers(.marked(mark)).first { $0.attempts.contains { $0.run == run } }
     }
 
-    /// A run of any kind; that of a timer is known for as long as its timer keeps it.
+    /// Returns a run of any kind; a timer's run is found only while the timer retains the attempt.
     package func anyRun(_ id: RunID) async throws(StoreError) -> RunRecord? {
         if let run = try await run(id) { return run }
         guard let timer = try await timer(of: id) else { return nil }
         return timer.attempts.last { $0.run == id }.map(timer.record)
     }
 
-    /// The timers of `job` that run since `through` or longer, and then the sessions that live.
+    /// Reads the timers of `job` running since `through` or earlier, and then the live sessions.
     ///
-    /// In this order, so a run whose session is not among them has lost it for good.
+    /// This order ensures that a run whose session is not listed has lost it permanently.
     package func runningTimers(
         of job: UID,
         through: Instant
@@ -116,9 +116,10 @@ extension LeaseStore {
         return found
     }
 
-    /// The open runs of timers, also those of deleted jobs; `nil`: of all tenants.
+    /// Returns the open timer runs of `tenant`, or of all if `nil`, including those of deleted
+    /// jobs.
     ///
-    /// - Complexity: A summary, and a read for each job that has some; the nodes' slots bound them.
+    /// - Complexity: One summary, and a read per job with open runs, bounded by the nodes' slots.
     package func openTimerRuns(in tenant: String?) async throws(StoreError) -> [RunRecord] {
         var runs: [RunRecord] = []
         for (uid, job) in try await timerSummary().jobs where job.counts[.running] != nil {
@@ -133,7 +134,7 @@ extension LeaseStore {
         return runs.filter { $0.name.tenant == tenant ?? $0.name.tenant }
     }
 
-    /// The sessions, with the runs of timers among their open runs.
+    /// Returns the sessions, with timer runs included in their counts of open runs.
     package func sessionsCountingTimers() async throws(StoreError) -> [SessionView] {
         let runs = Dictionary(grouping: try await openTimerRuns(in: nil), by: \.session)
         return try await sessions().map { session in
@@ -143,18 +144,18 @@ extension LeaseStore {
         }
     }
 
-    /// Removes what is settled for longer than `keep` says, and all that deleted jobs have left.
+    /// Removes timers settled for longer than `keep` allows, and all timers of deleted jobs.
     ///
     /// - Parameter keep: How long a job keeps its timers in a state; `nil` leaves them alone.
-    /// - Returns: How many went.
-    /// - Throws: The store's errors; what went before one stays gone.
+    /// - Returns: The number of timers removed.
+    /// - Throws: The store's errors; earlier removals are not rolled back.
     package func pruneTimers(
         keep: (UID, TimerState) -> Duration?
     ) async throws(StoreError) -> Int {
         let summary = try await timerSummary()
         var count = 0
         for (uid, job) in summary.jobs {
-            // No node looks after the runs of a job that it does not have.
+            // No node monitors the runs of a deleted job.
             if job.name == nil, job.counts[.running] != nil {
                 let lost = try await runningTimers(of: uid, through: .endOfTime).lost
                 if !lost.isEmpty {
@@ -168,7 +169,7 @@ extension LeaseStore {
                     through = summary.clock.advanced(by: .zero - keep)
                 }
                 guard oldest <= through else { continue }
-                // In small commits, between which others get on.
+                // Small commits let other work proceed in between.
                 let order = TimerOrder(.purge(state, through: through, limit: 500), of: uid)
                 while !Task.isCancelled,
                     case let removed = try await timers(order, posting: []).removed, removed > 0
@@ -195,7 +196,7 @@ extension StoreModel {
         }
     }
 
-    /// Those that this slice has, in the order of their places.
+    /// Returns the loaded timers of `job` in `state`, ordered by ``TimerPlace``.
     func timers(of job: UID, _ state: TimerState) -> [TimerRecord] {
         timers.values.filter { $0.state == state && $0.id.job == job }.sorted {
             $0.place < $1.place
@@ -204,7 +205,7 @@ extension StoreModel {
 
     func timerSummary(at now: Instant) -> TimerSummary {
         var summary = TimerSummary(at: now)
-        // Without hashing: a simulated node asks every two seconds.
+        // Avoids hashing, because a simulated node calls this every two seconds.
         var sums: [(job: UID, state: TimerState, count: Int, oldest: Instant)] = []
         for timer in timers.values {
             let index = sums.firstIndex { $0.state == timer.state && $0.job == timer.id.job }

@@ -1,9 +1,9 @@
-// A timer as bytes; its job and key are kept beside them.
+// The binary encoding of a timer; its job and key are stored separately.
 
 package import Vocabulary
 
 extension TimerState {
-    /// As stores keep it; never changed.
+    /// The number that stores use for this state; it must never change.
     package var code: Int64 {
         switch self {
         case .waiting: 0

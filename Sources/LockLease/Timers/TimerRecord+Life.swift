@@ -1,27 +1,27 @@
-// How one timer gets from state to state.
+// The state transitions of a timer.
 
 internal import Vocabulary
 
 extension TimerRecord {
-    /// The most bytes of a reason that are kept.
+    /// The maximum stored length of a reason, in bytes.
     private static let reasonBytes = 500
-    /// So many requests are remembered besides the last.
+    /// The number of request stamps kept in addition to the latest.
     private static let formerStampLimit = 31
 
-    /// A new one.
+    /// Creates a new timer from `setting`.
     init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
         self.init(id, TimerPlan(setting, at: now), at: now)
         stamp = setting.stamp
     }
 
-    /// What is remembered of a cancel that has come before its timer.
+    /// Creates the record of a cancellation that arrived before its timer was set.
     init(cancelling id: TimerID, at now: Instant) {
         self.init(id, TimerPlan(due: now), at: now)
         state = .cancelled
         round = 0
     }
 
-    /// Takes `setting` for a key that is there.
+    /// Applies `setting` to a timer whose key already exists.
     mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerAnswer.Result {
         if state == .expired, let keep = setting.keep, at.advanced(by: keep) <= now {
             self = Self(id, setting, at: now)
@@ -30,9 +30,9 @@ extension TimerRecord {
         guard setting.replaces, !remembers(setting.stamp) else {
             return .kept
         }
-        // Also if it changes nothing now: after a cancel, its repetition would.
+        // Even if the request changes nothing now, a retry of it after a cancel would.
         remember(setting.stamp)
-        // Only a round that has not begun hands its latest time on.
+        // Only a round that has not started passes its `latest` time on to the replacement.
         let pending = next ?? (state == .waiting && !hasStarted ? plan : nil)
         let wanted = TimerPlan(setting, at: now, latest: pending?.latest)
         let current = next ?? plan
@@ -48,7 +48,7 @@ extension TimerRecord {
         } else if pending != nil {
             plan = wanted
             firstTurn = nil
-            // One that is due keeps its place in the queue, however often it is replaced.
+            // A timer that is due keeps its place in the queue, however often it is replaced.
             at = max(wanted.due, min(at, now))
         } else {
             beginRound(wanted, at: now)
@@ -56,14 +56,14 @@ extension TimerRecord {
         return .replaced
     }
 
-    /// What a cancel or a retry was answered the first time; `nil` if it is no repetition.
+    /// Returns the original result of a repeated cancel or retry; `nil` for a new request.
     func earlierResult(of change: TimerChange) -> TimerAnswer.Result? {
         guard let request = change.stamp else { return nil }
         if remembers(~request) { return .started }
         return remembers(request) ? (change.options == .retry ? .retried : .cancelled) : nil
     }
 
-    /// A cancel that came too late is kept with its stamp inverted, which needs no further field.
+    /// Records the request's stamp, inverted for a cancel that came too late, to save a field.
     mutating func remember(_ result: TimerAnswer.Result, of change: TimerChange) {
         guard let request = change.stamp, result != .nothingToRetry else { return }
         remember(result == .started ? ~request : request)
@@ -78,7 +78,7 @@ extension TimerRecord {
         stamp = request
     }
 
-    /// Keeps all from starting that has not; a run under way goes on.
+    /// Prevents any further start; a run in progress continues.
     mutating func cancel(at now: Instant) -> TimerAnswer.Result {
         next = nil
         switch state {
@@ -89,7 +89,7 @@ extension TimerRecord {
         return hasStarted ? .started : .cancelled
     }
 
-    /// Gives it the job's retries anew.
+    /// Requeues a failed or expired timer and resets its retry counts.
     mutating func retry(at now: Instant) -> TimerAnswer.Result {
         guard state == .failed || state == .expired else { return .nothingToRetry }
         retries = 0
@@ -133,10 +133,10 @@ extension TimerRecord {
         enter(.waiting, at: now.advanced(by: max(.zero, completion.retryDelay)))
     }
 
-    /// Takes the `report` of an attempt that others have closed as lost.
+    /// Records the `report` of an attempt that other nodes have closed as lost.
     ///
-    /// Unless another attempt or round has begun since, a success completes the timer, and one
-    /// that never began waits again.
+    /// Unless another attempt or round has started since, a success completes the timer, and an
+    /// attempt that never started puts it back to waiting.
     mutating func recordLate(_ report: Completion, at now: Instant) {
         guard let index = attempts.lastIndex(where: { $0.run == report.run }),
             attempts[index].state == .lost, let ending = attempts[index].ending.amended(by: report)
@@ -164,7 +164,7 @@ extension TimerRecord {
         attempts[attempts.count - 1].kill = order
     }
 
-    /// Fails it, since nobody knows whether it has run: that is better than a second start.
+    /// Fails a timer that may or may not have run, which is safer than starting it twice.
     mutating func doubt(at now: Instant) {
         isInDoubt = true
         enter(.failed, at: now)
@@ -187,7 +187,7 @@ extension TimerRecord {
 }
 
 extension TimerPlan {
-    /// `latest`: What an earlier setting has fixed.
+    /// Creates the plan for `setting`; a `latest` time from an earlier setting takes precedence.
     fileprivate init(_ setting: TimerSetting, at now: Instant, latest fixed: Instant? = nil) {
         let latest = fixed ?? setting.latest?.instant(from: now)
         let due = setting.time.instant(from: now)

@@ -1,14 +1,14 @@
-// An index of the timers that are at a further attempt, by when they were first due.
+// An index of the timers that are being retried, ordered by when they were first due.
 //
-// It is in the ledger, since members of 0.3.0 could not write to a table of timers with one more
-// column.
+// It is in the ledger, because 0.3.0 members could not write to a timer table with an extra column.
 
 package import Vocabulary
 
 extension TimerRecord {
     fileprivate static let retryPrefix = "local/timer-retry/"
 
-    /// `nil` unless it is at a further attempt, after a failure or after several give-backs.
+    /// The index key; `nil` unless the timer is retrying after a failure or several `returned`
+    /// runs.
     var retryKey: String? {
         guard let firstTurn, state == .waiting || state == .running,
             retries + losses > 0 || returned > 2
@@ -28,9 +28,9 @@ extension StoreModel {
 }
 
 extension LeaseStore {
-    /// Of each of `jobs` that is retrying timers, the one that was due first.
+    /// Returns, for each of `jobs` that is retrying timers, the timer that was due first.
     ///
-    /// - Complexity: Two reads for each such job; jobs without retries are passed over together.
+    /// - Complexity: Two reads for each such job; jobs without retries are skipped together.
     package func oldestRetriedTimers(of jobs: [UID]) async throws(StoreError) -> [UID: TimerRecord]
     {
         var rest = jobs.map { "\(TimerRecord.retryPrefix)\($0)/" }.sorted()[...]
@@ -50,7 +50,7 @@ extension LeaseStore {
         return found
     }
 
-    /// Removes the entries that a member of 0.3.0 has left at the head of each job's index.
+    /// Removes the stale entries that a 0.3.0 member has left at the head of each job's index.
     func pruneTimerRetries() async throws(StoreError) {
         var range = LedgerRange(under: TimerRecord.retryPrefix)
         while !Task.isCancelled, let entry = try await ledger(in: range, limit: 1).first {
@@ -63,7 +63,7 @@ extension LeaseStore {
         }
     }
 
-    /// `nil` if the entry is out of date.
+    /// Returns the timer that `entry` refers to, or `nil` if the entry is stale.
     private func timer(indexedBy entry: LedgerEntry) async throws(StoreError) -> TimerRecord? {
         let job = UID(
             String(entry.key.dropFirst(TimerRecord.retryPrefix.count).prefix { $0 != "/" })

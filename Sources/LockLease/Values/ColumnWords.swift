@@ -1,4 +1,4 @@
-// Policies and exits as the words that the stores in SQL keep in their columns.
+// The strings that the SQL stores use in their columns for overlap policies and exit statuses.
 
 package import Vocabulary
 

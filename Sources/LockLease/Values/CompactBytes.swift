@@ -1,14 +1,14 @@
-// Numbers and texts in few bytes: what stored values are made of.
+// The compact binary encoding of numbers and strings that stored values are built from.
 
 package import Vocabulary
 
-/// Writes numbers in as few bytes as they need, and texts behind their length.
+/// Writes variable-length numbers and length-prefixed strings.
 ///
-/// etcd keeps every state of every key until it is compacted, so bytes count.
+/// Size matters because etcd keeps every version of every key until it is compacted.
 package struct CompactWriter {
     package private(set) var bytes: [UInt8] = []
 
-    /// With room for a run, which is what most of them write.
+    /// Creates a writer with capacity for one run, the most common content.
     package init() { bytes.reserveCapacity(224) }
 
     /// Small numbers of either sign take one byte (zigzag, then LEB128 as in protobuf).
@@ -67,7 +67,7 @@ package struct CompactWriter {
     }
 }
 
-/// What was read is not what was written: too short, too long, or none of ours.
+/// The bytes cannot be decoded: they are too short, too long, or in a foreign format.
 package struct UnreadableValue: Error, Equatable {
     package init() {}
 }

@@ -1,10 +1,9 @@
-// Events of runs as bytes.
+// The binary encoding of run events.
 
 internal import Vocabulary
 
 extension [RunEvent] {
-    /// Each event behind its kind and length, so that a reader can pass over kinds that it does not
-    /// know.
+    /// The encoded events, each prefixed by kind and length so that readers can skip unknown kinds.
     package var bytes: [UInt8] {
         var writer = CompactWriter()
         for event in self {
@@ -55,7 +54,7 @@ extension RunEvent {
     }
 }
 
-/// A consequence stands behind its run, where members before 0.3.0 stop reading.
+/// The code of a consequence, written after its run, where members before 0.3.0 stop reading.
 private enum ConsequenceCode: UInt64 { case attempt, parts, over }
 
 extension CompactWriter {

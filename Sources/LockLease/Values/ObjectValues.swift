@@ -1,9 +1,9 @@
-// Objects of the list as bytes, for backups and for etcd.
+// The binary encoding of job list objects, for backups and for etcd.
 
 package import Vocabulary
 
 extension CompactWriter {
-    /// Without the key.
+    /// Writes every field of `record` except its key.
     package mutating func put(stateOf record: ObjectRecord) {
         put(record.uid.text)
         put(record.version.rawValue)
@@ -56,7 +56,7 @@ extension CompactReader {
 }
 
 extension ObjectRecord {
-    /// With its key, so that a reader of many need not take keys of etcd's apart.
+    /// The encoded record, including its key so that bulk readers need not parse etcd keys.
     package var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(key)

@@ -1,4 +1,5 @@
-// The facts of a run's ending as bytes. Its sentence is stored where earlier releases read it.
+// The binary encoding of the facts of a run's ending; its text is stored where older releases read
+// it.
 
 internal import Vocabulary
 
@@ -9,7 +10,7 @@ extension CompactWriter {
         put(ending.facts) { writer, facts in
             writer.put(facts.doubt?.rawValue ?? "")
             writer.put(facts.reason.code)
-            // A relayed text can be long, and its only value is the sentence itself.
+            // A relayed reason can be long, and its only value duplicates its text.
             let isRelayed = facts.reason.code == Reasons.general.relayed.code
             writer.put(named: isRelayed ? [:] : facts.reason.values) { $0.put(tagged: $1) }
         }
@@ -34,14 +35,14 @@ extension CompactWriter {
 }
 
 extension CompactReader {
-    /// Deeper than any reason with its notes, and shallow enough for the stack.
+    /// A nesting depth that exceeds any reason with its notes, but cannot overflow the stack.
     private static let nestingLimit = 32
 
-    /// Reads the facts of the ending whose sentence is `sentence`.
+    /// Reads the facts of the ending whose text is `sentence`.
     mutating func ending(saying sentence: String) throws(UnreadableValue) -> RunEnding {
         guard try flag() else { return RunEnding(legacyText: sentence) }
         let word = try text()
-        // A doubt that only a later release knows is still a doubt.
+        // An unknown value from a later release still means that the end is unconfirmed.
         let doubt = word.isEmpty ? nil : UnconfirmedEnd(rawValue: word) ?? .nodeSilent
         let reason = Reason(code: try text(), values: try members(depth: 0), text: sentence)
         let isRelayed = reason.code == Reasons.general.relayed.code

@@ -1,13 +1,13 @@
-// What a run was given, what it has set, and the facts of its ending, as bytes.
+// The binary encoding of a run's inputs, its results, and the facts of its ending.
 
 package import Vocabulary
 
 extension RunRecord {
     private static let noOrigin = ChainOrigin(first: UID(""), run: nil)
 
-    /// What has no column of its own in a store; empty for most runs.
+    /// The encoded fields that have no column of their own in a store; empty for most runs.
     ///
-    /// Each release appends to this, and stops reading where its knowledge ends.
+    /// New releases append fields, and older ones stop reading after the last field they support.
     package var details: [UInt8] {
         let hasGrace = values.outageGrace > .zero
         let hasFacts = ending.facts != nil || hasGrace
@@ -33,9 +33,9 @@ extension RunRecord {
         return writer.bytes
     }
 
-    /// Adds ``details`` to a record whose ending has its sentence already.
+    /// Decodes ``details`` into a record whose ending already has its text.
     ///
-    /// Bytes that make no sense count as none, so that the rest of the record stays readable.
+    /// Invalid bytes are treated as empty, so that the rest of the record stays readable.
     package mutating func read(details bytes: [UInt8]) {
         guard !bytes.isEmpty else { return }
         var reader = CompactReader(bytes)
@@ -77,7 +77,7 @@ extension CompactReader {
         try named { reader throws(UnreadableValue) in try reader.text() }
     }
 
-    /// Those that only a later release knows are left out.
+    /// Reads the named ``ResultLoss`` values, omitting unknown ones from later releases.
     mutating func losses() throws(UnreadableValue) -> [String: ResultLoss] {
         try namedTexts().compactMapValues(ResultLoss.init)
     }

@@ -1,4 +1,4 @@
-// Runs, triggers, skips and orders as bytes.
+// The binary encoding of runs, triggers, skips and kill orders.
 
 package import Vocabulary
 
@@ -39,7 +39,7 @@ extension CompactWriter {
         put(number)
     }
 
-    /// Of a job: the kind is known.
+    /// Writes a job's key without its kind, which is implied.
     package mutating func put(job name: ObjectKey) {
         put(name.tenant)
         put(name.name)
@@ -103,7 +103,7 @@ extension StoredRun {
         writer.put(record.reason)
         writer.put(record.kill) { $0.put($1) }
         writer.put(retry?.rawValue) { $0.put($1) }
-        // Behind where members before 0.3.0 stop reading.
+        // The details come last, after the point where members before 0.3.0 stop reading.
         let details = record.details
         if !details.isEmpty { writer.put(details) }
         return writer.bytes
@@ -185,7 +185,7 @@ extension PendingTrigger {
 }
 
 extension StoredSkip {
-    /// The last instant is in the key.
+    /// The encoded skip, without its last scheduled time, which is stored in the key.
     package var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(range.from)
