@@ -1,3 +1,3 @@
-// Every answer here may be a problem: whoever imports this module sees what one is.
+// Re-exports `Problem`, since any route of this module may throw one.
 
 @_exported public import struct Vocabulary.Problem

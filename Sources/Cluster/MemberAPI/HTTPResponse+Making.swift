@@ -1,4 +1,4 @@
-// Ordinary answers.
+// Constructors for common HTTP responses.
 
 internal import Documents
 package import HTTPService
@@ -27,12 +27,12 @@ extension HTTPResponse {
         )
     }
 
-    /// A whole list in the form of a page; only for lists that are short by their nature.
+    /// Returns all `items` as a single page; only for lists that are inherently short.
     package static func page(_ items: [Value]) -> Self {
         .json(["items": .array(items), "next": .null])
     }
 
-    /// The same document in YAML, for a request that names that first in `Accept`.
+    /// Converts this JSON response to YAML if the request lists YAML first in `Accept`.
     func asYAML(ifWantedBy request: HTTPRequest) -> Self {
         guard request.header("accept")?.hasPrefix("application/yaml") == true,
             headers.first?.value == "application/json", case .bytes(let bytes) = body,

@@ -1,4 +1,4 @@
-// From `--listen` to a server's settings.
+// Converts `--listen` to HTTP server settings.
 
 package import HTTPService
 internal import Platform

@@ -5,13 +5,13 @@ internal import Operations
 internal import HTTPService
 internal import Vocabulary
 
-/// Items of a list before they are documents; fewer may fit into the page that shows them.
+/// The items selected for a page, before encoding; the page may not have room for all.
 package struct ListSlice<Item> {
     package let items: [Item]
     private let cursors: [String]
     private let next: String?
 
-    /// `cursor` tells where the list goes on behind an item, and `next` where it does behind all.
+    /// Creates a slice; `cursor` gives the resume point after an item, and `next` after all items.
     package init(_ items: [Item], next: String?, cursor: (Item) -> String) {
         self.items = items
         self.next = next

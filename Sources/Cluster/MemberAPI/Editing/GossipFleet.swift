@@ -1,4 +1,4 @@
-// The nodes as gossip knows them, for operations.
+// The gossip-backed view of the fleet that operations use.
 
 internal import Gossip
 internal import JobList
@@ -8,7 +8,7 @@ internal import Operations
 internal import Sealing
 internal import Vocabulary
 
-/// Tells the nodes by gossip what the store has.
+/// Notifies nodes by gossip of changes committed to the store.
 struct GossipFleet: Fleet {
     let gossip: GossipDriver
     let keys: GossipKeys

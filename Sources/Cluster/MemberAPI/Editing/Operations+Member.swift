@@ -1,4 +1,4 @@
-// Operations at any member, and who asks for them.
+// Sets up `Operations` on any member, and converts a principal to their caller.
 
 package import CronEval
 internal import LockLease
@@ -26,12 +26,12 @@ extension Operations {
 }
 
 extension Principal {
-    /// Whether they are shown the secret addresses of the ping jobs of `tenant`: a ping is a start.
+    /// Whether the caller may see the secret ping URLs of `tenant`; a ping counts as a job start.
     package func seesPingUUIDs(in tenant: String) -> Bool {
         role(in: tenant).map { $0 >= Permission.startJob.role } ?? false
     }
 
-    /// Who this is to operations and to the audit log, when they call `member` from `address`.
+    /// The identity for operations and the audit log, for a call to `member` from `address`.
     package func caller(in tenant: String, from address: String, at member: NodeName) -> Caller {
         var caller = Caller(
             name: name,

@@ -1,21 +1,21 @@
-// Finds the members of a stored body without making values of them.
+// Locates the members of a stored JSON body without decoding them.
 
-/// Where the members of a JSON object are in its bytes.
+/// The byte ranges of a JSON object's members.
 ///
-/// A watcher who comes back is sent a hundred thousand bodies; reading each into values and writing
-/// them again takes fifty times as long as copying the bytes. So this checks that the bytes are
-/// JSON as the writer writes it, and lets them be copied. All else is left to the real reader.
+/// A reconnecting watcher may be sent a hundred thousand bodies, and re-encoding them takes fifty
+/// times as long as copying. This type checks that the bytes are in the JSON writer's own format,
+/// so that they can be copied. Anything else is left to the full parser.
 ///
 /// - SeeAlso: RFC 8259.
 struct BodyMembers {
-    /// As deep as the reader of documents goes.
+    /// The maximum nesting depth, the same as the document parser's.
     private static let depthLimit = 64
 
     private let bytes: [UInt8]
     private var place = 0
     private var found: [(name: Range<Int>, value: Range<Int>)] = []
 
-    /// `nil` unless `bytes` are one JSON object without white space between lines.
+    /// Returns `nil` unless `bytes` are one JSON object without whitespace between tokens.
     init?(_ bytes: [UInt8]) {
         self.bytes = bytes
         guard bytes.allSatisfy({ $0 < 0x80 }) || String(validating: bytes, as: UTF8.self) != nil,
@@ -23,13 +23,13 @@ struct BodyMembers {
         else { return nil }
     }
 
-    /// The bytes of the member called `name`, which has nothing to escape.
+    /// The bytes of the value of member `name`, which must need no escaping.
     subscript(name: String) -> ArraySlice<UInt8>? {
         let member = found.first { bytes[$0.name].elementsEqual(name.utf8) }
         return member.map { bytes[$0.value] }
     }
 
-    /// Whether no name comes twice, so that copying says what reading would.
+    /// Whether all names are unique, so that copying gives the same result as parsing.
     var isPlain: Bool {
         for (index, member) in found.enumerated() {
             for other in found[..<index] where bytes[other.name] == bytes[member.name] {
@@ -91,14 +91,14 @@ struct BodyMembers {
             if byte == UInt8(ascii: "\"") { return true }
             guard byte >= 0x20 else { return false }
             guard byte == UInt8(ascii: "\\") else { continue }
-            // Those that the writer writes; halves of surrogates are the real reader's business.
+            // Accept only escapes that the writer emits; leave surrogates to the full parser.
             guard let escaped = next, #""\nrt"#.utf8.contains(escaped) else { return false }
             place += 1
         }
         return false
     }
 
-    /// A whole number; how others are written is the real writer's business.
+    /// Scans an integer; other numbers are left to the full writer to format.
     private mutating func number() -> Bool {
         _ = accept(UInt8(ascii: "-"))
         let start = place

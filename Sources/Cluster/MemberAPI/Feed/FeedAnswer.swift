@@ -1,4 +1,4 @@
-// The watch feed as a route's answer, the same on nodes and masters.
+// Serves the watch feed as an HTTP response, identically on nodes and masters.
 
 package import HTTPService
 package import JobList
@@ -6,15 +6,15 @@ internal import Manifests
 internal import Operations
 package import Vocabulary
 
-/// Answers `?watch=1&since=REV&mode=every|latest` and `/v1/events`.
+/// Serves `?watch=1&since=REV&mode=every|latest` and `/v1/events`.
 package enum FeedAnswer {
-    /// Everything people may watch; tokens and wishes about nodes are nobody's business here.
+    /// The kinds that users may watch, which excludes tokens and the desired state of nodes.
     private static let watchable = Set(ManifestKind.allCases.map(\.objectKind))
 
-    /// A response that follows the list from `since` on, or from a full listing.
+    /// A response that follows the job list from `since`, or starts with a full listing.
     ///
-    /// `kinds`: `nil`: everything watchable, and of every tenant that the caller may see, unless
-    ///   they name one. A list that is watched is of the same tenant as without `watch`.
+    /// If `kinds` is `nil`, it covers all watchable kinds in every tenant that the caller may see,
+    /// unless the request names one. Otherwise it covers the same tenant as without `watch`.
     package static func make(
         for call: Call,
         feed: ChangeFeed,
@@ -37,7 +37,7 @@ package enum FeedAnswer {
         }
     }
 
-    /// Whose things the caller hears of; `nil`: everybody's.
+    /// The tenants whose events the caller receives, or `nil` for all.
     static func tenants(of call: Call, kinds: Set<ObjectKind>?) -> Set<String>? {
         let isOfAll =
             kinds == nil && call.principal.clusterRole != nil
@@ -45,8 +45,9 @@ package enum FeedAnswer {
         return isOfAll ? nil : call.listedTenant.map { Set([$0]) }
     }
 
-    /// What an EventSource sends when it comes back, or `since`: the address is still that of the
-    /// start.
+    /// The position to resume from: `Last-Event-ID` if valid, otherwise `since`.
+    ///
+    /// The header wins because an EventSource reconnects with its original URL.
     static func position(_ call: Call) throws(Problem) -> FeedPosition? {
         let seen = call.request.header("last-event-id")
         if let position = seen.flatMap(FeedPosition.init) { return position }
@@ -59,7 +60,7 @@ package enum FeedAnswer {
 
     static func revision(_ call: Call) throws(Problem) -> Revision? { try position(call)?.list }
 
-    /// `mode=every`, which need not be said, or `mode=latest`.
+    /// Parses the `mode` parameter: `every`, which is the default, or `latest`.
     static func mode(_ call: Call) throws(Problem) -> FeedMode {
         guard let text = call.request.parameter("mode") else { return .every }
         guard let mode = FeedMode(rawValue: text) else {

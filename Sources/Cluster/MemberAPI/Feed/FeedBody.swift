@@ -10,7 +10,7 @@ internal import Platform
 internal import Synchronization
 package import Vocabulary
 
-/// How the feed is written.
+/// The wire format of the feed.
 ///
 /// - SeeAlso: WHATWG HTML, section 9.2, "Server-sent events";
 ///   <https://github.com/ndjson/ndjson-spec>.
@@ -31,29 +31,29 @@ package enum FeedForm: Sendable {
     }
 }
 
-/// When a quiet feed says something all the same.
+/// How often an idle feed sends keep-alives and bookmarks.
 package struct FeedIntervals: Equatable, Sendable {
-    /// A sign of life, so that nobody in between drops the connection.
+    /// The interval between keep-alives, which stop proxies from dropping the connection.
     package var comment = Duration.seconds(5)
-    /// How far the watcher is, so that it can come back before that is compacted; at least
-    /// `comment`.
+    /// The interval between bookmarks, which keep a watcher's resume point ahead of compaction; at
+    /// least `comment`.
     package var bookmark = Duration.seconds(5)
 
     package init() {}
 }
 
-/// A response body that follows the list, for days if need be.
+/// A long-lived response body that streams changes to the job list.
 ///
-/// Events are `{"type":"put","kind":"job","rev":"1.17","object":{…}}`, of the types `put`,
-/// `delete`, `bookmark`, `lagging` and `reset`.
-/// `rev` is always a revision from which a new watch goes on without a hole: inside a revision that
-/// changed several objects it is the one before until the last of them, and inside a first listing,
-/// which has no place in history yet, it is `0.0` until the bookmark. The object's own is
-/// `object.rev`.
-/// `lagging` says by how many revisions the reader is `behind` the `head`, once until it has caught
-/// up. A `reset` ends the body: the reader has to list again, because of its `reason`: `compacted`,
-/// `epoch` (the store was restored) or `future`. A sign of life is a comment, or in lines
-/// an empty line, which readers skip.
+/// Events look like `{"type":"put","kind":"job","rev":"1.17","object":{…}}`, with the types `put`,
+/// `delete`, `bookmark`, `lagging` and `reset`. A new watch can always resume from `rev` without a
+/// gap. If a revision changed several objects, all its events but the last carry the previous
+/// revision. During the initial listing `rev` is `0.0` until the bookmark. The object's own
+/// revision is `object.rev`.
+///
+/// `lagging` reports how many revisions the client is `behind` the `head`, once until it has caught
+/// up. `reset` ends the body, and the client must list again; its `reason` is `compacted`, `epoch`
+/// (the store was restored) or `future`. A keep-alive is a comment, or an empty line in NDJSON;
+/// clients skip it.
 package final class FeedBody: HTTPBodyStream {
     package var isEndless: Bool { true }
 
@@ -64,11 +64,11 @@ package final class FeedBody: HTTPBodyStream {
         var hasEnded = false
     }
 
-    /// One for the process, like the processors that it shares out.
+    /// Shared by the whole process, because it divides the process's CPU time.
     private static let turns = TenantTurns()
 
     private let cursor: FeedCursor
-    /// Whose turns it takes; empty if it is about all tenants.
+    /// The tenant whose queue in `turns` this feed uses; empty if it covers all tenants.
     private let tenant: String
     private let form: FeedForm
     private let rhythm: FeedIntervals
@@ -91,10 +91,10 @@ package final class FeedBody: HTTPBodyStream {
         state = Mutex(State(resumable: since ?? .zero, lastBookmark: SystemClock.monotonic))
     }
 
-    /// A body for one watcher, refused before anything is sent.
+    /// Opens a body for one watcher, or throws before anything is sent.
     ///
-    /// - Throws: ``FeedError/compacted(floor:head:)`` and ``FeedError/reset(head:)``, to be
-    ///   answered with 410; ``FeedError/future(head:)`` after the feed's patience, with 503 and
+    /// - Throws: ``FeedError/compacted(floor:head:)`` and ``FeedError/reset(head:)``, which map to
+    ///   410; ``FeedError/future(head:)`` after the feed's timeout, which maps to 503 with
     ///   `Retry-After`.
     package static func open(
         _ feed: ChangeFeed,
@@ -140,7 +140,7 @@ package final class FeedBody: HTTPBodyStream {
         if hasEnded { return nil }
         if isOpening, form == .serverSentEvents { return Array("retry: 1000\n\n".utf8) }
         do throws(FeedError) {
-            // A listing waits for no change, so reading it is part of the turn.
+            // A listing never waits for changes, so it is read within the tenant's turn.
             let isListing = cursor.resumable == nil
             let changes = isListing ? [] : try await cursor.next(timeout: rhythm.comment)
             return try await Self.turns.run(for: tenant) { () async throws(FeedError) in
@@ -190,7 +190,7 @@ package final class FeedBody: HTTPBodyStream {
         return event(view, at: resumable)
     }
 
-    /// The end of a listing and every second silence are bookmarks, other silences a sign of life.
+    /// Encodes a bookmark if the revision has moved or one is due, and a keep-alive otherwise.
     private func bookmark(_ revision: Revision) -> [UInt8] {
         let now = SystemClock.monotonic
         let isDue = state.withLock { state in
@@ -218,7 +218,7 @@ package final class FeedBody: HTTPBodyStream {
         case .compacted(_, let head): return reset(.compacted, error, head)
         case .reset(let head): return reset(.epoch, error, head)
         case .future(let head): return reset(.future, error, head)
-        // The reader reconnects with what it has; nothing is lost by closing.
+        // Closing loses nothing: the client reconnects from its last position.
         case .unavailable, .cancelled: return nil
         }
     }

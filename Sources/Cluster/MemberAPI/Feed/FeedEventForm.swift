@@ -1,20 +1,19 @@
-// The text of one change in the feed.
+// The JSON encoding of one change in the feed.
 
 internal import Documents
 internal import Manifests
 internal import Vocabulary
 
-/// Writes changes as ``ObjectDocument`` and the JSON writer would, by copying where that is sure to
-/// be the same.
+/// Encodes changes exactly as ``ObjectDocument`` and the JSON writer would, but copies bytes where
+/// that is safe.
 ///
-/// A stored body is canonical JSON, so its members are copied as they are; one that is not, is read
-/// and written.
+/// The members of a canonical JSON body are copied; any other body is parsed and re-encoded.
 struct FeedEventForm {
-    /// The text of the day that the last instant fell on.
+    /// The cached date string of the last timestamp written.
     private var day: (number: Int64, text: [UInt8]) = (.min, [])
     private let watcher: Principal
 
-    /// `watcher`: Who is sent the changes; what they may not see is hidden.
+    /// Creates an encoder that hides whatever `watcher` may not see.
     init(for watcher: Principal = .anonymous) { self.watcher = watcher }
 
     /// Appends `{"kind":…,"object":{…},"rev":…,"type":…}`.
@@ -78,7 +77,7 @@ struct FeedEventForm {
         bytes.append(UInt8(ascii: "}"))
     }
 
-    /// RFC 3339, as ``Instant/description`` has it.
+    /// Appends `instant` in RFC 3339 format, matching ``Instant/description``.
     private mutating func append(_ instant: Instant, to bytes: inout [UInt8]) {
         let milliseconds = instant.unixMilliseconds
         guard milliseconds >= 0 else { return bytes.append(quoted: instant.description) }
@@ -106,7 +105,7 @@ struct FeedEventForm {
 }
 
 extension [UInt8] {
-    /// A JSON string of `text`.
+    /// Appends `text` as a JSON string.
     fileprivate mutating func append(quoted text: String) {
         let isPlain = text.utf8.allSatisfy { byte in
             byte >= 0x20 && byte < 0x7F && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
@@ -117,7 +116,7 @@ extension [UInt8] {
         append(UInt8(ascii: "\""))
     }
 
-    /// Two digits behind a mark.
+    /// Appends the separator `mark`, then `part` as two digits.
     fileprivate mutating func append(_ mark: UInt8, _ part: Int64) {
         append(mark)
         append(UInt8(0x30 + part / 10))

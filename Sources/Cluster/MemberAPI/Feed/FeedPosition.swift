@@ -1,17 +1,17 @@
-// How far a client has come in everything that it follows.
+// A client's resume position across all the topics that it follows.
 
 internal import LockLease
 internal import Vocabulary
 
-/// A place in the list's feed and in that of the runs at once.
+/// A combined position in the job list's feed and the feed of run events.
 ///
-/// Written as `1.4172~1.88231`: behind revision 1.4172 of the list, and behind commit 88231 of the
-/// runs' first epoch. A third number says how many events of that commit were handed over, if not
-/// all. Without runs it is the revision alone, as lists answer it.
+/// `1.4172~1.88231` means after revision 1.4172 of the job list, and after commit 88231 in the
+/// first epoch of run events. A third number counts the delivered events of a partly delivered
+/// commit. Without runs it is just the revision, as listings return it.
 struct FeedPosition: Equatable, Sendable, CustomStringConvertible {
     var list: Revision
     var runs: EventPosition?
-    /// How many events of the commit were handed over; 0: all.
+    /// How many events of the commit were delivered; 0 means all.
     var part = 0
 
     init(list: Revision) {
@@ -38,7 +38,7 @@ struct FeedPosition: Equatable, Sendable, CustomStringConvertible {
         return "\(list)~\(runs.epoch).\(runs.commit)" + (part > 0 ? ".\(part)" : "")
     }
 
-    /// Behind which commit to read on: before the one of which a part is missing.
+    /// The commit after which to resume, chosen so that a partly delivered one is read again.
     var nextCommits: EventPosition? {
         runs.map { EventPosition(epoch: $0.epoch, commit: part > 0 ? $0.commit - 1 : $0.commit) }
     }

@@ -1,4 +1,4 @@
-// What a client of `/v1/events` wants to hear of.
+// The topics to which a client of `/v1/events` can subscribe.
 
 internal import LockLease
 internal import Manifests
@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// The topics that a client has named.
 struct FeedTopics: Equatable, Sendable {
-    /// Kinds of objects of the list.
+    /// The kinds of objects whose changes are requested.
     var kinds: Set<ObjectKind> = []
     var hasRuns = false
     var hasSkips = false
@@ -14,7 +14,7 @@ struct FeedTopics: Equatable, Sendable {
 
     private static let words = ManifestKind.allCases.map(\.plural) + ["runs", "skips", "nodes"]
 
-    /// - Throws: A refusal that names the word that is no topic.
+    /// - Throws: A ``Problem`` that names the unknown topic.
     init(_ words: [String]) throws(Problem) {
         for word in words {
             switch word {

@@ -1,8 +1,8 @@
-// Several who bring, one who takes, and none gets ahead of the other.
+// A channel with many producers, one consumer and backpressure.
 
 internal import Synchronization
 
-/// Hands over one item after the other: whoever brings the next waits until the last was taken.
+/// A one-item channel: a producer waits until the previous item has been received.
 final class Mailbox<Item: Sendable>: Sendable {
     private struct State {
         var item: Item?
@@ -13,7 +13,7 @@ final class Mailbox<Item: Sendable>: Sendable {
 
     private let state = Mutex(State())
 
-    /// Brings an item; `false`: nobody takes any more.
+    /// Sends an item, and returns `false` if the mailbox is closed.
     func put(_ item: Item) async -> Bool {
         while true {
             let (isDone, taker) = state.withLock {

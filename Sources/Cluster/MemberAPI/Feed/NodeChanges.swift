@@ -1,17 +1,17 @@
-// What changes about the members, for those who have no history to ask for.
+// Derives node events from the current membership, which has no history to replay.
 
 internal import API
 internal import Gossip
 internal import Vocabulary
 
-/// Tells every node once, and then each whose state has changed; a value without clock.
+/// Reports every node once, then each node whose state changes; uses no clock.
 struct NodeChanges {
     private let filter: TagFilter
     private var told: [NodeName: MemberNewsView] = [:]
 
     init(showing filter: TagFilter) { self.filter = filter }
 
-    /// What is new of `members` since the last call; `nil` for a node that is no longer known.
+    /// Returns the nodes changed since the last call, with a `nil` view for any no longer known.
     mutating func next(_ members: [Member]) -> [(name: NodeName, view: MemberNewsView?)] {
         var changes: [(NodeName, MemberNewsView?)] = []
         let views = Dictionary(

@@ -1,19 +1,19 @@
-// The store's events for all who follow them at this member: one reader, however many they are.
+// Shares one reader of the store's run events among all watchers at this member.
 
 internal import LockLease
 internal import Vocabulary
 internal import Platform
 
-/// Reads the store's feed of events while anybody waits for them, and keeps the newest at hand.
+/// Polls the store for run events while any watcher is waiting, and caches the newest.
 ///
-/// Whoever comes back after a while is served from the store itself.
+/// A watcher that is further behind than the cache is served directly from the store.
 actor RunEventFeed {
-    /// How long an event may lie in the store before those who wait hear of it.
+    /// The polling interval: how long an event may be in the store before watchers receive it.
     private static let interval = Duration.milliseconds(50)
     private static let keptCommits = 1_000
 
     private let store: any LeaseStore
-    /// What came behind `start`, as far as `head`.
+    /// The cached batches after `start`, up to `head`.
     private var recent: [RunEventBatch] = []
     private var start: EventPosition?
     private var head: EventPosition? { recent.last?.position ?? start }
@@ -23,19 +23,19 @@ actor RunEventFeed {
         self.store = store
     }
 
-    /// Where the feed is now.
+    /// The position of the store's latest event.
     func now() async throws(StoreError) -> EventPosition {
         try await store.eventHead()
     }
 
-    /// Whether all that came behind `position` is still known.
+    /// Whether the store still has all events after `position`.
     func isKept(_ position: EventPosition) async throws(StoreError) -> Bool {
         try await store.events(after: position, limit: 1) != nil
     }
 
-    /// What came behind `position`, in order; waits for it a little, and then answers nothing.
+    /// Returns the batches after `position` in order, or none if a short wait yields nothing.
     ///
-    /// `nil`: a part of it is no longer known; list the runs, and go on from ``now()``.
+    /// `nil` means that some are no longer kept: list the runs, and resume from ``now()``.
     func next(
         after position: EventPosition,
         limit: Int = 200
@@ -44,20 +44,20 @@ actor RunEventFeed {
         if position != head {
             let missed = try await store.events(after: position, limit: limit)
             guard missed?.isEmpty == true else { return missed }
-            // It has caught up with the store: what comes next is read for all.
+            // This watcher has caught up with the store, so the shared reader takes over.
             if head.map({ $0 < position }) ?? true { (start, recent) = (position, []) }
         }
         await read()
         return kept(after: position, limit) ?? []
     }
 
-    /// What is at hand of what came behind `position`; `nil`: that is further back.
+    /// The cached batches after `position`; `nil` if it is older than the cache.
     private func kept(after position: EventPosition, _ limit: Int) -> [RunEventBatch]? {
         guard let start, start <= position else { return nil }
         return Array(recent.drop { $0.position <= position }.prefix(limit))
     }
 
-    /// Reads once more, together with all who want the same.
+    /// Polls the store once, sharing the read with concurrent callers.
     private func read() async {
         if let reading { return await reading.value }
         let task = Task {
@@ -71,7 +71,7 @@ actor RunEventFeed {
 
     private func readOn() async {
         guard let head else { return }
-        // A store that is away: those who wait ask again.
+        // If the store is unavailable, drop the cache; the watchers will retry.
         guard
             let found = await ifSuccessful({
                 try await store.events(after: head, limit: Self.keptCommits)

@@ -2,10 +2,10 @@
 
 /// Lets one piece of work of each tenant run at a time, in the order of arrival.
 actor TenantTurns {
-    /// A tenant is here while its work runs, with the work that waits behind it.
+    /// The queued work of each tenant; a tenant has an entry only while its work is running.
     private var waiting: [String: [CheckedContinuation<Void, Never>]] = [:]
 
-    /// `work` must not wait for anything that may take long, such as a client.
+    /// Runs `work` in the tenant's turn; it must not wait for anything slow, such as a client.
     nonisolated func run<Result, Failure>(
         for tenant: String,
         _ work: () async throws(Failure) -> Result

@@ -1,4 +1,4 @@
-// Everything that a client follows, over one connection: the list, runs and nodes.
+// Streams changes to the job list, runs and nodes over one connection.
 
 internal import API
 internal import Documents
@@ -9,24 +9,24 @@ internal import LockLease
 internal import Synchronization
 internal import Vocabulary
 
-/// A response body that tells of several topics, for days if need be.
+/// A long-lived response body that streams several topics.
 ///
-/// Events are those of ``FeedBody``, of more kinds: `run` with the object that `/v1/runs` answers,
-/// once when it is claimed and once when it has ended; `skip`; and `node`, first every one, then
-/// what changes. `rev` is a ``FeedPosition``: whoever comes back with it misses nothing and gets no
-/// event of a run twice.
+/// Events are as in ``FeedBody``, with more kinds. `run` carries the object that `/v1/runs`
+/// returns, once when claimed and once when ended. `skip` reports skips. `node` reports every node
+/// first, then changes. `rev` is a ``FeedPosition``: a client that resumes from it misses nothing
+/// and gets no run event twice.
 final class TopicBody: HTTPBodyStream {
     var isEndless: Bool { true }
 
-    /// What the parts that are followed bring.
+    /// An item produced by one of the followed sources.
     enum Update: Sendable {
-        /// `place`: from where on the list goes on without a hole; `nil` while it is listed.
+        /// Job list changes; `place` is the gapless resume point, `nil` during the initial listing.
         case list([FeedItem], place: Revision?)
         case runs([RunEventBatch])
         case nodes([(name: NodeName, view: MemberNewsView?)])
         case nothing
         case end(reason: EventView.ResetReason, detail: String)
-        /// One of the parts cannot go on: without it the rest would hide a hole.
+        /// One source has failed, and continuing with the others would hide the gap.
         case broken
     }
 
@@ -44,7 +44,7 @@ final class TopicBody: HTTPBodyStream {
     private let state: Mutex<State>
     private let followers: Mutex<[Task<Void, Never>]> = Mutex([])
 
-    /// `tenants`: whose runs are told of; `nil`: everybody's.
+    /// Creates a body that reports the runs of `tenants`, or of all tenants if `nil`.
     init(
         _ topics: FeedTopics,
         tenants: Set<String>?,
@@ -63,7 +63,7 @@ final class TopicBody: HTTPBodyStream {
         cancel()
     }
 
-    /// Has `follow` bring news until it answers `nil` or nobody reads any more.
+    /// Calls `follow` repeatedly for updates, until it returns `nil` or the client disconnects.
     func follow(_ follow: @escaping @Sendable () async -> Update?) {
         let task = Task { [mailbox] in
             while !Task.isCancelled, let news = await follow() {
@@ -85,7 +85,7 @@ final class TopicBody: HTTPBodyStream {
         }
         if hasEnded { return nil }
         if isOpening {
-            // Whoever wants the runs of now lists them, and goes on from here.
+            // Start with a bookmark, so that a client can list the current runs and resume here.
             let start = form == .serverSentEvents ? Array("retry: 1000\n\n".utf8) : []
             return start + bookmark()
         }

@@ -10,7 +10,7 @@ internal import Synchronization
 internal import Vocabulary
 internal import Platform
 
-/// What a member's events are read from.
+/// Serves a member's event stream from the job list, run events and membership.
 package struct TopicFeed: Sendable {
     private static let silence = Duration.seconds(5)
     private static let nodeInterval = Duration.seconds(1)
@@ -29,16 +29,16 @@ package struct TopicFeed: Sendable {
         self.members = members
     }
 
-    /// The same on masters and nodes.
+    /// The `/v1/events` route, identical on masters and nodes.
     package var route: Route {
         Route(Endpoints.events, .role(.reader)) { request async throws(Problem) in
             .other(try await answer(request.call, topics: request.query.topics))
         }
     }
 
-    /// Answers `/v1/events`: without topics the list alone, as ``FeedAnswer`` does.
+    /// Serves `/v1/events`; without topics it streams only the job list, through ``FeedAnswer``.
     ///
-    /// - Throws: A refusal of unknown topics, and 410 for a place that is no longer kept.
+    /// - Throws: A refusal for unknown topics, and 410 for a position that is no longer kept.
     func answer(_ call: Call, topics words: [String]) async throws(Problem) -> HTTPResponse {
         guard !words.isEmpty else {
             return try await FeedAnswer.make(for: call, feed: feed, kinds: nil)
@@ -73,7 +73,7 @@ package struct TopicFeed: Sendable {
         throw Refusals.feeds.releaseLacksRunEvents(names, "\(first.release)")
     }
 
-    /// Where the client begins; looks whether that is still known.
+    /// Returns the client's start position, after checking that its run events are still kept.
     private func start(
         _ since: FeedPosition?,
         _ topics: FeedTopics
@@ -107,7 +107,7 @@ package struct TopicFeed: Sendable {
             case .compacted: return .end(reason: .compacted, detail: error.description)
             case .reset: return .end(reason: .epoch, detail: error.description)
             case .future: return .end(reason: .future, detail: error.description)
-            // The client comes back with what it has; nothing is lost by closing.
+            // Closing loses nothing: the client reconnects from its last position.
             case .unavailable, .cancelled: return .broken
             }
         }
@@ -122,7 +122,7 @@ package struct TopicFeed: Sendable {
                 do {
                     found = try await runs.next(after: behind)
                 } catch {
-                    // The store is away; nothing is lost by waiting.
+                    // The store is unavailable; nothing is lost by waiting.
                     await Task.pause(for: Self.nodeInterval)
                     continue
                 }

@@ -6,20 +6,20 @@ package import Vocabulary
 
 /// A log that has been found, and how much of it is still to be read.
 package struct LogBackup: Sendable {
-    /// A page of empty lines is some fifty times as long on the wire.
+    /// The page size, kept small because empty lines grow about fiftyfold on the wire.
     private static let pageBytes = 32_768
     private static let patience = Duration.seconds(5)
 
-    /// The offsets that are left; what an open run prints later is not among them.
+    /// The offsets still to read, excluding anything that an open run prints later.
     package private(set) var rest: Range<Int64>
-    /// Why the end of the log is lacking, if only an unfinished copy was found.
+    /// Why the end of the log is missing, if only an incomplete copy was found.
     package private(set) var shortfall: String?
     private let run: RunRecord
     private let remote: RemoteLog
 
     /// Finds the log of `run`, to read all of it, or the `rest` that an earlier reader left.
     ///
-    /// - Throws: `notFound` if its node no longer keeps it; else why nobody could be asked.
+    /// - Throws: `notFound` if its node no longer keeps it; otherwise why no node was reachable.
     package init(
         of run: RunRecord,
         rest: Range<Int64>? = nil,
@@ -37,7 +37,7 @@ package struct LogBackup: Sendable {
         }
     }
 
-    /// Does not wait for a node that is known to be gone: it may have had thousands of runs.
+    /// Locates the log without waiting for a dead node, which may have had thousands of runs.
     private static func find(
         _ run: RunRecord,
         _ origin: LogOrigin
@@ -49,7 +49,7 @@ package struct LogBackup: Sendable {
         throw Refusals.logs.logNodeDown(run.id, run.node)
     }
 
-    /// The next page; call it once, and again until ``rest`` is empty.
+    /// Reads the next page; call it at least once, and then until ``rest`` is empty.
     package mutating func next() async throws(Problem) -> SavedLog {
         let offset = rest.lowerBound
         do throws(LogError) {

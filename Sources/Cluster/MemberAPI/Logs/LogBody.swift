@@ -11,18 +11,19 @@ package import Vocabulary
 package enum LogFormat: Sendable {
     /// The bytes as printed.
     case plain
-    /// One JSON object a line: `{"o":offset,"t":time,"s":"out","l":"text"}`.
+    /// One JSON object per line: `{"o":offset,"t":time,"s":"out","l":"text"}`.
     ///
-    /// Text that is no UTF-8 is there once more as `"b"`, in base64; `"open":true` says that no
+    /// Text that is not valid UTF-8 is repeated as `"b"`, in base64. `"open":true` means that no
     /// newline followed.
     case lines
-    /// The same objects as server-sent events, with the offset as `id`.
+    /// The objects of `lines` as server-sent events, with the offset as `id`.
     case events
-    /// As `lines`, but lines that the task printed together have one object, which says `"n":size`
-    /// in place of `"l"` and is followed by so many bytes. `limit` counts both streams.
+    /// Like `lines`, but lines that the task printed together share one object.
+    ///
+    /// It has `"n":size` instead of `"l"`, and that many bytes follow. `limit` counts both streams.
     case stretches
 
-    /// The form that an `Accept` header asks for; plain text for whoever has no wish.
+    /// Picks the format from an `Accept` header, defaulting to plain text.
     package init(accept: String?) {
         let accept = accept ?? ""
         self =
@@ -52,12 +53,12 @@ extension LogStreams {
     }
 }
 
-/// Reads a log page by page, and goes on as it grows if asked to follow.
+/// Reads a log page by page, and optionally follows it as it grows.
 ///
-/// Where the limit has dropped what should come next, a stream of events says so:
-/// `event: truncated` with `{"missing":[from,until]}`, as this reader missed it. Behind a line
-/// that tells how far the run is comes `event: progress` with `{"percent":40,"text":"dumping"}`.
-/// A log that cannot be read on cuts the connection: it would look whole otherwise.
+/// If the size limit has dropped the next bytes, an event stream sends `event: truncated` with
+/// `{"missing":[from,until]}`, the range that this reader missed. A progress line is followed by
+/// `event: progress` with `{"percent":40,"text":"dumping"}`. A read error aborts the connection,
+/// since the log would otherwise look complete.
 package actor LogBody: HTTPBodyStream {
     private static let patience = Duration.seconds(15)
 
@@ -76,10 +77,9 @@ package actor LogBody: HTTPBodyStream {
 
     /// Reads the log of one run.
     ///
-    /// `offset`: Where to start, in bytes of text; if negative, so many before where the log ends
-    /// now, from the beginning of the line there.
-    /// `limit`: At most this many bytes of text, of those lines that are wanted; one line at least.
-    /// `follows`: Wait for more until the log is complete.
+    /// `offset` is the start, in bytes of text. A negative one counts back from the current end, to
+    /// the start of the line there. `limit` caps the bytes of the requested lines, but at least one
+    /// line is sent. `follows` waits for more until the log is complete.
     package init(
         reader: any LogReader,
         run: RunID,
@@ -108,9 +108,9 @@ package actor LogBody: HTTPBodyStream {
             last = page
             if !bytes.isEmpty { return bytes }
             if rest == 0 { return end() }
-            // A page may be all of lines that are not wanted.
+            // Every line of a page may have been filtered out.
             if offset > start, offset < page.end { continue }
-            // What cannot be read would be asked for again and again.
+            // No progress: stop, or the unreadable part would be requested forever.
             if offset < page.end { return end() }
             if page.isComplete || !follows { return end() }
             await reader.wait(for: run, beyond: offset, timeout: Self.patience)
@@ -132,7 +132,7 @@ package actor LogBody: HTTPBodyStream {
         if format == .stretches {
             return try await reader.read(run, from: offset, limit: min(rest, LogPage.copyingBytes))
         }
-        // Of a page that is looked through for some lines, the others do not count.
+        // When filtering by stream, the other lines do not count toward the limit.
         let limit = streams == .both ? min(rest, LogPage.readingBytes) : LogPage.readingBytes
         return try await reader.read(run, from: offset, limit: limit)
     }
@@ -143,7 +143,7 @@ package actor LogBody: HTTPBodyStream {
         return page.end == offset && !page.isComplete
     }
 
-    /// The stretches of `page` that are wanted; goes on behind them.
+    /// Encodes the requested stretches of `page` and advances past them.
     private func copy(_ page: LogPage) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(page.stretches.reduce(0) { $0 + $1.text.count + 100 })
@@ -168,7 +168,7 @@ package actor LogBody: HTTPBodyStream {
         return bytes
     }
 
-    /// The lines of `page` that are wanted, as many as there is room for; goes on behind them.
+    /// Encodes the requested lines of `page` that fit the limit, and advances past them.
     private func encode(_ page: LogPage, from start: Int64) -> [UInt8] {
         var bytes: [UInt8] = []
         var reached = start
@@ -217,12 +217,12 @@ package actor LogBody: HTTPBodyStream {
     }
 
     private func value(_ offset: Int64, _ line: LogLine) -> Value {
-        // Lines come in stretches of one time, and a time is dear to write.
+        // Consecutive lines often share a timestamp, which is expensive to format.
         if lastTime?.at != line.at { lastTime = (line.at, line.at.description) }
         return line.value(at: offset, time: lastTime?.text ?? "")
     }
 
-    /// The closing line: where to read on, where the log stands, and what is missing.
+    /// The closing line, with the next offset, the log's state and any missing range.
     private func end() -> [UInt8]? {
         hasEnded = true
         var closing = LogEndView()

@@ -1,18 +1,18 @@
-// Part of a log by byte offsets, as RFC 9110 asks for it.
+// Byte-range requests for logs, as in RFC 9110.
 
 internal import HTTPService
 package import LogSink
 internal import Synchronization
 package import Vocabulary
 
-/// What a `Range` header asks for: one range of bytes.
+/// The single byte range that a `Range` header requests.
 package enum LogByteRange: Equatable, Sendable {
     case from(Int64, through: Int64?)
-    /// So many bytes before the end.
+    /// The given number of bytes at the end of the log.
     case last(Int64)
 
-    /// Reads `bytes=0-99`, `bytes=100-` or `bytes=-100`; `nil` for what may be ignored: other
-    /// units, several ranges, and what is no range at all (RFC 9110, 14.2).
+    /// Parses `bytes=0-99`, `bytes=100-` or `bytes=-100`; `nil` for a header that may be ignored:
+    /// other units, several ranges, or invalid syntax (RFC 9110, 14.2).
     package init?(header: String) {
         let parts = header.split(separator: "=", omittingEmptySubsequences: false)
         guard parts.count == 2, parts[0].lowercased() == "bytes" else { return nil }
@@ -36,14 +36,14 @@ package enum LogByteRange: Equatable, Sendable {
         guard !text.isEmpty, text.utf8.allSatisfy({ (0x30...0x39).contains($0) }) else {
             return nil
         }
-        // A number too large for us is beyond every log.
+        // A number that overflows is past the end of any log.
         return Int64(text) ?? .max
     }
 
-    /// The bytes to answer of a log that ends at `end` and lacks `missing`; `nil`: there are none.
+    /// The range to send from a log that ends at `end` and lacks `missing`; `nil` if it is empty.
     ///
-    /// What is asked for is answered up to what is missing, or from behind it on: the answer says
-    /// which bytes it has, and a client asks for the rest (RFC 9110, 15.3.7).
+    /// The range stops before the missing part or starts after it. The response states which bytes
+    /// it contains, and the client requests the rest (RFC 9110, 15.3.7).
     package func bytes(end: Int64, missing: Range<Int64>) -> Range<Int64>? {
         var (lower, upper): (Int64, Int64)
         switch self {
@@ -60,7 +60,7 @@ package enum LogByteRange: Equatable, Sendable {
     }
 }
 
-/// Exactly these bytes of a log as a response body.
+/// A response body with an exact byte range of a log.
 package actor LogBytes: HTTPBodyStream {
     private let reader: any LogReader
     private let run: RunID
@@ -68,7 +68,7 @@ package actor LogBytes: HTTPBodyStream {
     private var offset: Int64
     private let isCancelled = Mutex(false)
 
-    /// `range`: Within what is kept of the log of `run`, as ``LogByteRange`` answers it.
+    /// Streams `range`, which must lie in the kept part of the log, as ``LogByteRange`` ensures.
     package init(reader: any LogReader, run: RunID, range: Range<Int64>) {
         self.reader = reader
         self.run = run
@@ -80,7 +80,7 @@ package actor LogBytes: HTTPBodyStream {
         guard offset < until, !isCancelled.withLock({ $0 }) else { return nil }
         let page = try await reader.read(run, from: offset, limit: LogPage.readingBytes)
         guard let bytes = take(page), !bytes.isEmpty else {
-            // Removed meanwhile: the answer is shorter than its head says.
+            // The bytes were dropped meanwhile, so the body is shorter than its headers promise.
             throw LogError.unavailable("what is at \(offset) has been dropped by the limit")
         }
         return bytes

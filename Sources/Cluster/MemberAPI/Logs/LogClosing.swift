@@ -1,16 +1,17 @@
-// What the end of a lost run's log says of the run's work.
+// Infers from the end of a lost run's log whether its work has stopped.
 
 internal import LogSink
 internal import Vocabulary
 
-/// A runner closes a log when the work is over, or after a note that says why it may not be.
+/// Interprets a closed log: a runner closes it when the work has ended, or after a note that
+/// explains why it may not have.
 enum LogClosing {
-    /// The note is among so many last bytes.
+    /// The number of bytes at the end of the log to search for the note.
     private static let tailBytes = 4_096
 
-    /// What the log leaves in doubt; `nil` if it proves the end.
+    /// Returns why the run's end is unconfirmed, or `nil` if the log proves that it ended.
     ///
-    /// `read` answers `nil` if the node does not answer.
+    /// `read` returns `nil` if the node does not respond.
     static func doubt(
         reading read: (_ offset: Int64, _ limit: Int) async -> LogPage?
     ) async -> UnconfirmedEnd? {

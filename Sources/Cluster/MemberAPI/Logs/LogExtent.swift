@@ -1,4 +1,4 @@
-// Where in a log the bytes are that an answer to GET has.
+// Maps the bytes of a GET response to offsets in the log.
 
 internal import HTTPService
 internal import LogSink
@@ -8,12 +8,12 @@ internal import Synchronization
 ///
 /// Ranges count what GET sends (RFC 9110, section 14.4), and not what was printed.
 struct LogExtent: Equatable {
-    /// The offsets in the log that are there, in order.
+    /// The ranges of log offsets that are still stored, in order.
     private let pieces: [Range<Int64>]
 
-    /// `nil`: what GET sends may change at any place, so that no range of it means anything.
+    /// Returns `nil` if the response may still change anywhere, which makes ranges meaningless.
     init?(_ page: LogPage, isCopy: Bool) {
-        // A copy without its end is followed by a word about that.
+        // An incomplete copy has a note about its missing end appended.
         guard page.isComplete || (page.missing.isEmpty && !isCopy) else { return nil }
         let missing = page.missing.clamped(to: 0..<page.end)
         pieces =
@@ -24,7 +24,7 @@ struct LogExtent: Equatable {
     /// How many bytes GET sends.
     var length: Int64 { pieces.reduce(0) { $0 + Int64($1.count) } }
 
-    /// The offsets behind the bytes `range` of what GET sends.
+    /// Converts `range`, in bytes of the GET response, to log offsets.
     func offsets(of range: Range<Int64>) -> [Range<Int64>] {
         var start: Int64 = 0
         return pieces.compactMap { piece in
@@ -36,7 +36,7 @@ struct LogExtent: Equatable {
     }
 }
 
-/// Bodies one after the other.
+/// A response body that concatenates several others.
 actor BodyChain: HTTPBodyStream {
     private var rest: ArraySlice<any HTTPBodyStream>
     private let isCancelled = Mutex(false)

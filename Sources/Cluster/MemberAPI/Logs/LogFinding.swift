@@ -1,4 +1,4 @@
-// Finding who can show the log of a run: the node that ran it, else one that has a copy.
+// Finds a run's log on the node that ran it, or else on a node that has a copy.
 
 internal import Gossip
 internal import LockLease
@@ -10,18 +10,18 @@ internal import Vocabulary
 
 /// Looks for logs among the nodes.
 struct LogFinding {
-    /// How long a node is waited for that is to show where the log stands.
+    /// The timeout for the first read from the node that ran the run.
     private static let patience = Duration.seconds(5)
-    /// How long one is waited for that may have a copy, and how many are asked.
+    /// The timeout for each node that may have a copy, and the most nodes to query.
     private static let copyPatience = Duration.seconds(2)
     private static let copyLimit = 16
-    /// Who stood in for a neighbour is among so many after it.
+    /// How many more nodes to query after a partial copy, since one may have taken over copying.
     private static let standIns = 2
-    /// How long after a run's end its log may come.
+    /// How long after a run ends its log may still arrive.
     private static let closingTime = Duration.seconds(2)
     let origin: LogOrigin
 
-    /// The log of `run` where it can be read, and its first line or so.
+    /// Locates a readable log of `run`, and returns it with a minimal first page.
     func find(_ run: RunRecord) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
         if run.values.isMark, case .nodeLoss(let lost) = run.cause {
             throw Refusals.logs.logOfLateSuccess(run.id, lost)
@@ -43,10 +43,10 @@ struct LogFinding {
         return copy
     }
 
-    /// What `read` makes of the log of `run` or of its copy; `nil` if neither can be read.
+    /// Applies `read` to the log of `run` or to its copy; `nil` if neither can be read.
     ///
-    /// It waits for no node that is not known to be alive. `empty`: The answer for a timer that has
-    /// gone well without a word, which leaves no log.
+    /// Only nodes known to be alive are contacted. `empty` is returned for a timer's run that
+    /// succeeded without output, which leaves no log.
     func glance<Answer>(
         at run: RunRecord,
         ifEmpty empty: Answer,
@@ -64,13 +64,13 @@ struct LogFinding {
         return await ifSuccessful { try await read(copy.log) }
     }
 
-    /// The node that ran `run`, by gossip, or by the sessions in the store.
+    /// The log on the node that ran `run`, located through gossip or the store's sessions.
     private func holder(of run: RunRecord) async throws(Problem) -> RemoteLog {
         let known = origin.members().first { $0.name == run.node }
         if let known, known.isPresent { return remoteLog(of: run, at: known.httpAddress) }
         var address: String?
         do throws(StoreError) {
-            // A call would hand today's member token to whoever has a removed host now.
+            // Never call a removed host: that would send the current member token to its new owner.
             if MemberRemoval(try await origin.store.object(MemberDocument.key(of: run.node))) == nil
             {
                 let session = try await origin.store.sessions().last { $0.node.name == run.node }
@@ -98,9 +98,9 @@ struct LogFinding {
         }
     }
 
-    /// Asks the other nodes, those first that are the likeliest to have a copy.
+    /// Searches the other nodes for a copy of the log, likeliest first.
     ///
-    /// A neighbour that was away has only the beginning, so the longest copy counts.
+    /// A neighbour that became unavailable has only the beginning, so the longest copy wins.
     func copy(of run: RunRecord) async -> (log: RemoteLog, page: LogPage)? {
         let nodes = origin.members().aliveNodes
         var further = Self.standIns
@@ -137,7 +137,7 @@ struct LogFinding {
         return longest
     }
 
-    /// What `run` has said of itself; `nil` if its node does not say so within a second.
+    /// The progress and results reported by `run`; `nil` if its node does not respond within 1 s.
     func facts(of run: RunRecord) async -> RunFacts? {
         if let log = await ifSuccessful({ try await holder(of: run) }) {
             return await ifAvailable { try await log.facts(of: run.id) }
@@ -146,9 +146,9 @@ struct LogFinding {
         return await ifAvailable { try await copy(of: run)?.log.facts(of: run.id) }
     }
 
-    /// What the log of the lost `run` leaves in doubt, by the word of the node that ran it.
+    /// Checks the log on the lost run's own node, and returns why its end is unconfirmed, if it is.
     ///
-    /// Copies are not asked: they are closed when they are old, too.
+    /// Copies are not consulted, because they are also closed when they get old.
     func doubtInLog(of run: RunRecord) async -> UnconfirmedEnd? {
         guard let log = await ifSuccessful({ try await holder(of: run) }) else {
             return .nodeSilent

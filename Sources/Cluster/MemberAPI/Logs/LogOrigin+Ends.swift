@@ -1,16 +1,16 @@
-// Whether a run that is no longer running is known to be over.
+// Determines whether a closed or lost run is confirmed to have stopped.
 
 internal import LockLease
 internal import Manifests
 package import Vocabulary
 
 extension LogOrigin {
-    /// Why `run` may still be at work; `nil` if it runs, or is known to be over.
+    /// Why `run` may still be executing; `nil` if it is running normally or confirmed ended.
     ///
-    /// A lost node confirms the end by its late report. One that cannot reach the store, or is of
-    /// an earlier release, does so by the way it closes the run's log; see `LogClosing`.
+    /// A lost node confirms the end with a late report. If it cannot reach the store or runs an
+    /// older release, the way it closes the run's log confirms it; see `LogClosing`.
     ///
-    /// `isLost`: Also if the run is still open and its session is gone.
+    /// `isLost` is also true for a run that is still open but whose session is gone.
     package func unconfirmedEnd(
         of run: RunRecord,
         isLost: Bool
@@ -19,7 +19,7 @@ extension LogOrigin {
     {
         let task = isLost ? try await task(of: run) : nil
         var doubt = UnconfirmedEnd(of: run, isLost: isLost, task: task)
-        // Of a job that is gone nobody knows whether its work was done in the runner.
+        // If the job was deleted, it is unknown whether its work ran inside the runner.
         if doubt == .nodeSilent, task != nil {
             doubt = await LogFinding(origin: self).doubtInLog(of: run)
         }

@@ -1,4 +1,4 @@
-// Looks into logs for answers about several runs, which no single node may hold up.
+// Time-limited log reads for responses about many runs, which one slow node must not delay.
 
 package import API
 internal import Fields
@@ -9,14 +9,14 @@ internal import Platform
 /// The last lines of a log.
 package struct LogTail: Sendable {
     package var lines: [(offset: Int64, line: LogLine)] = []
-    /// Whether they are all that the run has printed.
+    /// Whether `lines` is the run's entire output.
     package var isWhole = true
 }
 
 extension LogOrigin {
     private static let patience = Duration.seconds(5)
 
-    /// What the log of `run` answers to `question`; `nil` if it cannot be read within 5 s.
+    /// Searches the log of `run`; `nil` if it cannot be read within 5 s.
     package func hits(of question: LogQuestion, in run: RunRecord) async -> LogHitsView? {
         guard !run.values.isMark else { return LogHitsView() }
         return await Self.inTime {
@@ -36,7 +36,7 @@ extension LogOrigin {
         }
     }
 
-    /// The last line of each of `runs` that has one, and whose node tells it within 5 s.
+    /// The last log line of each of `runs` that has one and whose node responds within 5 s.
     package func lastLines(of runs: some Sequence<RunRecord>) async -> [RunID: String] {
         await withTaskGroup(of: (RunID, String?).self) { group in
             for run in runs {
@@ -76,7 +76,7 @@ extension RemoteLog {
             tail.lines += page.lines
             offset = page.next
         }
-        // The first may be the rest of a line.
+        // The first line may be partial.
         if start > 0 { tail.lines = Array(tail.lines.dropFirst()) }
         return tail
     }

@@ -1,4 +1,4 @@
-// What a member needs to show the logs of all others, so that nobody has to reach those.
+// Lets a member proxy the logs of all others, so that clients need not reach them.
 
 package import Gossip
 internal import HTTPService
@@ -9,16 +9,16 @@ internal import Operations
 package import Vocabulary
 internal import Platform
 
-/// One member as the place where any run's log can be read; masters and nodes are alike.
+/// Reads any run's log from this member, whether it is a master or a node.
 package struct LogOrigin: Sendable {
     let store: any LeaseStore
     let members: @Sendable () -> [Member]
     let client: MemberClient
 
     /// - Parameters:
-    ///   - store: Which run was whose.
-    ///   - members: Whom gossip knows, now.
-    ///   - client: For calls to other members.
+    ///   - store: Records which node ran each run.
+    ///   - members: Returns gossip's current members.
+    ///   - client: Calls other members.
     package init(
         store: any LeaseStore,
         members: @escaping @Sendable () -> [Member],
@@ -38,7 +38,7 @@ package struct LogOrigin: Sendable {
         return run
     }
 
-    /// The same, or the lost run that has done its work and so has its log.
+    /// The requested run, or the lost run that did its work and therefore has the log.
     func runWithLog(of call: Call) async throws(Problem) -> RunRecord {
         let asked = try await run(of: call)
         guard let reason = asked.ending.facts?.reason,
@@ -48,7 +48,7 @@ package struct LogOrigin: Sendable {
         return try await Tenancy(store).run(RunID(lost), of: call.tenant) ?? asked
     }
 
-    /// What `run` has said of itself; `nil` if its node does not say so within a second.
+    /// The progress and results reported by `run`; `nil` if its node does not respond within 1 s.
     package func facts(of run: RunRecord) async -> RunFacts? {
         run.values.isMark ? nil : await LogFinding(origin: self).facts(of: run)
     }
@@ -84,7 +84,7 @@ package struct LogOrigin: Sendable {
         return ""
     }
 
-    /// The last line that `run` has printed; `nil` if there is none, or its node is not there.
+    /// The last line that `run` printed; `nil` if there is none or its node is unavailable.
     package func lastLine(of run: RunRecord) async -> String? {
         guard members().contains(where: { $0.name == run.node && $0.state == .alive }),
             let (log, first) = await ifAvailable({ try await LogFinding(origin: self).find(run) }),
@@ -93,7 +93,7 @@ package struct LogOrigin: Sendable {
             })
         else { return nil }
         let lines = page.lines.filter { !$0.line.text.isEmpty }
-        // Rota's own notes, such as the size of an HTTP answer, say less than the task does.
+        // Prefer task output to Rota's own notes, such as the size of an HTTP response.
         return (lines.last { $0.line.stream != .note } ?? lines.last).map {
             String(decoding: $0.line.text.prefix(300), as: UTF8.self)
         }

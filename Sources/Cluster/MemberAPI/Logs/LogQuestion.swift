@@ -1,4 +1,4 @@
-// What is looked for in a log, as a request asks for it.
+// The parameters of a log search.
 
 internal import API
 internal import HTTPService
@@ -8,12 +8,12 @@ package import LogSink
 /// A search in a log.
 package struct LogQuestion: Equatable, Sendable {
     package static let limits = LogSearchQuery.limits
-    /// The longest text that is looked for.
+    /// The maximum length of the search string, in bytes.
     package static let textLimit = 4_096
 
     package let text: String
     package let letters: LogNeedle.Letters
-    /// How many lines are answered at most; all are counted.
+    /// The maximum number of lines returned; all matches are still counted.
     package let limit: Int
 
     package init(text: String, letters: LogNeedle.Letters = .exact, limit: Int = 200) {
@@ -24,7 +24,7 @@ package struct LogQuestion: Equatable, Sendable {
 
     package var needle: LogNeedle { LogNeedle(Array(text.utf8), letters) }
 
-    /// As the query of a request to another member.
+    /// This search as the query string of a request to another member.
     package var query: String {
         let letters = letters == .anyCase ? "&letters=any" : ""
         return "q=\(PercentCoding.encode(text))&limit=\(limit)\(letters)"

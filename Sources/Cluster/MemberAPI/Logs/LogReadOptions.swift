@@ -5,25 +5,25 @@ internal import LogSink
 internal import HTTPService
 package import Vocabulary
 
-/// What `GET /v1/runs/{id}/log` was asked for.
+/// The parsed options of `GET /v1/runs/{id}/log`.
 struct LogReadOptions {
     let format: LogFormat
     let streams: LogStreams
-    /// Negative: so many bytes before the end.
+    /// The start offset in bytes; a negative one counts from the end.
     let offset: Int64
     let limit: Int
     let follows: Bool
-    /// Up to where a stream of events was read before it was cut off.
+    /// The offset that an event stream had reached before it was disconnected.
     let seen: Int64?
-    /// Of `Range`, where bytes can be counted and nothing else says which.
+    /// The `Range` header, if the response is raw bytes and has no offset or limit.
     let range: LogByteRange?
 
-    /// Whether the answer is the very bytes that were printed, so that ranges of it make sense.
+    /// Whether the response is exactly the printed bytes, so that byte ranges apply.
     var isBytes: Bool { format == .plain && streams == .both && !follows }
 
     init(_ query: LogQuery, of request: HTTPRequest) {
         format = LogFormat(accept: request.header("accept"))
-        // A browser that was cut off says where it stopped; the address is still that of the start.
+        // A reconnecting browser keeps its original URL, and sends its position in a header.
         let last = format == .events ? request.header("last-event-id").flatMap(Int64.init) : nil
         seen = last.flatMap { $0 >= 0 ? $0 : nil }
         offset = seen ?? Int64(query.offset ?? 0)
@@ -38,7 +38,7 @@ struct LogReadOptions {
 }
 
 extension LogQuestion {
-    /// - Throws: That there is no text to look for, or too much of it.
+    /// - Throws: ``Problem`` if the search string is empty or too long.
     package init(_ query: LogSearchQuery) throws(Problem) {
         guard (1...Self.textLimit).contains(query.text.utf8.count) else {
             throw Refusals.logs.logSearchInvalid(Self.textLimit)

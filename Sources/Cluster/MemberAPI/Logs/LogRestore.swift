@@ -6,9 +6,9 @@ internal import HTTPClient
 package import LogSink
 package import Vocabulary
 
-/// Puts each log on two nodes, if there are two: the first that ``LogFinding`` asks.
+/// Restores each log to up to two nodes: the first ones that ``LogFinding`` queries.
 package struct LogRestore: Sendable {
-    /// Where a node takes them.
+    /// The path at which a node accepts restored logs.
     package static let path = "/v1/member/restored-logs"
     private static let holderCount = 2
     private static let patience = Duration.seconds(10)
@@ -16,9 +16,9 @@ package struct LogRestore: Sendable {
     private let origin: LogOrigin
     private let nodes: [Member]
 
-    /// Goes by the nodes that are alive now.
+    /// Targets the nodes that are currently alive.
     ///
-    /// - Throws: That there is none.
+    /// - Throws: ``Problem`` if no node is alive.
     package init(_ origin: LogOrigin) throws(Problem) {
         self.origin = origin
         nodes = origin.members().aliveNodes
@@ -27,9 +27,9 @@ package struct LogRestore: Sendable {
         }
     }
 
-    /// Returns once the nodes have `logs`; the same pages again change nothing.
+    /// Returns once the nodes have stored `logs`; resending the same pages changes nothing.
     ///
-    /// - Throws: Which node did not take them, and why.
+    /// - Throws: A ``Problem`` that names the node that failed, and why.
     package func send(_ logs: [SavedLog]) async throws(Problem) {
         let names = nodes.map(\.name)
         var shares: [NodeName: [Value]] = [:]

@@ -30,7 +30,7 @@ package struct LogRoutes: Sendable {
         let options = LogReadOptions(request.query, of: request.call.request)
         let (remote, page) = try await LogFinding(origin: origin).find(run)
         if let seen = options.seen, page.isComplete, seen >= page.end {
-            // An EventSource comes back until it is told that nothing more will come (HTML, 9.2.3).
+            // An EventSource keeps reconnecting until it receives a 204 (HTML, 9.2.3).
             return HTTPResponse(status: 204)
         }
         let extent = LogExtent(page, isCopy: remote.place != .own)
@@ -38,7 +38,7 @@ package struct LogRoutes: Sendable {
         if options.isBytes, extent != nil {
             answer.headers.append((name: "Accept-Ranges", value: "bytes"))
         }
-        // Where ranges mean nothing the whole is sent (RFC 9110, 14.2).
+        // If ranges do not apply, send the whole log (RFC 9110, 14.2).
         guard let range = options.range, let extent else {
             answer.body = .stream(
                 LogBody(
