@@ -1,19 +1,19 @@
-// Who hears of an incident, one after the other.
+// Tracks which recipients have been notified of an incident, and which are next.
 
 internal import Vocabulary
 
 extension Incident {
-    /// The room for the names of its recipients and policies: about 1,300 mail addresses.
+    /// The size limit for recipient and policy names, about 1,300 mail addresses.
     ///
-    /// An incident is one value of the store, and is written again with every change.
+    /// An incident is stored as one value, which every change rewrites.
     package static let audienceBytes = 128 << 10
 
-    /// About as many bytes as it takes in a commit.
+    /// The incident's approximate size in a commit, in bytes.
     var size: Int {
         (codedReason == nil ? 1_000 : 3_000) + audienceSize + untold.reduce(0) { $0 + $1.size }
     }
 
-    /// Whether messages about it are owed, whatever policies and silences say by now.
+    /// Whether messages must still be sent, regardless of current policies and silences.
     var owesMessages: Bool { closed != nil || !untold.isEmpty }
 
     private var audienceSize: Int {
@@ -22,14 +22,14 @@ extension Incident {
 
     private static func size(of policy: String) -> Int { policy.utf8.count + 50 }
 
-    /// The ids that alerts to `address` have, if any, in the last `count` rounds; newest first.
+    /// The ids that alerts to `address` would have in the last `count` rounds, newest first.
     package func alertIDs(to address: MessageAddress, count: Int) -> [String] {
         stride(from: rounds, to: 0, by: -1).prefix(count).map { round in
             Message(key: [id, "\(round)"], tenant: topic.tenant, to: address, .blank, at: since).id
         }
     }
 
-    /// Notes who is to hear of it now by the levels that are `due`, each recipient once.
+    /// Queues each recipient of the `due` escalation levels once for notification.
     mutating func beginRound(
         _ due: [(Policy, Range<Int>)],
         at now: Instant,
@@ -61,7 +61,7 @@ extension Incident {
         }
     }
 
-    /// The next who is owed a message, and counts it as written; all alerts come before the ends.
+    /// Dequeues the next recipient to notify; all alerts come before any closing message.
     mutating func takeListener() -> (listener: Listener, isRecovery: Bool)? {
         guard untold.isEmpty else {
             let listener = untold.removeFirst()

@@ -1,12 +1,12 @@
-// The kinds of trouble.
+// The kinds of incident.
 
 extension Incident {
-    /// What is wrong; of two troubles of one job, the earlier case says more.
+    /// The kind of problem; between two incidents of one job, the earlier case takes priority.
     package enum Kind: String, CaseIterable, Sendable {
         case unreadable
         case noNode = "no-node"
         case failed, lost
-        /// Something that Rota owes the job is past its time.
+        /// Work that Rota must do for the job is overdue.
         case overdue
         case approval
         case notStarted = "not-started"
@@ -29,7 +29,7 @@ extension Incident {
         case checkFailed = "check-failed"
         case storeTrouble = "store-trouble"
         case channelTrouble = "channel-trouble"
-        /// No troubles, but a policy may ask to hear of them.
+        /// These are not problems, but a policy can subscribe to them.
         case succeeded, killed
         case memberTrouble = "member-trouble"
         case notifierTrouble = "courier-trouble"
@@ -39,14 +39,14 @@ extension Incident {
 }
 
 extension Incident.Kind {
-    /// What the subject of an incident names.
+    /// The type of entity that an incident is about.
     package enum Subject: Sendable { case job, app, channel, member, cluster }
 
-    /// Those that a policy may name.
+    /// The kinds that a policy may name.
     package static let told = allCases.filter(\.isTold)
-    /// Those that the first channel's policy names: all that need no figure from a person.
+    /// The kinds in the first channel's policy: all problems that need no user-chosen threshold.
     package static let standard = told.filter { $0 != .tooLong && $0.isTrouble }
-    /// Those that it named in release 0.2.0.
+    /// The kinds that the first channel's policy named in release 0.2.0.
     package static let earliest: [Self] = [.failed, .lost, .notStarted]
 
     package var subject: Subject {
@@ -63,13 +63,13 @@ extension Incident.Kind {
         }
     }
 
-    /// Its place among the cases.
+    /// The kind's index in `allCases`.
     package var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
 
     package var isOfJob: Bool { subject == .job }
     package var isTrouble: Bool { self != .succeeded && self != .killed }
 
-    /// The kind by which a policy that does not name this one still asks for it.
+    /// Another kind that implicitly subscribes a policy to this one.
     var impliedBy: Self? {
         [
             .timers: .failed, .refused: .failed, .declarationRefused: .noWorker,
@@ -77,7 +77,7 @@ extension Incident.Kind {
         ][self]
     }
 
-    /// Whether a policy may name it; the others are implied, or only a master sees them.
+    /// Whether a policy may name this kind; the others are implied, or detected only by masters.
     private var isTold: Bool {
         ![
             .overdue, .refused, .declarationRefused, .checkFailed, .memberTrouble, .notifierTrouble,
@@ -86,21 +86,21 @@ extension Incident.Kind {
         .contains(self)
     }
 
-    /// Whether no work is lost yet.
+    /// Whether this kind is only a warning, meaning that no work has been lost yet.
     var isWarning: Bool { [.approval, .tooLong, .late, .diskFull].contains(self) }
 
-    /// For how long its subject has to be well before it is over.
+    /// How long the subject must stay healthy before the incident closes.
     var calm: Duration { subject == .member || self == .storeTrouble ? .seconds(60) : .zero }
 
-    /// Whether whoever hears of it is spared the alerts of the jobs that it has hit.
+    /// Whether an alert of this kind inhibits its recipients' alerts for the affected jobs.
     var speaksForJobs: Bool { [.nodeDown, .runnerSilent, .noWorker].contains(self) }
 
-    /// For how long what it causes waits for it to be found.
+    /// How long dependent incidents wait for a cause of this kind to be detected.
     var lead: Duration {
         self == .noWorker ? .seconds(75) : self == .nodeDown ? .seconds(15) : .zero
     }
 
-    /// The kinds of the same subject that say all that this one does.
+    /// The kinds that subsume this one when they have the same subject.
     var broader: [Self] {
         Self.broaderKinds[self] ?? []
     }

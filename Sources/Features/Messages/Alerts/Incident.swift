@@ -1,23 +1,23 @@
-// Something that is wrong until a fact says otherwise.
+// Incidents: problems that stay open until an observation resolves them.
 
 package import Fields
 package import Vocabulary
 
-/// One trouble of one job, member or store, from its beginning until its end has been told.
+/// One problem with a job, member or store, tracked until its closing has been reported.
 package struct Incident: Equatable, Sendable {
-    /// How an incident has come to be over.
+    /// The reason an incident was closed.
     package enum Ending: String, CaseIterable, Sendable {
-        /// What was wrong is well again.
+        /// The subject is healthy again.
         case recovered
-        /// Its run or its start is over, without anything having been fixed.
+        /// The run or pending start has ended, although nothing was fixed.
         case ended
-        /// Its job was paused, and so is due no more.
+        /// The job was paused, so it is no longer due.
         case paused
         /// Its job or channel was deleted, or its member removed.
         case deleted
     }
 
-    /// At most one incident is open for each.
+    /// The deduplication key of incidents: at most one is open per topic.
     package struct Topic: Hashable, Sendable {
         package private(set) var tenant: String
         package private(set) var kind: Kind
@@ -31,79 +31,79 @@ package struct Incident: Equatable, Sendable {
         }
     }
 
-    /// How far one policy has come with it.
+    /// The escalation state of one policy for this incident.
     package struct Progress: Equatable, Sendable {
         package internal(set) var levels: Int
         package internal(set) var toldAt: Instant
-        /// Whether the last level could not be reached, so that the next one does not wait.
+        /// Whether the last notified level was unreachable, which makes the next due immediately.
         var isHurried = false
     }
 
-    /// Somebody who was told, and so hears of its end.
+    /// A recipient who was alerted, and therefore also receives the closing message.
     package struct Listener: Equatable, Sendable {
         package private(set) var address: MessageAddress
         package private(set) var policy: String
         package private(set) var since: Instant
 
-        /// About as many bytes as it takes in the ledger.
+        /// The recipient's approximate size in the ledger, in bytes.
         var size: Int {
             address.channel.utf8.count + address.recipient.utf8.count + policy.utf8.count + 70
         }
     }
 
-    /// The name of the one of its ``facts`` that says why it was opened.
+    /// The key in ``facts`` for the reason the incident was opened.
     package static let reasonFact = "reason"
-    /// A start that is overdue by so much is in the list, also if no policy calls it late.
+    /// The delay after which a start is listed as late, even if no policy considers it late.
     package static let lateness = Duration.seconds(900)
-    /// What an incident of the store is of, which has no name of its own.
+    /// The subject of incidents about the store, which has no name of its own.
     package static let storeSubject = "store"
-    /// The same of the incident that no node is alive.
+    /// The subject of the incident raised when no node is alive.
     package static let nodesSubject = "all nodes"
-    /// The same of the incident that events were removed before the notifier read them.
+    /// The subject of the incident raised when events were removed before the notifier read them.
     package static let eventsSubject = "run events"
 
     package private(set) var id: String
     package private(set) var topic: Topic
     package private(set) var since: Instant
-    /// What templates can print of its last occurrence.
+    /// Details of the latest occurrence, available to templates.
     package var facts: [String: String]
-    /// Its reason with code and values; `nil` if only the sentence among its facts is stored.
+    /// The reason with its code and values; `nil` if only its sentence is stored, in `facts`.
     var codedReason: Value?
-    /// The causes that it has had, each of which was worth an alert.
+    /// The causes seen so far, each of which triggered an alert.
     var causes: [String] = []
-    /// When it last got a further cause, which no earlier acknowledgement covers.
+    /// When the latest cause was added; earlier acknowledgements do not cover it.
     var lastCauseAt: Instant?
     package var labels: [String] = []
-    /// How often it has occurred in a row.
+    /// The number of consecutive occurrences.
     package var count = 1
     package var closed: Instant?
     package internal(set) var ending = Ending.recovered
     /// When it last occurred.
     package internal(set) var last: Instant
-    /// Since when its subject has been well, while that is too short to call it over.
+    /// When the subject became healthy, if that is still too recent to close the incident.
     package internal(set) var wellSince: Instant?
-    /// Of one that comes and goes: for how long its subject has to stay well.
+    /// How long the subject must stay healthy; set only if the incident is flapping.
     package internal(set) var calm: Duration?
-    /// Which job of that name it is of.
+    /// The job's UID, which distinguishes it from other jobs that had the same name.
     package var job: UID?
-    /// Whether its job is paused, which holds escalation and reminders.
+    /// Whether the job is paused, which suspends escalation and reminders.
     package internal(set) var isPaused = false
-    /// Another trouble that explains it; whoever hears of that one is spared this.
+    /// The topic of the incident that caused this one, and whose alert inhibits this one's.
     package var cause: Topic?
-    /// The fence of the newest failure of each schedule that has not gone well since.
+    /// The fencing token of the latest failure of each schedule that has not succeeded since.
     var failures: [String: Int] = [:]
-    /// Whether incident tools were told that somebody has taken it on.
+    /// Whether incident tools have been notified of an acknowledgement.
     var isAcknowledged = false
-    /// How often somebody was told again, because a receipt said that it had reached nobody.
+    /// How many times an alert was repeated because its receipt reported it as undelivered.
     var recalls = 0
     package private(set) var isStored = true
     package internal(set) var progress: [String: Progress] = [:]
     package internal(set) var listeners: [Listener] = []
-    /// Those whose message of the present round is not written yet.
+    /// The recipients whose message for the current round has not been generated yet.
     package internal(set) var untold: [Listener] = []
-    /// Whether somebody was left out for want of room; see ``audienceBytes``.
+    /// Whether a recipient was omitted because ``audienceBytes`` was exceeded.
     package internal(set) var isFull = false
-    /// How often it was told.
+    /// The number of notification rounds so far.
     package internal(set) var rounds = 0
 
     package init(
@@ -129,14 +129,14 @@ package struct Incident: Equatable, Sendable {
         self[.shard] = run?.key.shard.description
     }
 
-    /// A trouble that a master sees and nobody stores; `detail` tells several of one topic apart.
+    /// Creates an unstored incident detected by a master; `detail` identifies it within `topic`.
     package init(seen topic: Topic, detail: String?, since: Instant, reason: String) {
         self.init(topic, since: since, reason: reason)
         id = Self.id(of: topic, [detail ?? ""])
         isStored = false
     }
 
-    /// A failure that never was, with every fact, to fill templates from.
+    /// Returns a sample failure with every fact set, for filling in templates.
     package static func example(in tenant: String, at now: Instant) -> Self {
         var incident = Self(Topic(.failed, "report", in: tenant), since: now, reason: "exit 1")
         incident[.owner] = "ada"
@@ -148,7 +148,7 @@ package struct Incident: Equatable, Sendable {
         return incident
     }
 
-    /// The id that it has had while only masters saw it.
+    /// The id under which masters showed the incident before it was stored.
     var seenID: String { Self.id(of: topic, [""]) }
 
     private static func id(of topic: Topic, _ more: [String]) -> String {
@@ -159,23 +159,23 @@ package struct Incident: Equatable, Sendable {
 
     package var isUnstable: Bool { calm != nil }
 
-    /// Whether people are shown it: a chain that a pause has cut is no news while that lasts.
+    /// Whether users see the incident; a chain broken by a pause is hidden until the pause ends.
     package var isListed: Bool { closed == nil && !isHeld }
 
     var isHeld: Bool { isPaused && self[.cut] != nil }
 }
 
 extension Incident {
-    /// The ``facts`` that the product itself goes by.
+    /// The keys of ``facts`` that Rota's own logic depends on.
     package enum Fact: String, Sendable {
         case run, node, instant, attempt, shard, owner
-        /// When an instant was last skipped for overlap.
+        /// When a scheduled time was last skipped because of overlap.
         case overlap
-        /// It is there if a pause has cut a chain.
+        /// Present if a pause broke a chain.
         case cut
-        /// How the run has ended, of an incident that has ended with it.
+        /// The run's final state, if the incident closed because the run ended.
         case end
-        /// It is there if the ``ending`` is `deleted`, for notifiers of 0.2.0.
+        /// Present if ``ending`` is `deleted`, for compatibility with 0.2.0 notifiers.
         case deleted
     }
 
@@ -193,7 +193,7 @@ extension Incident: Document {
         return incident
     }()
 
-    /// As the ledger keeps it.
+    /// The fields of an incident as stored in the ledger.
     package static let table = FieldTable<Self>(
         Topic.table.fields.map { $0.within(\.topic) },
         course,
@@ -231,7 +231,7 @@ extension Incident: Document {
         Field("acknowledged", \.isAcknowledged, .flag, help: "Whether tools were told so."),
     ]
 
-    /// A time that cannot be read in these is the incident's beginning.
+    /// The notification fields, whose unreadable timestamps default to the incident's start.
     private static let audience: [Field<Self>] = [
         Field("rounds", \.rounds, .anyInteger, help: "How often it was told.").alwaysWritten,
         Field(
@@ -256,7 +256,7 @@ extension Incident: Document {
         }
     }
 
-    /// Reads what ``value`` wrote; `nil` without a beginning and a kind that this release knows.
+    /// Decodes ``value``; returns `nil` if the start time is missing or the kind is unknown.
     package init?(_ value: Value) { self.init(whole: value) }
 
     package var value: Value { written }
@@ -265,7 +265,7 @@ extension Incident: Document {
 extension Incident.Topic: Document {
     package static let blank = Self(.failed, "", in: "")
 
-    /// They stand among the fields of the incident.
+    /// The topic's fields, which are stored inline with the incident's.
     package static let table = FieldTable<Self>([
         Field("tenant", \.tenant, .anyText, help: "Whose it is."),
         Field("kind", \.kind, .word, help: "What is wrong.").demanded,
@@ -308,7 +308,7 @@ extension Incident.Listener: Document {
 }
 
 extension String {
-    /// Whether it is `pattern`, whose last `*` stands for any rest.
+    /// Whether the string matches `pattern`, in which a trailing `*` matches any suffix.
     package func fits(_ pattern: String) -> Bool {
         pattern.hasSuffix("*") ? hasPrefix(pattern.dropLast()) : self == pattern
     }

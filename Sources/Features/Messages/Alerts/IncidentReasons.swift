@@ -6,7 +6,7 @@ extension Reasons {
     package static let incidents = IncidentReasons()
 }
 
-/// The ledger keeps these as sentences, so their wording stays; see ``StoredSentences``.
+/// Incident reasons, stored as text, so their wording must not change; see ``StoredSentences``.
 package final class IncidentReasons: Catalogue {
     package let instantSkipped = Sentence<Instant, String, String>(
         "instant-skipped",
@@ -118,7 +118,7 @@ package final class IncidentReasons: Catalogue {
 extension Incident {
     private static let reasons = StoredSentences(of: Reasons.incidents)
 
-    /// Why it is open, with a code; how a run has ended is relayed.
+    /// Why the incident is open, as a coded reason; a run's own reason is passed through.
     package var reason: Reason {
         codedReason.flatMap(Reason.init(decoding:))
             ?? Self.reasons.reason(saying: facts[Self.reasonFact] ?? "")

@@ -1,14 +1,14 @@
-// Whom policies tell, said before they do.
+// Predicts which recipients the alert policies will notify.
 
 package import Vocabulary
 
-/// One level of one policy, as it would tell of one job.
+/// The recipients that one level of one policy would notify about a job.
 package struct Audience: Equatable, Sendable {
     package let policy: String
     package let channel: String
-    /// Empty where the channel needs none.
+    /// The recipients, or empty if the channel needs none.
     package let recipients: [String]
-    /// Since the policy's first alert.
+    /// The delay after the policy's first alert.
     package let wait: Duration
     package let failuresInARow: Int
 }
@@ -17,7 +17,7 @@ extension MessageRules {
     /// Where `level` sends its alerts about `incident`.
     func addresses(_ level: Policy.Level, _ incident: Incident) -> [MessageAddress] {
         let topic = incident.topic
-        // A channel is not told that it cannot be told.
+        // Never report a channel's failure through that same channel.
         if topic.kind == .channelTrouble, topic.subject == level.channel { return [] }
         return recipients(of: level, owner: incident[.owner] ?? "", in: topic.tenant)
             .map { MessageAddress(channel: level.channel, recipient: $0) }
@@ -27,13 +27,13 @@ extension MessageRules {
         let channel = channel(level.channel, in: tenant)
         let owners = owner.split(separator: ",").map { String($0.trimmed) }
             .filter { channel?.validationError(ofRecipient: $0) == nil }
-            // Only the host's own mailer knows names without a domain.
+            // Only the host's own mailer can resolve names without a domain.
             .filter { channel?.type != .mail || $0.contains("@") }
         let wanted = level.recipients.flatMap { $0 == "{{owner}}" ? owners : [$0] }
         return channel?.recipients(wanted) ?? [""]
     }
 
-    /// Who is told if `job` fails, the soonest first; a level that reaches nobody is left out.
+    /// The levels notified if `job` fails, earliest first, omitting any that reach no recipient.
     package func audience(of job: ObjectKey, owner: String, labels: [String]) -> [Audience] {
         policies(forFailuresOf: job, owner: owner, labels: labels)
             .flatMap { audience(of: $0, owner: owner, in: job.tenant) }
@@ -66,14 +66,14 @@ extension MessageRules {
         }
     }
 
-    /// The names of the policies that tell `channel`, at once or later.
+    /// The names of the policies that use `channel` at any escalation level.
     package func policies(naming channel: ObjectKey) -> [String] {
         (policies[channel.tenant] ?? []).filter { policy in
             policy.levels.contains { $0.channel == channel.name }
         }.map(\.name)
     }
 
-    /// Everybody who was to hear of `incident` by now, also where that has come to nothing.
+    /// All addresses that should have been alerted to `incident` by now, even if delivery failed.
     package func addressees(of incident: Incident) -> [MessageAddress] {
         let levels = (policies[incident.topic.tenant] ?? []).flatMap {
             $0.levels.prefix(max(0, incident.progress[$0.name]?.levels ?? 0))
@@ -85,7 +85,7 @@ extension MessageRules {
         }
     }
 
-    /// Who will hear of `incident` unless somebody takes it on, the soonest first.
+    /// The alerts that will be sent unless `incident` is acknowledged, earliest first.
     package func plannedAlerts(
         of incident: Incident,
         at now: Instant,
@@ -101,15 +101,15 @@ extension MessageRules {
     }
 }
 
-/// Says of many jobs of one tenant whether anybody is told if they fail.
+/// Checks, for many jobs of one tenant, whether their failure would notify anyone.
 package struct AlertCoverage {
     private let rules: MessageRules
-    /// Whether a policy reaches anybody, by its name and the job's owner.
+    /// Caches whether a policy has any recipient, by policy name and job owner.
     private var reach: [String: [String: Bool]] = [:]
 
     package init(_ rules: MessageRules) { self.rules = rules }
 
-    /// Whether ``MessageRules/audience(of:owner:labels:)`` has anybody.
+    /// Whether ``MessageRules/audience(of:owner:labels:)`` would be non-empty.
     package mutating func covers(_ job: ObjectKey, owner: String, labels: [String]) -> Bool {
         for policy in rules.policies(forFailuresOf: job, owner: owner, labels: labels) {
             let reaches =

@@ -1,4 +1,4 @@
-// What is overdue, in words.
+// The messages that describe overdue work.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let overdue = OverdueReasons()
 }
 
-/// Work that is past its time or was refused, with the cause where that is known.
+/// Describes work that is overdue or was refused, with the cause if known.
 package final class OverdueReasons: Catalogue {
     package let start = Sentence<Instant, Reason?, String>(
         "overdue-start",

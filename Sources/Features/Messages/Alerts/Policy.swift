@@ -1,13 +1,13 @@
-// Who hears what, and when.
+// Alert policies, which decide who is notified of which incidents, and when.
 
 package import Vocabulary
 
-/// A policy, and what it decides.
+/// An alert policy, with its matching and escalation logic.
 package struct Policy: Sendable {
-    /// The seconds by which the zone of that name is ahead of UTC.
+    /// Returns the named time zone's offset from UTC at a given time, in seconds.
     package typealias ZoneOffset = (String, Instant) -> Int
 
-    /// Who is told, and how long after the level before.
+    /// An escalation level: its recipients, and its delay after the previous level.
     struct Level: Sendable {
         let wait: Duration
         let channel: String
@@ -31,7 +31,7 @@ package struct Policy: Sendable {
         }
     }
 
-    /// Whether `incident` is its business, and has lasted long enough to be one.
+    /// Whether `incident` matches the policy and has lasted longer than its threshold.
     package func wants(_ incident: Incident, at now: Instant) -> Bool {
         let topic = incident.topic
         guard kinds.contains(topic.kind) || topic.kind.impliedBy.map(kinds.contains) == true else {
@@ -43,19 +43,19 @@ package struct Policy: Sendable {
         return covers(job: topic.subject, owner: incident[.owner], labels: incident.labels)
     }
 
-    /// Whether such a job is among those that it is for.
+    /// Whether a job with this name, owner and labels matches the policy's selectors.
     func covers(job name: String, owner: String?, labels: [String]) -> Bool {
         (spec.owner == nil || spec.owner == owner) && spec.labels.allSatisfy(labels.contains)
             && spec.jobs?.contains(where: name.fits) != false
     }
 
-    /// Whether it asks for every end of the run of `notice`.
+    /// Whether the policy subscribes to individual run outcomes such as `notice`.
     func wantsNotice(_ notice: Incident, at now: Instant, offset: ZoneOffset) -> Bool {
         (kinds.contains(.succeeded) || !notice.topic.kind.isTrouble) && wants(notice, at: now)
             && !isQuiet(at: now, offset)
     }
 
-    /// The levels that are to hear of `incident` now: the first, the next, or all again.
+    /// The levels to notify of `incident` now: the first, the next, or all as a reminder.
     func levelsDue(for incident: Incident, at now: Instant, offset: ZoneOffset) -> Range<Int>? {
         let due: Range<Int>
         if let progress = incident.progress[name] {
@@ -72,14 +72,14 @@ package struct Policy: Sendable {
         return wants(incident, at: now) && !isQuiet(at: now, offset) ? due : nil
     }
 
-    /// The levels that have not heard of `incident`, and when they will if it stays as it is.
+    /// The levels not yet notified of `incident`, and when they will be if nothing changes.
     func levelsAhead(
         for incident: Incident,
         at now: Instant,
         offset: ZoneOffset
     ) -> [(level: Level, at: Instant)] {
         let progress = incident.progress[name]
-        // A first alert that is due and not written is spared, because another explains it.
+        // A first alert that is due but was not generated is inhibited by another incident.
         guard incident.wellSince == nil, !incident.isPaused, tells(of: incident, at: now),
             progress != nil || isQuiet(at: now, offset)
         else { return [] }
@@ -94,7 +94,7 @@ package struct Policy: Sendable {
         }
     }
 
-    /// Whether it has told of `incident`, or will once quiet hours and silences are over.
+    /// Whether the policy has alerted on `incident`, or will once quiet hours and silences end.
     func tells(of incident: Incident, at now: Instant) -> Bool {
         wants(incident, at: now) && (incident.progress[name] != nil || isNews(incident))
     }
@@ -103,7 +103,7 @@ package struct Policy: Sendable {
         let kind = incident.topic.kind
         if [.failed, .lost].contains(kind), incident.count < spec.failuresInARow { return false }
         if let well = incident.wellSince, incident.mayBeRestart(at: well) { return false }
-        // What happened before there was this policy is no news.
+        // Ignore problems that occurred before the policy was created.
         let isPast = [.failed, .lost, .notStarted].contains(kind) || incident.wellSince != nil
         return !isPast || incident.last >= created
     }
@@ -116,7 +116,7 @@ package struct Policy: Sendable {
 }
 
 extension Incident {
-    /// Whether it is of a member that has been down for no longer than an upgrade takes.
+    /// Whether the incident is about a member that has been down no longer than an upgrade takes.
     func mayBeRestart(at time: Instant) -> Bool {
         topic.kind == .nodeDown && topic.subject != Self.nodesSubject
             && since.duration(to: time) < .seconds(10)

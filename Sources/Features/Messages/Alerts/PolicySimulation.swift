@@ -1,18 +1,18 @@
-// What policies would have sent about runs that are past.
+// Simulates the alerts that policies would have sent for past runs.
 
 package import LockLease
 package import Vocabulary
 
-/// Plays runs through the machines that alerts really pass; every request succeeds, and nobody
-/// acknowledges.
+/// Replays runs through the real alerting state machines, assuming that every request succeeds and
+/// no incident is acknowledged.
 package struct PolicySimulation {
     private var alerts = AlertMachine()
     private var queues: [ObjectKey: ChannelQueue] = [:]
-    /// For each channel its alerts, and the messages that they were grouped into.
+    /// Per channel, the number of alerts and of the messages they were grouped into.
     package private(set) var counts: [String: (alerts: Int, messages: Int)] = [:]
     package let runCount: Int
 
-    /// Reminders are looked for a thousand times in the whole stretch, and at every flip.
+    /// Runs the simulation, checking for reminders 1,000 times overall and at every state change.
     package init(
         _ rules: MessageRules,
         runs: [RunRecord],
@@ -75,7 +75,7 @@ package struct PolicySimulation {
 }
 
 extension RunConsequence {
-    /// What has followed each of `runs` that have ended, as far as they show it among themselves.
+    /// Infers the consequence of each finished run, using only the records in `runs`.
     package static func of(_ runs: [RunRecord]) -> [RunID: Self] {
         var consequences: [RunID: Self] = [:]
         let instants = Dictionary(grouping: runs) {

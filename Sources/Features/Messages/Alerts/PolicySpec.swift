@@ -4,13 +4,13 @@ internal import CronEval
 package import Fields
 package import Vocabulary
 
-/// What people write about a policy.
+/// The user-defined configuration of an alert policy.
 package struct PolicySpec: Equatable, Sendable {
-    /// Who is told next, if an incident stays open and nobody acknowledges it.
+    /// The next recipients to notify if an incident stays open and unacknowledged.
     package struct Escalation: Equatable, Sendable {
-        /// Since the level before was told.
+        /// The delay after the previous level was notified.
         var wait = Duration.seconds(900)
-        /// `nil`: the policy's own.
+        /// The channel to use, or `nil` for the policy's own.
         package var channel: String?
         package var recipients: [String] = []
     }
@@ -19,10 +19,10 @@ package struct PolicySpec: Equatable, Sendable {
     package var kinds: [Incident.Kind] = []
     package var channel = ""
     package var recipients: [String] = []
-    /// A template's name, or its spec; `nil`: the standard words.
+    /// A template's name or inline spec, or `nil` for the default wording.
     package var template: Value?
     var showsOutput = true
-    /// Patterns of names; `nil`: every job.
+    /// Job name patterns, or `nil` to match every job.
     package var jobs: [String]?
     var owner: String?
     var labels: [String] = []
@@ -222,9 +222,9 @@ extension Format<String> {
 }
 
 extension PolicySpec {
-    /// The spec of the policy that a tenant's first channel is offered, as one would write it.
+    /// Returns the policy spec suggested for a tenant's first channel, as a user would write it.
     ///
-    /// - Returns: `nil` if the channel has nobody to write to.
+    /// - Returns: `nil` if the channel has no recipient.
     package static func offer(
         for channel: ChannelSpec,
         called channelName: String,
@@ -242,7 +242,7 @@ extension PolicySpec {
         return .object(fields)
     }
 
-    /// The place of a policy as the first channel got it in 0.2.0, if none tells of the store.
+    /// The index of a default policy from 0.2.0, unless some policy alerts on store outages.
     package static func outdated(among policies: [Self]) -> Int? {
         guard !policies.contains(where: { $0.kinds.contains(.storeTrouble) }) else { return nil }
         return policies.firstIndex { $0.kinds == Incident.Kind.earliest && $0.jobs == nil }

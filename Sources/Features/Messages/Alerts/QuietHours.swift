@@ -1,16 +1,16 @@
-// The hours of each day in which a policy tells nobody.
+// The daily hours during which a policy sends no notifications.
 
 internal import Fields
 internal import Vocabulary
 
-/// From one minute of the day up to another, which may be of the next day.
+/// A range of minutes of the day, which may wrap past midnight.
 struct QuietHours: Equatable, Sendable {
-    /// As it was written.
+    /// The range as the user wrote it.
     let text: String
     private let from: Int
     private let until: Int
 
-    /// Reads a text such as `22:00-07:00`; its two times differ.
+    /// Parses a string such as `22:00-07:00`; the two times must differ.
     init?(_ text: String) {
         let ends = text.split(separator: "-").map {
             Instant(rfc3339: "1970-01-01T\($0):00Z").map { Int($0.unixSeconds) / 60 }
@@ -23,7 +23,7 @@ struct QuietHours: Equatable, Sendable {
         self.until = until
     }
 
-    /// `minute`: Since midnight.
+    /// Whether `minute`, counted from midnight, is in the range.
     func contains(minute: Int) -> Bool {
         from < until ? (from..<until).contains(minute) : minute >= from || minute < until
     }

@@ -1,19 +1,19 @@
-// Asking for quiet.
+// Silences and acknowledgements, which suppress alerts.
 
 package import Fields
 package import Vocabulary
 
-/// A time in which nothing new is told of some incidents; an acknowledgement is that of one.
+/// A period without new alerts for matching incidents; an acknowledgement silences one incident.
 package struct Silence: Equatable, Sendable {
     package var id = ""
     package var tenant = ""
-    /// The jobs or members that it covers; a last `*` stands for any rest.
+    /// The names of the silenced jobs or members; a trailing `*` matches any suffix.
     package var subject: String?
-    /// Of an acknowledgement: the id of its incident.
+    /// The id of the acknowledged incident, if this is an acknowledgement.
     package var incident: String?
-    /// When it was made; masters of 0.2.0 do not say.
+    /// The creation time, which 0.2.0 masters do not record.
     package var since: Instant?
-    /// When it begins, if that was not at once.
+    /// The start time, or `nil` if the silence began immediately.
     package var start: Instant?
     package var until = Instant.epoch
     package var author = ""
@@ -34,7 +34,7 @@ package struct Silence: Equatable, Sendable {
         if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {
             return true
         }
-        // A master has shown it by that id before the notifier stored it.
+        // A master showed the incident under `seenID` before the notifier stored it.
         return self.incident != nil && incident.since <= since ?? .epoch
             && self.incident == incident.seenID
     }
@@ -43,7 +43,7 @@ package struct Silence: Equatable, Sendable {
 extension Silence: Document {
     package static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// The fields of a silence as stored in the ledger.
     package static let table = FieldTable<Self>([
         Field("id", \.id, .anyText, help: "By which it is ended.").demanded,
         Field("tenant", \.tenant, .anyText, help: "Whose it is.").demanded,

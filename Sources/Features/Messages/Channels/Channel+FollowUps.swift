@@ -1,15 +1,15 @@
-// Where one try takes more than one request.
+// Delivery attempts that need more than one request.
 
 internal import Vocabulary
 
-/// A second request that an answer calls for, in the same try.
+/// A second request that a response makes necessary within the same attempt.
 package enum FollowUp: Sendable {
-    /// A group of Telegram has become a supergroup, and so has another id.
+    /// A Telegram group has become a supergroup, which changed its id.
     case resend(ChannelRequest, toChat: String)
-    /// A test has opened an alert at PagerDuty, which nobody should have to close.
+    /// A test opened a PagerDuty alert, which should not have to be closed by hand.
     case resolveTest(ChannelRequest)
 
-    /// How the whole try has ended, by how its two requests have.
+    /// Combines the outcomes of both requests into the outcome of the attempt.
     package func outcome(first: Attempt, second: Attempt) -> Attempt {
         switch self {
         case .resend(_, let chat):
@@ -24,7 +24,7 @@ package enum FollowUp: Sendable {
 }
 
 extension Channel {
-    /// What has to follow the request for `message`, now that it has got `answer`.
+    /// The follow-up request, if any, that the response `answer` requires for `message`.
     package func followUp(to answer: ChannelAnswer, for message: Message) -> FollowUp? {
         if type == .telegram, let chat = answer.json["parameters"]?["migrate_to_chat_id"]?.integer {
             return .resend(telegram(message.document, to: "\(chat)"), toChat: "\(chat)")
@@ -37,9 +37,9 @@ extension Channel {
 }
 
 extension Attempt {
-    /// How a try has ended that went to several replicas: as the one that came furthest.
+    /// Combines the attempts at several replicas by taking the most successful one.
     ///
-    /// - Returns: `nil` if there are none.
+    /// - Returns: `nil` if `attempts` is empty.
     package init?(ofReplicas attempts: [Attempt]) {
         let ranks: [Outcome] = [.sent, .unknown, .later, .refused]
         let best = ranks.lazy.compactMap { rank in attempts.first { $0.outcome == rank } }.first

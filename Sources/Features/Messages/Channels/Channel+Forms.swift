@@ -1,14 +1,14 @@
-// Requests that a channel's own settings shape: telephones, and any service with HTTP.
+// Requests built from a channel's own settings: SMS, calls and generic HTTP services.
 
 internal import Sealing
 package import Vocabulary
 
 extension Channel {
-    /// The most bytes of a filled `body`, and of a filled `url`, header or variable.
+    /// The byte limits for a rendered `body`, and for a rendered `url`, header or variable.
     package static let bodyBytes = TaskTemplate.byteLimit
     package static let fieldBytes = 64 << 10
 
-    /// Reads `url`, `body`, a header or a variable of a channel.
+    /// Parses a channel's `url`, `body`, header or variable as a template.
     package static func parse(_ text: String) throws(TaskTemplate.ValidationError) -> TaskTemplate {
         try TaskTemplate(
             text,
@@ -16,7 +16,7 @@ extension Channel {
         )
     }
 
-    /// `form` for `message`; beyond `limit` bytes, the message's texts are cut to fit.
+    /// Renders the template `form` for `message`, truncating its text to fit `limit` bytes.
     private func fill(
         _ form: String,
         _ message: Message,
@@ -36,7 +36,7 @@ extension Channel {
         {
             return whole
         }
-        // No escape makes more than six bytes of one.
+        // Escaping expands one byte to at most six.
         let share = (limit - form.utf8.count) / 6 / max(1, template.names.count)
         for (name, value) in values
         where ["title", "text"].contains(name) || name.hasPrefix("field.") {
@@ -103,7 +103,7 @@ extension Channel {
         ).authorized(by: self)
     }
 
-    /// What a call says; the id of an open incident is spelled, so that it can be acknowledged.
+    /// The spoken text of a call, which spells out an open incident's id for acknowledging it.
     private func speech(of message: Message) -> String {
         let line = text(MessageDocument(title: message.document.title, text: message.document.text))
         guard let alert = message.alert, !alert.isRecovery, !alert.isOfRun else { return line }
@@ -111,7 +111,7 @@ extension Channel {
         return language == .chinese ? "\(line)。事件编号：\(letters)。" : "\(line). Incident \(letters)."
     }
 
-    /// The text is a template that Aliyun has approved; only its variables travel.
+    /// Builds an Aliyun request, which carries only the variables of a pre-approved template.
     ///
     /// - SeeAlso: Alibaba Cloud, "Request syntax and signature method V3".
     func aliyun(_ message: Message, _ now: Instant, nonce: String) -> ChannelRequest {
@@ -178,9 +178,9 @@ extension ChannelSpec.Encoding {
 }
 
 extension [String: String] {
-    /// Its entries in the order of their names.
+    /// The entries sorted by key.
     var byName: [Element] { sorted { $0.key < $1.key } }
 
-    /// The same with an empty text for each of `names` that has none.
+    /// Returns a copy with an empty string for each of `names` that is missing.
     func completed(_ names: [String]) -> Self { merging(names.map { ($0, "") }) { own, _ in own } }
 }

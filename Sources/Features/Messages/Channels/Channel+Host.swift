@@ -1,13 +1,13 @@
-// Who gets a channel's secret is for its editor to say, and not for a message.
+// Ensures that only a channel's editor, never a message, chooses which host receives its secret.
 
 internal import Fields
 internal import Vocabulary
 
 extension Channel {
-    /// Why nothing is sent: a message could choose the host that gets the secret.
+    /// The error that blocks sending if a message could choose the host that receives the secret.
     ///
-    /// That is so if a value of the message stands in the scheme, host or port of `url`, or in the
-    /// header `Host`. It holds without `secret` too: the rest of `url` is sealed as one.
+    /// This applies if a message value appears in the scheme, host or port of `url`, or in the
+    /// `Host` header, even without `secret`: the rest of `url` is encrypted as a secret too.
     package var errorInHost: (field: String, detail: String)? {
         guard type == .http else { return nil }
         let detail =
@@ -20,10 +20,10 @@ extension Channel {
         return varies ? (ChannelSpec.name(of: \.headers), detail) : nil
     }
 
-    /// Whether two messages can differ in that `part` of the filled `form`.
+    /// Whether the given `part` of the rendered `form` can differ between messages.
     private func variesByMessage(_ form: String, in part: (String) -> String) -> Bool {
         guard let template = ifValid({ try Self.parse(form) }) else { return false }
-        // Values are percent-encoded, so none moves a border between the parts of a URL.
+        // Values are percent-encoded, so they cannot shift the boundaries of URL components.
         let parts = ["a", "b"].map { sample in
             var values = Dictionary(template.names.map { ($0, sample) }) { first, _ in first }
             values["secret"] = secret.inURL
@@ -33,7 +33,7 @@ extension Channel {
         return parts[0] != parts[1]
     }
 
-    /// Scheme, host and port as libcurl finds them: it takes a third slash, and a missing scheme.
+    /// The scheme, host and port as parsed by libcurl, which accepts a third slash or no scheme.
     private static func server(of url: String) -> String {
         let halves = url.split(separator: "://", maxSplits: 1, omittingEmptySubsequences: false)
         let rest = (halves.last ?? "").utf8.drop { $0 == UInt8(ascii: "/") }

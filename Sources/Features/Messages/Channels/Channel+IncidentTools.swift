@@ -5,7 +5,7 @@ internal import Vocabulary
 // MARK: PagerDuty
 
 extension Channel {
-    /// What an event does to the alert that has its key.
+    /// The effect of an event on the alert with the same deduplication key.
     enum PagerDutyAction: String {
         case trigger, acknowledge, resolve
 
@@ -46,10 +46,10 @@ extension Channel {
     private static let alertsPath = "/api/v2/alerts"
     /// How long an alert fires unless it is sent again.
     private static let alertTerm = Duration.seconds(300)
-    /// The same for one that a notifier of 0.2.0 has written, since that sends it only once.
+    /// How long an alert fires if a 0.2.0 notifier created it, since that never resends it.
     private static let unrenewedAlertTerm = Duration.seconds(365 * 86_400)
 
-    /// Where the same request goes as well; it is sent if any of them has taken it.
+    /// Additional URLs for the same request, which counts as sent if any server accepts it.
     package var replicaURLs: [String] { spec.replicas.map { $0.ending(in: Self.alertsPath) } }
 
     /// - SeeAlso: Alertmanager, "Alerts API".
@@ -58,7 +58,7 @@ extension Channel {
         let start = min(written, message.alert?.since ?? written)
         let end = message.alert.map { alert in
             let term = alert.since == nil ? Self.unrenewedAlertTerm : Self.alertTerm
-            // An end that is still ahead on Alertmanager's clock would not shorten the alert.
+            // An end time in the future by Alertmanager's clock would not shorten the alert.
             return alert.isRecovery ? written : now.advanced(by: term)
         }
         let link = message.document.webLinks.first.map(\.value)
@@ -75,7 +75,7 @@ extension Channel {
         return .json(url.ending(in: Self.alertsPath), .array(alerts)).authorized(by: self)
     }
 
-    /// Alertmanager refuses a whole alert for a link that it cannot parse.
+    /// Whether `link` is safe to send: Alertmanager rejects an alert with an unparsable link.
     private static func isStrictURL(_ link: String) -> Bool {
         let start = #/https?://[A-Za-z0-9._-]+(:[0-9]+)?([/?]|$)/#
         return link.starts(with: start) && !link.contains(#/%(?![0-9A-Fa-f]{2})/#)
@@ -83,7 +83,7 @@ extension Channel {
 }
 
 extension Message {
-    /// In the words that PagerDuty knows, and that Alertmanager's routes mostly match.
+    /// The severity names that PagerDuty accepts and most Alertmanager routes match.
     fileprivate enum Severity: String {
         case info, warning, critical
     }
@@ -93,9 +93,9 @@ extension Message {
         return alert?.isWarning == true ? .warning : .critical
     }
 
-    /// The alerts that it speaks of, each by the labels that are its identity; some may be empty.
+    /// The label sets that identify this message's alerts; some label values may be empty.
     ///
-    /// Release 0.2.0 gave fewer labels and a year to go, so an end is told under those as well.
+    /// Release 0.2.0 used fewer labels and a one-year expiry, so a recovery resolves that set too.
     fileprivate var labelSets: [[String: String]] {
         let basic = [
             "alertname": "rota-" + (alert?.kind.rawValue ?? "message"), "tenant": tenant,
@@ -110,9 +110,9 @@ extension Message {
         return alert.isRecovery ? [all, basic] : [all]
     }
 
-    /// A job's `team=shop` or `team:shop` as a name and a value; a bare word has the value `true`.
+    /// Splits a job label such as `team=shop` or `team:shop`; a bare word gets the value `true`.
     ///
-    /// - Returns: `nil` if Prometheus does not allow the name, or keeps it for itself.
+    /// - Returns: `nil` if the name is invalid or reserved in Prometheus.
     private static func label(_ word: String) -> (String, String)? {
         guard let match = word.wholeMatch(of: #/([A-Za-z_][A-Za-z0-9_]*)(?:[=:](.+))?/#),
             match.1.utf8.allSatisfy({ $0 < 0x80 }), !word.hasPrefix("__")

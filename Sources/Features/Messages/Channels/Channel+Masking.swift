@@ -1,16 +1,16 @@
-// What of a channel is never shown, in its requests and in what others answer.
+// Masks a channel's secrets in requests and responses.
 
 internal import Sealing
 internal import Vocabulary
 
 extension Channel {
     private static let mask = "***"
-    /// Shorter parts of an address are words such as `https` and `send`.
+    /// The shortest URL component to mask; shorter ones are words such as `https` and `send`.
     private static let shortestURLPart = 6
-    /// Fewer digits of base64 turn up anywhere.
+    /// The shortest base64 fragment to mask; shorter ones match by chance.
     private static let shortestTrace = 4
 
-    /// The same without its secrets: its requests may be shown.
+    /// A copy of the channel with its secrets masked, whose requests are safe to display.
     package var masked: Self {
         var spec = spec
         spec.url = maskedURL
@@ -19,15 +19,15 @@ extension Channel {
     }
 
     private var maskedURL: String {
-        // Whoever edits a channel may name any secret, whatever it holds.
+        // A channel's editor can reference any secret, so even the origin must be hidden.
         if hasReferredURL { return Self.mask }
         return hasSecretURL ? "\(Self.origin(of: url))/\(Self.mask)" : url
     }
 
-    /// What a provider or libcurl has said, without the secrets that it may repeat.
+    /// Masks any secrets echoed in `text`, which comes from a provider or libcurl.
     package func covered(_ text: String) -> String {
         let forms = Set((secretURLParts + [secret]).flatMap(Self.forms)).subtracting([""])
-        // A short one within a long one would leave the rest of that to be seen.
+        // Masking a short secret inside a longer one first would expose the rest of the longer.
         let longestFirst = forms.sorted { ($0.utf8.count, $0) > ($1.utf8.count, $1) }
         return longestFirst.reduce(text) { $0.replacing($1, with: Self.mask) }
     }
@@ -40,7 +40,7 @@ extension Channel {
         return hasSecretURL ? long.filter { !origin.contains($0) } : []
     }
 
-    /// The ways in which a request carries `secret`, and an answer may quote it.
+    /// The encodings in which `secret` can appear in a request or be quoted in a response.
     private static func forms(of secret: String) -> [String] {
         let traces = Base64.traces(of: secret.utf8Bytes).filter { $0.count >= shortestTrace }
         return ([secret] + traces).flatMap { form in

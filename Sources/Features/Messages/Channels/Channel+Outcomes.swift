@@ -1,12 +1,12 @@
-// What a provider's answer means; many say 200 and refuse.
+// Interprets providers' responses, many of which report errors with status 200.
 
 internal import Vocabulary
 
 extension Channel {
-    /// An outcome, with the seconds for which the whole channel is to rest, if any.
+    /// An outcome, and the number of seconds to pause the whole channel, if any.
     private typealias Verdict = (outcome: Attempt.Outcome, restSeconds: Int?)
 
-    /// What has become of the request that was answered with `answer`.
+    /// Interprets the response `answer` as the result of a delivery attempt.
     package func outcome(_ answer: ChannelAnswer) -> Attempt {
         let body = answer.json
         let verdict = verdict(answer, body)
@@ -32,7 +32,7 @@ extension Channel {
         return attempt
     }
 
-    /// Of a web page only its title, since an answer becomes the title of an alert.
+    /// Reduces an HTML body to its title, since the response becomes the title of an alert.
     private static func gist(of body: String) -> String {
         let start = body.drop(while: \.isWhitespace).prefix(20).lowercased()
         guard start.hasPrefix("<!doctype html") || start.hasPrefix("<html") else { return body }
@@ -54,7 +54,7 @@ extension Channel {
         return (outcome(ofAccepted: answer, body), nil)
     }
 
-    /// `nil` unless `body` says that the provider cannot just now, which it does under any status.
+    /// Returns a retry verdict if `body` reports a temporary failure, whatever the HTTP status.
     private func busyVerdict(_ body: Value) -> Verdict? {
         if [.aliyunSMS, .aliyunCall].contains(type), body["Code"] == "isp.SYSTEM_ERROR" {
             return (.later, nil)
@@ -63,20 +63,20 @@ extension Channel {
         case -1, 45_033: return (.later, nil)
         case 130_101: return (.later, 600)
         case 410_100, 660_026, 45_009, 11_232: return (.later, 60)
-        // With other words it means a body that Feishu cannot read.
+        // With any other message, this code means that Feishu cannot parse the body.
         case 9_499 where body.text("msg").lowercased().contains("too many request"):
             return (.later, 60)
         case _: return nil
         }
     }
 
-    /// The code by which DingTalk, WeCom and Feishu answer; 0 is success.
+    /// The result code in a DingTalk, WeCom or Feishu response; 0 means success.
     private func robotCode(in body: Value) -> Int? {
         if type == .feishu { return body.count("code") }
         return [.dingtalk, .wecom].contains(type) ? body.count("errcode") : nil
     }
 
-    /// What an answer with a status of 2xx means; one in words of somebody else proves nothing.
+    /// Interprets a 2xx response, which proves nothing unless it is in the provider's format.
     private func outcome(ofAccepted answer: ChannelAnswer, _ body: Value) -> Attempt.Outcome {
         switch type {
         case .dingtalk, .wecom, .feishu:
@@ -85,7 +85,7 @@ extension Channel {
         case .aliyunSMS, .aliyunCall:
             return body["Code"].map { $0 == "OK" ? .sent : .refused } ?? .unknown
         case .twilioSMS, .twilioCall: return body["sid"] == nil ? .unknown : .sent
-        // Other servers take the requests of these, and each has its own word for success.
+        // Other servers implement these APIs too, and each reports success differently.
         case .slack, .pagerduty, .alertmanager:
             if answer.isPage { return .unknown }
             return body["ok"] == false ? .refused : .sent
@@ -96,7 +96,7 @@ extension Channel {
 }
 
 extension Value {
-    /// Whether it has the `wanted` text at each path; `nil` if nothing is wanted.
+    /// Whether the value has the `wanted` string at each path; `nil` if `wanted` is `nil`.
     fileprivate func fits(_ wanted: [String: String]?) -> Bool? {
         wanted?.allSatisfy { text(at: $0) == $1 }
     }

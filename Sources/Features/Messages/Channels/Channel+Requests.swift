@@ -1,13 +1,13 @@
-// The request that carries a message: which it is for each type, and those of chats.
+// Selects the request for each channel type, and builds the requests for chat services.
 
 internal import Fields
 internal import Sealing
 package import Vocabulary
 
 extension Channel {
-    /// What to send for `message`, signed for `now`.
+    /// Builds the request for `message`, signed with the time `now`.
     ///
-    /// `sheet`: The table as a spreadsheet, if the document attaches one.
+    /// `sheet` is the document's table as a spreadsheet, if it is to be attached.
     package func request(
         _ message: Message,
         at now: Instant,
@@ -108,7 +108,7 @@ extension Channel {
         )
     }
 
-    /// A `TextRun`, unlike a `TextBlock`, reads no Markdown.
+    /// Builds a Teams card from `TextRun` elements, which unlike `TextBlock` ignore Markdown.
     private func teams(_ document: MessageDocument) -> ChannelRequest {
         var rest = document
         (rest.title, rest.links) = ("", [])
@@ -143,7 +143,7 @@ extension Channel {
 }
 
 extension String {
-    /// This address with `path` behind it, unless that is there.
+    /// Returns this URL with `path` appended, unless it already ends with it.
     func ending(in path: String) -> String {
         hasSuffix(path) ? self : (hasSuffix("/") ? String(dropLast()) : self) + path
     }

@@ -1,4 +1,4 @@
-// Requests as Standard Webhooks 1.0.0 has them.
+// Builds requests according to Standard Webhooks 1.0.0.
 
 internal import Fields
 internal import Sealing
@@ -33,17 +33,17 @@ extension Channel {
         return request
     }
 
-    /// Signatures by each word of the secret, so that it can be changed without a gap.
+    /// Signs with each space-separated key in the secret, which allows rotation without downtime.
     func webhookSignature(id: String, at now: Instant, body: [UInt8]) -> String {
         WebhookSignature.all(by: secret, id: id, time: "\(now.unixSeconds)", body: body).joined(
             separator: " "
         )
     }
 
-    /// The keys that a receiver may make of `word`.
+    /// The signing keys that a receiver might derive from `word`.
     ///
-    /// The reference libraries decode it also without its mark or its padding. Other receivers
-    /// take the letters of such a word as they are, and find their signature first.
+    /// The reference libraries decode it even without its prefix or padding. Other receivers use
+    /// such a string verbatim, and their signature is listed first.
     fileprivate static func webhookKeys(of word: Substring) -> [[UInt8]] {
         let digits = word.trimmingPrefix(webhookSecretMark)
         if word.hasPrefix(webhookSecretMark), let key = Base64.bytes(String(digits)) {
@@ -52,7 +52,7 @@ extension Channel {
         return [Array(word.utf8), decoded(looseBase64: digits)].compactMap(\.self)
     }
 
-    /// Takes any padding or none, and ignores the bits that are left over at the end.
+    /// Decodes base64 with any padding or none, ignoring leftover bits at the end.
     private static func decoded(looseBase64 text: Substring) -> [UInt8]? {
         let digits = text.prefix { $0 != "=" }
         guard !digits.isEmpty, digits.count % 4 != 1,
@@ -64,10 +64,10 @@ extension Channel {
 }
 
 extension Message.Alert {
-    /// Whether it tells only of a run's end, and of no incident.
+    /// Whether the alert only reports a finished run, rather than an incident.
     package var isOfRun: Bool { incident.isEmpty }
 
-    /// Programs rely on one type for every end of an incident; ``ending`` says which it is.
+    /// The event type; clients rely on one type for all closings, which ``ending`` distinguishes.
     fileprivate var eventType: String {
         if isOfRun { return "run.\(kind.rawValue)" }
         return isRecovery ? "incident.recovered" : "incident.\(kind.rawValue)"
@@ -76,7 +76,7 @@ extension Message.Alert {
 
 /// The signatures of Standard Webhooks.
 package enum WebhookSignature {
-    /// One by each word of `secret`; `time` is in Unix seconds, as the header has it.
+    /// Signs with each word of `secret`; `time` is in Unix seconds, exactly as in the header.
     package static func all(by secret: String, id: String, time: String, body: [UInt8]) -> [String]
     {
         let signed = "\(id).\(time).".utf8Bytes + body

@@ -1,26 +1,26 @@
-// One way to people.
+// Notification channels.
 
 internal import Fields
 package import Vocabulary
 
-/// A channel of a type that this release knows.
+/// A channel of a type that this release supports.
 ///
-/// It is two pure functions: ``request(_:at:sheet:)`` and ``outcome(_:)``.
+/// Its core is two pure functions: ``request(_:at:sheet:)`` and ``outcome(_:)``.
 package struct Channel: Equatable, Sendable {
-    /// The fields that may be a ``SecretReference``, or be sealed.
+    /// The fields that may hold a ``SecretReference`` or be encrypted.
     package static let secretFields = ChannelSpec.table.names(with: .secret)
-    /// What these begin with in the place of a sealed value.
+    /// The prefix of the placeholder that replaces an encrypted value in a secret field.
     package static let sealedMark = "sealed:"
-    /// What is stored as sealed for a channel that came without its secrets.
+    /// The stand-in ciphertext stored for a channel that arrived without its secrets.
     ///
-    /// No key opens it, so that notifiers of every release send nothing, rather than the marks.
+    /// No key decrypts it, so notifiers of every release send nothing instead of the placeholders.
     package static let lostSeal = "lost"
     /// The host's own mailer, for `mailto` where a tenant has no channel for mail.
     package static let sendmail = Self(type: .sendmail, spec: ChannelSpec(type: .sendmail))
 
     package let type: ChannelType
     package private(set) var spec: ChannelSpec
-    /// Whether `url` was written as a reference; it stays so once ``spec`` has the secret's value.
+    /// Whether `url` was a secret reference; stays true after ``spec`` gets the resolved value.
     let hasReferredURL: Bool
 
     init(type: ChannelType, spec: ChannelSpec) {
@@ -33,30 +33,29 @@ package struct Channel: Equatable, Sendable {
     package var secret: String { spec.secret ?? "" }
     var rate: Int { spec.rate ?? type.standardRate }
     package var language: MessageLanguage { spec.language }
-    /// Whether it is a mail server that is spoken to only over an encrypted connection.
+    /// Whether this is a mail channel that requires an encrypted connection.
     package var demandsTLS: Bool {
         type == .mail && spec.startsTLS ?? (spec.user != nil || spec.authorities != nil)
     }
-    /// Whether it is a mail server with which STARTTLS is tried, though mail goes without it too.
+    /// Whether this is a mail channel that tries STARTTLS but also sends without it.
     package var prefersTLS: Bool {
         type == .mail && spec.startsTLS == nil && !demandsTLS
             && url.lowercased().hasPrefix("smtp://")
     }
-    /// Whom its mail is from; `nil`: the mailer says it.
+    /// The sender of the channel's mail, or `nil` to let the mailer choose.
     package var sender: Mailbox? { Mailbox(sender: spec.sender) }
-    /// How long the log keeps its messages.
+    /// The retention period of the channel's messages in the log.
     package var keep: Duration { spec.keep }
 
-    /// Puts `values` in the place of the ``secretFields`` of their names.
+    /// Replaces the ``secretFields`` with the `values` of the same names.
     package mutating func reveal(_ values: [String: String]) {
         spec = ChannelSpec(lenient: spec.written.with(values.mapValues(Value.string)))
     }
 
-    /// Whether a secret of the spec `former` would travel by `spec` as it has, or better protected.
+    /// Whether `spec` sends the secrets of `former` the same way, or with better protection.
     ///
-    /// Else whoever may edit could have it sent to themselves, or in clear over their network. A
-    /// field of a later release may have a say in that, so the specs are compared as they are
-    /// written.
+    /// Otherwise an editor could send a secret to themselves, or in cleartext over their network.
+    /// The raw specs are compared, because a field from a later release might affect this.
     package static func keepsSecrets(_ spec: Value, of former: Value) -> Bool {
         let free = ChannelSpec.table.names(with: .keepsSealed) + [ChannelSpec.name(of: \.startsTLS)]
         func way(of spec: Value) -> [String: Value]? {
@@ -66,7 +65,7 @@ package struct Channel: Equatable, Sendable {
         return way(of: spec) == way(of: former) && !losesTLS
     }
 
-    /// Who gets what is written to `wanted`; one empty name stands for a channel's only audience.
+    /// Returns `wanted` or the default recipients; `[""]` stands for a channel's only audience.
     package func recipients(_ wanted: [String]) -> [String] {
         var seen: Set<String> = []
         let names = (wanted.isEmpty ? spec.recipients : wanted).map { String($0.trimmed) }.filter {
@@ -75,7 +74,7 @@ package struct Channel: Equatable, Sendable {
         return names.isEmpty ? [""] : names
     }
 
-    /// Why nothing can be sent to `recipient`.
+    /// The reason `recipient` is invalid for this channel, or `nil` if it is valid.
     package func validationError(ofRecipient recipient: String) -> String? {
         guard !recipient.isEmpty else {
             return type.needsRecipient
@@ -93,7 +92,7 @@ package struct Channel: Equatable, Sendable {
         }
     }
 
-    /// Where its provider can tell of a delivery; empty unless it has `receipts`.
+    /// The callback URL for the provider's delivery receipt; empty unless `receipts` is set.
     package func receiptURL(of id: String, token: String) -> String {
         guard let master = spec.receipts else { return "" }
         return master + (master.hasSuffix("/") ? "" : "/") + "v1/messages/\(id)/receipts/\(token)"
@@ -112,7 +111,7 @@ package struct Channel: Equatable, Sendable {
     /// Whether `url` has a user or a query.
     static func mayHoldSecret(_ url: String) -> Bool { url.contains("@") || url.contains("?") }
 
-    /// Whether release 0.2.0 would overlook one of its fields, or send a wrong address.
+    /// Whether release 0.2.0 would ignore one of the channel's fields, or send a wrong address.
     package var needsRelease3: Bool {
         let addresses = type.medium == .mail ? spec.recipients + [spec.sender] : []
         return spec.authorities != nil || !spec.replicas.isEmpty
@@ -121,7 +120,7 @@ package struct Channel: Equatable, Sendable {
 }
 
 extension ChannelSpec {
-    /// Those of the ``Channel/secretFields`` that name a secret, by name.
+    /// The secret references among the ``Channel/secretFields``, keyed by field name.
     package var secretReferences: [String: SecretReference] {
         (written.object ?? [:]).filter { Channel.secretFields.contains($0.key) }
             .compactMapValues { $0.string.flatMap(SecretReference.init) }
@@ -129,23 +128,23 @@ extension ChannelSpec {
 }
 
 extension Channel {
-    /// `nil`: of no type that this release knows.
+    /// Creates a channel, or returns `nil` if this release does not support its type.
     init?(_ spec: ChannelSpec) {
         guard let type = spec.type else { return nil }
         self.init(type: type, spec: spec)
     }
 
-    /// The fields of `spec` that have a mark in the place of a sealed value.
+    /// The fields of `spec` that hold a placeholder for an encrypted value.
     package static func sealedFields(in spec: Value) -> [String] {
         secretFields.filter { spec[$0]?.string?.hasPrefix(sealedMark) == true }
     }
 
-    /// The fields of a stored channel whose values it came without.
+    /// The secret fields of a stored channel that arrived without their values.
     package static func missingSecrets(inStored body: Value) -> [String] {
         body["sealed"]?.string == lostSeal ? sealedFields(in: body["spec"] ?? .null) : []
     }
 
-    /// Reads a spec that was checked; `nil`: of no type that this release knows.
+    /// Decodes a validated spec, or returns `nil` if this release does not support its type.
     package init?(_ spec: Value) {
         self.init(ChannelSpec(lenient: spec))
     }

@@ -1,17 +1,17 @@
-// What comes back from a provider.
+// Responses from notification providers.
 
 internal import Documents
 package import Vocabulary
 
-/// What a provider has answered.
+/// A provider's response to a delivery request.
 package struct ChannelAnswer: Sendable {
-    /// Of HTTP or SMTP, or the exit code of sendmail.
+    /// The HTTP or SMTP status, or sendmail's exit code.
     package let status: Int
     package let body: String
-    /// For how long the provider asks to be left alone; below 0 if that time is over.
+    /// The retry delay that the provider requested; negative if that time has passed.
     let retryAfterSeconds: Int?
 
-    /// `retryAfter`: The header of that name, in seconds or as a date, which counts from `now`.
+    /// Creates a response; `retryAfter` is that header, in seconds or as a date compared to `now`.
     ///
     /// - SeeAlso: RFC 9110, section 10.2.3.
     package init(status: Int, body: String, retryAfter: String? = nil, at now: Instant = .epoch) {
@@ -22,9 +22,9 @@ package struct ChannelAnswer: Sendable {
         }
     }
 
-    /// `null` unless the body is JSON.
+    /// The parsed body, or `null` if it is not JSON.
     var json: Value { JSON.parseIfValid(body.utf8Bytes) ?? .null }
 
-    /// Whether the body is HTML, as that of a proxy or of a page for signing in.
+    /// Whether the body is HTML, such as a proxy's page or a sign-in page.
     var isPage: Bool { body.first { !$0.isWhitespace && $0 != "\u{FEFF}" } == "<" }
 }

@@ -1,4 +1,4 @@
-// What goes to a provider.
+// Requests to notification providers.
 
 internal import Documents
 internal import Sealing
@@ -10,7 +10,7 @@ package struct ChannelRequest: Sendable {
     package var url: String
     package var headers: [(name: String, value: String)] = []
     package var body: [UInt8] = []
-    /// Why it must not be sent; then it has no address.
+    /// The reason the request must not be sent; if set, `url` is empty.
     package var refusal: String?
 
     static func json(_ url: String, _ body: Value) -> Self {
@@ -27,7 +27,7 @@ package struct ChannelRequest: Sendable {
         )
     }
 
-    /// Basic with a user, Bearer without, nothing without a secret.
+    /// Adds authorization if the channel has a secret: Basic with a user, otherwise Bearer.
     func authorized(by channel: Channel) -> Self {
         guard !channel.secret.isEmpty else { return self }
         var request = self
@@ -38,7 +38,7 @@ package struct ChannelRequest: Sendable {
         return request
     }
 
-    /// As people read it.
+    /// The request in human-readable form.
     package var text: String {
         (["\(method) \(url)"] + headers.map { "\($0): \($1)" } + [
             "", String(decoding: body, as: UTF8.self),

@@ -1,4 +1,4 @@
-// What a channel's addresses and credentials may be.
+// Validates a channel's addresses and credentials.
 
 internal import Fields
 internal import Vocabulary
@@ -7,7 +7,7 @@ extension ChannelSpec {
     static let webSchemes = ["https://", "http://"]
     static let mailSchemes = ["smtp://", "smtps://"]
 
-    /// The rules between its fields.
+    /// Checks the constraints that involve several fields.
     static func check(_ spec: Self, _ members: Members<Self>) {
         guard let channel = Channel(spec) else { return }
         if channel.type.medium == .mail, let sender = members[\.sender],
@@ -27,7 +27,9 @@ extension ChannelSpec {
         }
     }
 
-    /// A channel has one secret, so a second credential, for a proxy, could not be hidden.
+    /// Requires `{{secret}}` in the `Authorization` header.
+    ///
+    /// A channel has only one secret, so a second credential for a proxy could not be hidden.
     static func checkHeaders(_ headers: Value, at place: Place) {
         for (name, text) in (headers.object ?? [:]).sorted(by: { $0.key < $1.key })
         where name.lowercased() == "authorization" && text.string?.contains("{{secret}}") == false {
@@ -37,7 +39,7 @@ extension ChannelSpec {
 }
 
 extension Format<String> {
-    /// An address with one of `schemes`, or a text that begins with one of `others`.
+    /// A URL with one of `schemes`, or a string that starts with one of `others`.
     static func address(schemes: [String], or others: [String] = []) -> Self {
         secretText(bytes: 4_096).checked { url, place in
             let isAddress =
@@ -48,21 +50,21 @@ extension Format<String> {
         }
     }
 
-    /// Where a channel sends to: an address, a reference to it, or what stands for a sealed one.
+    /// A channel's destination: a URL, a secret reference, or an encrypted URL's placeholder.
     static func channelURL(schemes: [String]) -> Self {
         address(schemes: schemes, or: SecretReference.marks + [Channel.sealedMark])
             .orSecretReference
             .templates(Channel.parse)
     }
 
-    /// The address of a further server; it is not sealed, so it may hold no secret.
+    /// The URL of an additional server, which is not encrypted and so must not contain a secret.
     static var replicaURL: Self {
         address(schemes: ChannelSpec.webSchemes).checked { url, place in
             if Channel.mayHoldSecret(url) { place.fault(Reasons.messages.replicaWithSecret()) }
         }
     }
 
-    /// The same, where what begins as a reference to a secret has to be one.
+    /// This format, with a check that anything starting like a secret reference is a valid one.
     var orSecretReference: Self {
         inspected { value, place in
             guard let text = value.string, SecretReference.isMeant(by: text),
