@@ -1,13 +1,13 @@
-// What the scheduler knows that the store needs for chains and parts.
+// The context that the scheduler gives the store for claims of chains and shards.
 
 internal import CronEval
 package import LockLease
 package import Vocabulary
 
 extension SchedulerMachine {
-    /// What to tell the store with the claim of `item`.
+    /// Builds the context to send to the store with the claim of `item`.
     ///
-    /// `births`: When the first jobs in `links` were made.
+    /// `births` has the creation times of the first jobs in `links`.
     package mutating func snapshot(
         for item: ClaimItem,
         _ spec: JobSpec,
@@ -60,7 +60,7 @@ extension SchedulerMachine {
         let first = spec.isFollower ? grant.firstJob : nil
         let schedule = stretches(of: first ?? grant.key.job).first { instant <= $0.through }?
             .schedule
-        // A start by hand is at none of the schedule's times, and has not been delayed.
+        // A manual start is not at a scheduled time, so it has no jitter to remove.
         if grant.cause.timer == nil, let delay = schedule?.delay(at: instant), delay > .zero,
             schedule?.next(after: instant.advanced(by: .milliseconds(-1))) == instant
         {
@@ -80,7 +80,8 @@ extension SchedulerMachine {
         return plans.timeline(of: plan, for: jobs.seed(of: slot), library).stretches
     }
 
-    /// Takes this node's part of a broadcast at once, and another's only when its time is up.
+    /// Claims this node's shard of a broadcast at once, and another's only after its start
+    /// deadline.
     mutating func consider(
         _ entry: TriggerTable.Entry,
         of owner: NodeName,
@@ -89,7 +90,7 @@ extension SchedulerMachine {
     ) {
         let end = entry.trigger.notBefore.advanced(by: plans[plan].misfires.startDeadline)
         if owner == ranking.me, ranking.isOwnRunnerSilent {
-            // Claimed here, it would stay open and hold up the job's next times on every node.
+            // If claimed here, the run would stay open and block the job's next runs on every node.
             triggers.wait(entry.trigger.id, .waiting, until: now.wall.advanced(by: .seconds(1)))
         } else if owner == ranking.me || end <= now.wall {
             makeReady(entry.trigger)

@@ -1,9 +1,9 @@
-// What the scheduler knows about the next run of a job.
+// Queries about a job's cursor and its next run.
 
 package import Vocabulary
 
 extension SchedulerMachine {
-    /// The time up to which `job` surely has its verdicts; `nil` if that is not known.
+    /// The time up to which all runs of `job` are known to be decided; `nil` if unknown.
     package mutating func cursor(of job: UID) -> Instant? {
         guard let slot = jobs.slot(of: job), jobs[slot].knowsCursor else { return nil }
         let state = jobs[slot]
@@ -13,9 +13,10 @@ extension SchedulerMachine {
 
     package func knownRevision(of job: UID) -> Revision? { jobs.slot(of: job).map(jobs.revision) }
 
-    /// When a time of `job` after `instant` could first start, which may be the end of time.
+    /// The earliest start of a run of `job` scheduled after `instant`, possibly the end of time.
     ///
-    /// A time in a pause may be caught up when the pause ends. `nil` for an unknown job.
+    /// A run scheduled during a pause may be caught up when the pause ends. `nil` for an unknown
+    /// job.
     package mutating func nextStart(
         of job: UID,
         after instant: Instant,

@@ -1,10 +1,10 @@
-// What goes into and comes out of the scheduler's core.
+// The events and actions of the scheduler's core.
 
 package import CronEval
 package import LockLease
 package import Vocabulary
 
-/// Both clocks, read together: schedules go by the wall, delays and trust by elapsed time.
+/// A reading of both clocks: wall time for schedules, monotonic time for delays and trust.
 package struct Moment: Equatable, Sendable {
     package var wall: Instant
     package var monotonic: MonotonicInstant
@@ -21,7 +21,7 @@ package struct JobEntry: Equatable, Sendable {
     package var name: ObjectKey
     package var revision: Revision
     package var job: Job
-    /// Where the cursor stood when the job was made.
+    /// The cursor's position when the job was created.
     package var createdAt: Instant
 
     package init(uid: UID, name: ObjectKey, revision: Revision, job: Job, createdAt: Instant) {
@@ -33,14 +33,14 @@ package struct JobEntry: Equatable, Sendable {
     }
 }
 
-/// Some rows of a whole list: of each job only what the index holds.
+/// One page of the full job list, with only the fields that the index holds.
 package struct JobPage: Equatable, Sendable {
     package struct Row: Equatable, Sendable {
         package var uid: UIDBits
-        /// Counts the outlines of this page and of those before it, from 0.
+        /// The zero-based index among the outlines of this page and all earlier ones.
         package var outline: Int
         package var revision: Revision
-        /// Where the cursor stood when the job was made.
+        /// The cursor's position when the job was created.
         package var createdAt: Instant
 
         package init(uid: UIDBits, outline: Int, revision: Revision, createdAt: Instant) {
@@ -54,12 +54,12 @@ package struct JobPage: Equatable, Sendable {
     /// Outlines that no page before this one had.
     package var outlines: [JobOutline]
     package var rows: [Row]
-    /// Jobs whose uids are of no usual form.
+    /// Jobs with irregular uids.
     package var others: [JobEntry]
     /// About how many jobs the whole list has.
     package var total: Int
     package var isFirst: Bool
-    /// Jobs that no page named are not in the list any more.
+    /// Whether this is the last page, after which jobs that were on no page are removed.
     package var isLast: Bool
 
     package init(
@@ -83,7 +83,7 @@ package struct JobPage: Equatable, Sendable {
 package struct CalendarEntry: Equatable, Sendable {
     package var name: ObjectKey
     package var revision: Revision
-    /// The digest of the body that it was read from: claims name it.
+    /// The digest of the calendar's body, which claims include.
     package var digest: Digest
     package var calendar: DatedCalendar
 
@@ -100,8 +100,7 @@ package struct CalendarEntry: Equatable, Sendable {
     }
 }
 
-/// Says something of this virtual shard's jobs up to `through`: that every instant has its verdict,
-/// or that a node leaves them to others.
+/// A report that a virtual shard's runs up to `through` are all decided, or left to other nodes.
 package struct SettledNote: Hashable, Sendable {
     package let shard: VirtualShard
     package let through: Instant
@@ -112,16 +111,16 @@ package struct SettledNote: Hashable, Sendable {
     }
 }
 
-/// What happened, for the scheduler.
+/// An input to the scheduler.
 package enum SchedulerEvent: Equatable, Sendable {
     /// Jobs that are new or changed; an older revision than the known one is ignored.
     case put([JobEntry])
     case removed([UID])
-    /// A whole list, page by page; other changes may come in between.
+    /// One page of the full job list; other changes may arrive between pages.
     case load(JobPage)
     /// Calendars that are new or changed; an older revision than the known one is ignored.
     case calendars([CalendarEntry])
-    /// Calendars of a whole list: what is known differently is replaced, a newer revision included.
+    /// The calendars of a full load, which replace any that differ, even at a newer revision.
     case loadCalendars([CalendarEntry])
     case calendarsRemoved([ObjectKey])
     /// The zones of the catalog have new rules.
@@ -130,44 +129,44 @@ package enum SchedulerEvent: Equatable, Sendable {
     case members([Candidate])
     /// The session may be trusted until then; `nil`: there is none.
     case trusted(until: MonotonicInstant?)
-    /// How many more runs this node can take.
+    /// The number of additional runs this node can take.
     case slots(free: Int)
-    /// The workers whose polls are open here, after every start so far was offered.
+    /// The workers with open polls on this node, after all started runs have been offered.
     case workers([WorkerSlots])
-    /// What the store's triggers are now.
+    /// The store's current triggers.
     case triggers([Trigger])
-    /// Where cursors stand, as read from the store.
+    /// Cursor positions read from the store.
     case cursors([UID: Instant])
     case cursorsUnavailable([UID])
     case claimed(RequestID, [ClaimOutcome])
-    /// This sending of the claim certainly did nothing.
+    /// This attempt to send the claim definitely had no effect.
     case claimRefused(RequestID)
     /// The claim may have happened: the same request is sent again.
     case claimUnknown(RequestID)
-    /// The shell cannot read what these jobs do, and leaves them out of the claim.
+    /// The shell cannot read these jobs' definitions, and leaves them out of the claim.
     ///
-    /// It must say so before the claim reaches the store, and once.
+    /// The shell must report this only once, before the claim reaches the store.
     case withdrawn(RequestID, [UID])
     case settled([SettledNote])
-    /// That node has no slot for what is due in these shards up to then: the next may go at once.
+    /// A node has no slot for the runs that these notes cover, so the next may claim at once.
     case passed([SettledNote], by: NodeName)
-    /// Where jobs last ran, from others or from the store.
+    /// The nodes on which jobs last ran, as reported by peers or the store.
     case ran([LastNode])
     /// A wake-up asked for earlier, or a stale one.
     case deadlineReached
 }
 
-/// What the shell is to do.
+/// An action for the shell to perform.
 package enum SchedulerAction: Equatable, Sendable {
     case claim(RequestID, [ClaimItem])
-    /// Start what was granted; the shell checks trust and digest right before.
+    /// Start the granted run; the shell checks trust and digest immediately before.
     case start(Grant)
     case readCursors([UID])
-    /// Tell the others.
+    /// Notify the other nodes that these shards are settled.
     case settle([SettledNote])
-    /// Tell the others that this node has no slot for what is due in these shards up to then.
+    /// Notify the other nodes that this node has no slot for the runs that these notes cover.
     case pass([SettledNote])
-    /// Tell the others where jobs have started whose route asks for that.
+    /// Notify the other nodes where jobs with a sticky route have started.
     case ran([LastNode])
     /// Ask to be woken at this wall time, with ``SchedulerEvent/deadlineReached``.
     case wake(at: Instant)

@@ -1,4 +1,4 @@
-// Jobs come, change and go; and where each stands until it is due.
+// Adds, updates and removes jobs, and tracks each job's phase until it is due.
 
 internal import LockLease
 internal import Vocabulary
@@ -24,7 +24,7 @@ extension SchedulerMachine {
         begin(slot, plan, entry.revision, createdAt: entry.createdAt, at: now)
     }
 
-    /// Sets a new job going, which has taken its share of `plan`.
+    /// Starts scheduling a new job, for which `plan` has already been retained.
     mutating func begin(
         _ slot: JobSlot,
         _ plan: JobPlan.Index,
@@ -36,7 +36,7 @@ extension SchedulerMachine {
         jobs.setRevision(of: slot, to: revision)
         jobs[record: slot].mark = loading.mark
         noteFault(of: slot)
-        // Nobody has claimed anything of a job before it was there.
+        // A job that was just created has no claims yet, so its cursor is known.
         if let startedAt, createdAt > startedAt {
             jobs[slot].stand(at: createdAt)
             rest(slot, at: now)
@@ -45,12 +45,12 @@ extension SchedulerMachine {
         }
     }
 
-    /// There is a limit to everything; who gets there should hear of it.
+    /// Marks a job as unschedulable because the index is full, so that the limit is reported.
     mutating func refuse(_ uid: UID) {
         jobs.unreadable[uid] = "this node's index is full at \(jobs.count) jobs"
     }
 
-    /// Gives the job another plan, of which a share was taken.
+    /// Switches the job to `plan`, which has already been retained.
     mutating func redefine(
         _ slot: JobSlot,
         _ plan: JobPlan.Index,
@@ -104,9 +104,9 @@ extension SchedulerMachine {
         recompile(calendars.plans(using: name), at: now)
     }
 
-    /// Reads the schedules of `changed` anew; what their jobs were waiting for may have moved.
+    /// Recompiles the `changed` plans and reschedules their jobs.
     ///
-    /// - Complexity: O(jobs): nobody keeps a list of a plan's jobs, and calendars change rarely.
+    /// - Complexity: O(jobs), as there is no index from plans to jobs; calendars change rarely.
     private mutating func recompile(_ changed: [JobPlan.Index], at now: Moment) {
         guard !changed.isEmpty else { return }
         for plan in changed { plans.recompile(plan, &library, calendars) }
@@ -118,7 +118,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// Reads all schedules anew, since the time zones have changed.
+    /// Recompiles all schedules after the time zones have changed.
     ///
     /// - Complexity: O(jobs), a few times a year.
     mutating func renewZones(at now: Moment) {
@@ -137,11 +137,11 @@ extension SchedulerMachine {
         case .unread:
             awaitReading(slot, at: now)
         case .held, .aside:
-            // Others may have gone on while this one was held back.
+            // Other nodes may have moved the cursor while the job was held back.
             jobs[slot].knowsCursor = false
             rest(slot, at: now)
         case .wantsRead, .reading, .ready, .claiming:
-            // The new definition counts when the answer is there, or when the claim is made.
+            // The new definition takes effect when the response arrives or the claim is made.
             break
         }
     }
@@ -157,7 +157,7 @@ extension SchedulerMachine {
 
     // MARK: Where a job stands
 
-    /// The only place that changes a job's phase: others count by it.
+    /// Changes a job's phase; all changes must go through here to keep the counters right.
     mutating func enter(_ slot: JobSlot, _ phase: JobState.Phase) {
         let record = jobs[record: slot]
         let old = record.phase
@@ -168,7 +168,7 @@ extension SchedulerMachine {
         turnCount += (phase == .turn ? 1 : 0) - (old == .turn ? 1 : 0)
     }
 
-    /// Lets a job wait for what comes next after its position, be it past or future.
+    /// Makes a job wait for the next scheduled time after its position, whether past or future.
     mutating func rest(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
         guard jobs[slot].knowsCursor, !isBeyond(slot, at: now) else { return requestRead(slot) }
@@ -176,15 +176,15 @@ extension SchedulerMachine {
         fileNext(slot)
     }
 
-    /// Whether the job was left to others for longer than this node's clock has got, which was
-    /// ahead then: others may not be there when something is due.
+    /// Whether the job was left to other nodes up to a time that is still in the future.
+    ///
+    /// This node's clock was ahead then, and the other nodes may be gone when a run is due.
     func isBeyond(_ slot: JobSlot, at now: Moment) -> Bool {
         let job = jobs[slot]
         return job.isAhead && job.position > now.wall.advanced(by: settings.noteLead)
     }
 
-    /// Lets a job that was there before this node wait until its cursor is read: in its turn, or
-    /// as soon as something is due.
+    /// Queues a job that predates this process for a cursor read, in slot order or once it is due.
     mutating func awaitReading(_ slot: JobSlot, at now: Moment) {
         guard prepareToWait(slot, at: now) else { return }
         jobs[slot].position = now.wall
@@ -193,7 +193,7 @@ extension SchedulerMachine {
         unreadSlot = min(unreadSlot ?? slot, slot)
     }
 
-    /// Takes a job out of the queue; answers whether there is anything that it could wait for.
+    /// Removes a job from the queue, and returns whether it has scheduled times to wait for.
     private mutating func prepareToWait(_ slot: JobSlot, at now: Moment) -> Bool {
         guard let plan = jobs.plan(of: slot) else { return false }
         jobs[record: slot].hasTurn = false
@@ -217,7 +217,7 @@ extension SchedulerMachine {
         fires.file(slot, at: due, &jobs)
     }
 
-    /// Goes on at once if something is still due, else rests: this node's turn has come before.
+    /// Continues after this node's turn: makes the job ready if still due, and otherwise waits.
     mutating func proceed(_ slot: JobSlot, at now: Moment) {
         guard let plan = jobs.plan(of: slot), !plans.isPaused(plan, at: now.wall),
             let due = attention(slot, after: jobs[slot].position), due <= now.wall,
@@ -265,18 +265,18 @@ extension SchedulerMachine {
         )
     }
 
-    /// Who may run the job.
+    /// The group of nodes that may run the job.
     private func audience(of slot: JobSlot) -> Ranking.Audience? {
         jobs.plan(of: slot).map { plans.audience(of: $0) }
     }
 
-    /// This node's place for what is due; `nil` if it takes no part.
+    /// This node's rank for the run at `due`; `nil` if it is not eligible.
     mutating func rank(_ slot: JobSlot, due: Instant) -> Int? {
         guard let audience = audience(of: slot) else { return nil }
         return rank(slot, audience, question(slot, audience, due: due))
     }
 
-    /// This node's place for a trigger of the job.
+    /// This node's rank for a trigger of the job.
     mutating func rank(_ slot: JobSlot, trigger: Trigger) -> Int? {
         guard let audience = audience(of: slot) else { return nil }
         var question = RouteQuestion(route: ranking.route(of: audience))
@@ -284,7 +284,7 @@ extension SchedulerMachine {
         question.ordinal = trigger.id.rawValue
         let rank = rank(slot, audience, question)
         guard trigger.cause.isPart, question.route != .roundRobin else { return rank }
-        // The parts of one instant go round the nodes.
+        // Spread the shards of one scheduled time over the nodes.
         return rank.map { ($0 + trigger.key.shard.index) % max(1, ranking.count(audience)) }
     }
 
@@ -294,14 +294,14 @@ extension SchedulerMachine {
         _ question: RouteQuestion
     ) -> Int? {
         let rank = ranking.rank(audience, jobs[record: slot].shard, question)
-        // Others may know where it last ran: they go first.
+        // Other nodes may know where the job last ran, so let them go first.
         guard question.route == .sticky, question.last == nil, ranking.count(audience) > 1 else {
             return rank
         }
         return rank.map { $0 + 1 }
     }
 
-    /// What the order of the nodes depends on, for an instant of the job.
+    /// The inputs that determine the order of the nodes for the job's run at `due`.
     func question(
         _ slot: JobSlot,
         _ audience: Ranking.Audience,
@@ -332,7 +332,7 @@ extension SchedulerMachine {
         lastNodes[slot] = lastNode
     }
 
-    /// Remembers what this node starts, if the job's route asks for that, and tells the others.
+    /// Records that this node starts a job with a sticky route, and queues the announcement.
     mutating func noteStart(_ grant: Grant) {
         let lastNode = LastNode(job: grant.key.job, node: ranking.me, fence: grant.fence)
         place(lastNode)
@@ -341,14 +341,14 @@ extension SchedulerMachine {
         }
     }
 
-    /// Stretches the stagger to what claims take and to what clocks differ by.
+    /// Adjusts the stagger to the measured claim latency and clock skew.
     mutating func measureStagger() {
         let measured = max((latency.p99 ?? .zero) * 4, ranking.clockSpread * 2)
         stagger = min(max(settings.stagger, measured), settings.staggerLimit)
         lanes.stagger = min((lanes.latency.p99 ?? .zero) * 4, settings.staggerLimit)
     }
 
-    /// Up to when notes have settled the job; they speak for jobs that any node may run.
+    /// The time up to which notes have settled the job; they cover only jobs that any node may run.
     mutating func settledThrough(_ slot: JobSlot) -> Instant {
         guard let audience = audience(of: slot), ranking.isForAll(audience) else {
             return .startOfTime

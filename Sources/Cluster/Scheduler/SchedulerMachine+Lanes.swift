@@ -1,18 +1,18 @@
-// Claims of jobs with a flow: set aside by the shell, and kept from taking all slots.
+// Separate lanes for claims of jobs with a flow, limited so that they cannot take all slots.
 
 internal import LockLease
 package import Vocabulary
 
-/// What is known of the lanes in which the shell claims each tenant's chains, parts and pools.
+/// The state of the lanes in which the shell claims each tenant's chains, shards and pools.
 struct Lanes: Sendable {
-    /// The jobs that were set aside when they were last claimed; the index does not tell.
+    /// The jobs whose last claim went to a lane, which the index does not record.
     var jobs: Set<JobSlot> = []
-    /// By tenant: what may be claimed once its lane has reserved fewer slots; none is empty.
+    /// Each tenant's items that wait for its lane to reserve fewer slots; no heap is empty.
     var waiting: [String: BinaryHeap<ReadyItem>] = [:]
     var latency = ClaimLatency()
-    /// As ``SchedulerMachine/stagger``, by the time that claims take in lanes.
+    /// The equivalent of ``SchedulerMachine/stagger`` for the claim latency in lanes.
     var stagger = Duration.zero
-    /// How long the items of a refused claim rest.
+    /// The backoff for the items of a refused claim.
     var backoff = Backoff()
 
     var waitingCount: Int { waiting.values.reduce(0) { $0 + $1.count } }
@@ -28,13 +28,12 @@ struct Lanes: Sendable {
 }
 
 extension SchedulerMachine {
-    /// Takes the items of `uids` out of a claim that is not sent yet, into one that holds up no
-    /// other.
+    /// Moves the items of `uids` from an unsent claim into a lane claim, which blocks no other.
     ///
-    /// They keep their order, behind those of `other` if that is given: a claim that was set aside
-    /// and is not sent yet either. The shell answers the new claim as any other.
+    /// The items keep their order. They are appended to `other` if it is given, which must be an
+    /// unsent lane claim. The shell reports the new claim's outcome like any other.
     ///
-    /// - Returns: The claim that has them now; `nil` if `id` has none of them.
+    /// - Returns: The claim that now has the items; `nil` if `id` has none of them.
     package mutating func setAside(
         _ uids: Set<UID>,
         of tenant: String,
@@ -58,7 +57,7 @@ extension SchedulerMachine {
         return hasMoved ? target : nil
     }
 
-    /// Whether the shell will set `item` aside, as far as is known.
+    /// Whether the shell is expected to send `item` in a tenant's lane.
     func isForLane(_ item: ReadyItem) -> Bool {
         guard !lanes.jobs.isEmpty else { return false }
         let slot =
@@ -70,20 +69,20 @@ extension SchedulerMachine {
         return slot.map(lanes.jobs.contains) ?? false
     }
 
-    /// How many more slots a tenant's lane may reserve: it leaves as many as it holds.
+    /// How many more slots a tenant's lane may reserve, while leaving as many free as it holds.
     ///
-    /// Or a lane that is slow would hold all slots, with its older items, and run nothing in them.
+    /// Otherwise a slow lane would reserve all slots for its older items, and run nothing in them.
     func laneRoom(of tenant: String, free: Int, planned: Int = 0) -> Int {
         (free - pendingClaims.reserved(byLaneOf: tenant) - planned + 1) / 2
     }
 
-    /// Gives what waited for its lane another try, as far as that has room.
+    /// Retries the items that waited for their lane, as far as the lane has room.
     mutating func feedLanes(at now: Moment) {
         guard !lanes.waiting.isEmpty else { return }
         for tenant in lanes.waiting.keys.sorted() {
             var room = laneRoom(of: tenant, free: pendingClaims.available)
             while room > 0, let item = lanes.waiting[tenant]?.popFirst() {
-                // What others have taken meanwhile leaves its place to the next.
+                // An item that another node has claimed meanwhile uses no room.
                 let before = ready.count + pendingReads.count
                 retry(item, at: now)
                 room -= ready.count + pendingReads.count - before
@@ -92,7 +91,7 @@ extension SchedulerMachine {
         }
     }
 
-    /// How much later each next node tries the job in `slot`.
+    /// The delay between successive nodes' attempts to claim the job in `slot`.
     func stagger(for slot: JobSlot) -> Duration {
         !lanes.jobs.isEmpty && lanes.jobs.contains(slot) ? max(stagger, lanes.stagger) : stagger
     }

@@ -1,66 +1,67 @@
-// A whole list at once, from columns rather than documents.
+// Loads the full job list in bulk, from columns rather than documents.
 
 internal import Vocabulary
 
-/// A list on its way in.
+/// The state of a full load of the job list.
 struct Loading: Sendable {
     /// When a plan's jobs are first due after now.
     enum First: Sendable {
         /// Nothing is ever due.
         case never
-        /// All at once, and there they are filed.
+        /// All jobs are due at the same time, and go to this spot in the queue.
         case at(FireQueue.Spot)
-        /// It depends on the job's hash alone: the number of the spread.
+        /// The time depends only on the job's hash; the value is an index into `spreads`.
         case spread(UInt32)
-        /// A closer look is needed, or nobody has looked yet.
+        /// The time must be computed for each job, or has not been computed yet.
         case other
 
         var isOther: Bool { if case .other = self { true } else { false } }
     }
 
-    /// A plan as rows go by it, without a look at the plan itself.
+    /// The facts about a plan that loading a row needs, cached to avoid reading the plan.
     struct Entry: Sendable {
         let plan: UInt32
-        /// How many of the plan's ``shares`` jobs have taken.
+        /// How many of the plan's ``shares`` have been assigned to jobs.
         var used: UInt32 = 0
         var first = First.other
     }
 
-    /// What depends on the hash, for each setting of one schedule.
+    /// The first due time for each combination of `H` values of one schedule.
     struct Spread: Sendable {
         let schedule: ScheduleLibrary.Index
         var firsts: [First]
     }
 
-    /// A row with what is worked out of it alone.
+    /// The key and hashes that are precomputed from a row's uid.
     struct Row {
         let key: JobKey
         let hash: UInt64
         var seed: StableHash
     }
 
-    /// So many shares of each plan are lent out at first: more than there can be jobs.
+    /// The number of references taken on each plan up front, which exceeds the job limit.
     static let shares = UIDTable.limit + 1
 
-    /// Says of a record whether the list that is being loaded, or was last, has the job.
+    /// The mark carried by the records of jobs in the current or most recent load.
     var mark = false
-    /// Whether the last page is still to come; it never does if the list could not be read on.
+    /// Whether the last page is still missing; stays `true` if reading the job list failed midway.
     var isUnderWay = false
-    /// The plans of the outlines so far, each with all its shares; `nil`: it could not be taken.
+    /// The retained plan of each outline so far; `nil` if it could not be acquired.
     var entries: [Entry?] = []
     var spreads: [Spread] = []
     var spreadNumbers: [ScheduleLibrary.Index: UInt32] = [:]
-    /// When the last page came: the first fires are those after that, or an earlier time.
+    /// When the latest page arrived; the cached first fires were computed then or earlier.
     var since = Instant.startOfTime
-    /// Means nothing: it is there so that what is touched is read.
+    /// A meaningless sum that keeps the compiler from removing the prefetching reads.
     var touched: UInt32 = 0
 }
 
 extension SchedulerMachine {
-    /// Takes a page in: new jobs are entered, changed ones defined anew, the others left as they
-    /// are; behind the last page, jobs that no page had are removed.
+    /// Loads a page, adding new jobs and updating changed ones.
     ///
-    /// - Complexity: O(rows), without reading a document; behind the last page O(jobs).
+    /// After the last page, jobs that were on no page are removed.
+    ///
+    /// - Complexity: O(rows), without reading a document; O(jobs) after the last page.
     mutating func load(_ page: JobPage, at now: Moment) {
         if page.isFirst { beginLoading(of: page.total) }
         for outline in page.outlines {
@@ -87,8 +88,8 @@ extension SchedulerMachine {
         loading.isUnderWay = true
         jobs.reserve(max(0, total - jobs.count))
         guard hasBrokenOff else { return }
-        // Half of the marks are of the list that broke off, the others of the one before it, which
-        // had the mark that is used now.
+        // Some records have the mark of the interrupted load. The rest have that of the load before
+        // it, which is the mark now being reused.
         for slot in 0..<jobs.end where jobs.plan(of: slot) != nil {
             jobs[record: slot].mark = !loading.mark
         }
@@ -96,9 +97,9 @@ extension SchedulerMachine {
 
     // MARK: First fires
 
-    /// When the job of a row is first due, which is never ``Loading/First/spread(_:)``.
+    /// When a row's job is first due; never returns ``Loading/First/spread(_:)``.
     ///
-    /// What was found for a page before holds until that time has come.
+    /// A time cached for an earlier page stays valid until it has passed.
     private mutating func first(
         of row: JobPage.Row,
         _ entry: Loading.Entry,
@@ -135,7 +136,7 @@ extension SchedulerMachine {
             return .other
         }
         switch library.spreading(of: schedule) {
-        // Whose it is makes no difference.
+        // The result does not depend on the seed.
         case .none: return findFirst(of: schedule, for: .text(""), at: now)
         case .hash: return .spread(spread(of: schedule))
         case .other: return .other
@@ -160,7 +161,7 @@ extension SchedulerMachine {
         return number
     }
 
-    /// The clock was set back: what was found may lie behind other fires.
+    /// Clears the cached first fires after the clock jumped back, as there may now be earlier ones.
     private mutating func forgetFirsts() {
         for place in loading.entries.indices { loading.entries[place]?.first = .other }
         loading.spreads = []
@@ -169,7 +170,7 @@ extension SchedulerMachine {
 
     // MARK: Rows
 
-    /// Takes rows in, some at a time: what each has to fetch from afar is fetched for all at once.
+    /// Loads rows in blocks, prefetching the memory that each block needs.
     private mutating func load(_ rows: [JobPage.Row], at now: Moment) {
         let limit = 64
         let fresh = freshRecord(at: now)
@@ -201,7 +202,7 @@ extension SchedulerMachine {
         for place in place..<ahead.count { rows[start + place].uid.add(to: &ahead[place].seed) }
     }
 
-    /// What the records of new jobs have in common; `nil`: it does not fit into a record.
+    /// The template record for new jobs; `nil` if the position does not fit into a record.
     private func freshRecord(at now: Moment) -> JobRecord? {
         var state = JobState()
         state.position = now.wall
@@ -212,10 +213,10 @@ extension SchedulerMachine {
         return record
     }
 
-    /// Reads what rows will need, one kind after the other.
+    /// Prefetches the memory that the rows will need, in one pass for each kind of data.
     ///
-    /// In loops as short as these a processor waits for many reads at once; where each row is dealt
-    /// with before the next is looked at, it waits for each alone.
+    /// In loops this short, the processor overlaps many cache misses. If each row were handled in
+    /// full before the next, it would wait for them one at a time.
     private mutating func touch(_ rows: ArraySlice<JobPage.Row>, _ ahead: [Loading.Row]) {
         var sum: UInt32 = 0
         for row in ahead { sum &+= jobs.touchPart(row.hash) }
@@ -250,7 +251,7 @@ extension SchedulerMachine {
         look(at: row, plan, at: now)
     }
 
-    /// Enters a new job that has nothing special about it.
+    /// Inserts an ordinary new job on the fast path.
     private mutating func enter(
         _ row: JobPage.Row,
         _ fresh: JobRecord,
@@ -268,14 +269,14 @@ extension SchedulerMachine {
         if !jobs.unreadable.isEmpty { jobs.unreadable[row.uid.uid] = nil }
     }
 
-    /// Takes in a row whose job may be there already, or needs more than a record.
+    /// Loads a row on the slow path: its job may already exist, or need more than a record.
     private mutating func look(at row: JobPage.Row, _ plan: JobPlan.Index, at now: Moment) {
         let key = JobKey(row.uid)
         let present = if let key { jobs.slot(of: key) } else { jobs.slot(of: row.uid.uid) }
         if let slot = present {
             jobs[record: slot].mark = loading.mark
-            // What the list says counts, also if that is older than what is known: its history may
-            // have gone back. A row that was fixed has another outline under the same revision.
+            // The job list wins even with an older revision, since its history may have been rolled
+            // back. A repaired row has a different outline under the same revision.
             guard row.revision != jobs.revision(of: slot) || jobs.plan(of: slot) != plan
             else { return }
             plans.share(plan)
@@ -287,7 +288,7 @@ extension SchedulerMachine {
         begin(slot, plan, row.revision, createdAt: row.createdAt, at: now)
     }
 
-    /// Takes in a job whose uid is of no usual form; what the list says of it counts as well.
+    /// Loads a job with an irregular uid; as with rows, the job list overrides the index.
     private mutating func load(_ entry: JobEntry, at now: Moment) {
         guard let slot = jobs.slot(of: entry.uid) else { return put(entry, at: now) }
         jobs[record: slot].mark = loading.mark
@@ -302,7 +303,7 @@ extension SchedulerMachine {
         redefine(slot, plan, entry.revision, at: now)
     }
 
-    /// Gives back the shares that no job has taken.
+    /// Releases the plan references that no job has used.
     private mutating func finishLoading() {
         for case let entry? in loading.entries {
             let rest = Loading.shares - Int(entry.used)

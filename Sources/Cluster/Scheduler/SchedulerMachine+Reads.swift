@@ -8,13 +8,14 @@ extension SchedulerMachine {
         pendingReads.append(PendingRead(slot: slot, key: jobs[record: slot].key))
     }
 
-    /// This node's turn has come, but somebody else may have been there: looks before it claims.
+    /// Takes this node's turn, but reads the cursor first in case another node has claimed the run.
     mutating func doubt(_ slot: JobSlot) {
         jobs[record: slot].hasTurn = true
         requestRead(slot)
     }
 
-    /// Asks for what is wished for, in batches, as far as the limits go; then for unread jobs.
+    /// Issues the pending cursor reads in batches, within the limits, and then those of unread
+    /// jobs.
     mutating func nextReads(at now: Moment) -> [SchedulerAction] {
         guard !pendingReads.isEmpty || unreadSlot != nil, readBackoff.isOver(at: now.monotonic)
         else { return [] }
@@ -43,7 +44,8 @@ extension SchedulerMachine {
         }
     }
 
-    /// Goes on through the table with what room is left; one call sees but a part of it.
+    /// Continues the scan for unread jobs within the read limit, covering part of the table per
+    /// call.
     private mutating func readUnread(in batches: inout [[UID]], at now: Moment) {
         guard var slot = unreadSlot else { return }
         let end = min(jobs.end, slot + 100 * settings.jobsPerCall)
@@ -54,7 +56,7 @@ extension SchedulerMachine {
         unreadSlot = slot < jobs.end ? slot : nil
     }
 
-    /// Takes over what the store said; jobs that nobody asked about are left alone.
+    /// Applies cursors read from the store, ignoring jobs that are not waiting for one.
     mutating func learn(_ cursors: [UID: Instant], at now: Moment) {
         readBackoff.succeed()
         absences.end(.refused, at: now.wall)
@@ -80,8 +82,9 @@ extension SchedulerMachine {
         proceed(slot, at: now)
     }
 
-    /// Whether what is due next was missed, and somebody who goes before this node is at it: the
-    /// cursor has moved since this node last looked.
+    /// Whether the next due run was missed and a higher-ranked node is catching up on it.
+    ///
+    /// The caller has checked that the cursor moved since this node last read it.
     private mutating func isCaughtUpElsewhere(_ slot: JobSlot, at now: Moment) -> Bool {
         guard let due = attention(slot, after: jobs[slot].position),
             due.duration(to: now.wall) > settings.lateAfter, let rank = rank(slot, due: due)
@@ -100,17 +103,17 @@ extension SchedulerMachine {
         }
     }
 
-    /// No answer named this job: it was lost, or the store does not have the job.
+    /// Retries a read that returned no cursor: the response was lost, or the store lacks the job.
     mutating func readTimedOut(_ slot: JobSlot) {
         refreshing.append(jobs.uid(of: slot))
         requestRead(slot)
     }
 
-    /// After a change of members, reads the cursors of jobs that this node is now the first for and
-    /// that only notes have moved on: whoever sent those may have died without deciding.
+    /// Rereads cursors that may be out of date, in small steps that never delay due runs.
     ///
-    /// After the clock was set back, those of all jobs that were left to others for times to come.
-    /// It goes through the table in steps, so that it never holds up what is due.
+    /// After a membership change, it reads the jobs for which this node now ranks first and that
+    /// only notes have advanced, since the sender may have died without deciding their runs. After
+    /// the clock jumped back, it reads all jobs that were left to other nodes up to a future time.
     mutating func audit(at now: Moment) {
         guard let start = auditSlot, let auditAt, auditAt <= now.monotonic, pendingReads.isEmpty,
             unreadSlot == nil

@@ -1,13 +1,13 @@
-// What the scheduler knows that claims of timers go by; the timers themselves are in the store.
+// The scheduler's inputs to timer claims; the timers themselves are in the store.
 
 package import Vocabulary
 
-/// How this node stands to the timers of one job.
+/// This node's share of the work on one job's timers.
 package struct TimerAssignment: Equatable, Sendable {
     package let revision: Revision
-    /// Those in which it goes first.
+    /// The timer lanes in which this node ranks first.
     package let lanes: TimerLanes
-    /// The free slots of its workers; `nil`: the job needs none.
+    /// The free slots of the job's workers; `nil` if the job needs no worker.
     package let workerRoom: Int?
 }
 
@@ -15,10 +15,12 @@ extension SchedulerMachine {
     /// Whether any job has timers.
     package var hasTimers: Bool { plans.timerCount > 0 }
 
-    /// The free slots that no claim under way may need.
+    /// The free slots that no claim in flight has reserved.
     package var spareSlots: Int { max(0, pendingClaims.available) }
 
-    /// `nil`: the job is unknown, paused or without timers, or this node may not run it.
+    /// This node's assignment for the timers of `job`.
+    ///
+    /// `nil` if the job is unknown, paused or without timers, or if this node may not run it.
     package mutating func standing(toTimersOf job: UID, at now: Instant) -> TimerAssignment? {
         guard let slot = jobs.slot(of: job), let index = jobs.plan(of: slot),
             plans[index].hasTimers,
@@ -49,7 +51,7 @@ extension SchedulerMachine {
         )
     }
 
-    /// Counts runs of timers against the slots of their workers, until those are told anew.
+    /// Counts timer runs against their workers' free slots, until those are next reported.
     package mutating func count(timerRuns runs: Int, of job: UID) {
         guard let worker = jobs.slot(of: job).flatMap(worker) else { return }
         workerWaits.count(won: runs, of: worker)

@@ -3,29 +3,29 @@
 package import CronEval
 package import Vocabulary
 
-/// Decides which runs this node claims, and when; does nothing itself.
+/// Decides which runs this node claims and when, without doing any I/O.
 ///
-/// The shell hands in what happened together with both clocks' readings and carries out the
-/// actions in order. It must answer every `claim` and every `readCursors` with one event, at the
-/// latest after a deadline of its own, and announce the end of a session with `trusted(until: nil)`
-/// before it announces the next one.
+/// The shell passes in each event with a reading of both clocks, and performs the actions in order.
+/// It must respond to every `claim` and every `readCursors` with one event, at the latest after its
+/// own timeout. It must report the end of a session with `trusted(until: nil)` before it reports
+/// the next one.
 ///
-/// How a run comes about:
-/// - The machine holds no definitions: what makes jobs due is in plans that many share, and what
-///   they do is nobody's business but the shell's, which looks it up before it sends a claim.
-/// - Each job has a *cursor*, as far as this node believes: up to there, every instant has its
-///   verdict. The store's cursor is the truth; claims are made against it.
-/// - When an instant is due, this node's *rank* among the eligible members decides when it tries:
-///   the first at once, the k-th after k staggers.
-/// - A first without a free slot *passes*: it says so, and the next tries at once.
-/// - The others let go of an instant when a *note* says that its virtual shard is settled;
-///   otherwise they read the cursor, and claim only what is still behind. Notes count for jobs that
-///   any node may run; a job with a selector may have another first node than its shard has.
-/// - A note moves no cursor. What it covered wrongly is found when this node becomes the first
-///   (it then reads the cursors of all jobs that only notes have moved on), and at the latest by
-///   the next claim of the job, which names the cursor it starts from.
+/// How a run is claimed:
+/// - The machine holds no job definitions. Schedules are in shared plans, and the shell looks up a
+///   job's task before it sends a claim.
+/// - Each job has a cached *cursor*, up to which every scheduled time is decided. The store's
+///   cursor is authoritative, and claims are checked against it.
+/// - When a run is due, this node's *rank* among the eligible members decides when it tries: the
+///   first at once, the k-th after k staggers.
+/// - If the first node has no free slot, it announces a *pass*, and the next tries at once.
+/// - The other nodes drop a run when a *note* reports its virtual shard as settled. Otherwise they
+///   read the cursor, and claim only what is still undecided. Notes apply to jobs that any node may
+///   run, since a job with a selector may have a different first node than its shard.
+/// - A note moves no cursor. A run that it covered wrongly is found when this node becomes the
+///   first, and reads the cursors of all jobs that only notes have advanced. At the latest, it is
+///   found by the job's next claim, which states the cursor it starts from.
 ///
-/// The same events under the same seed give the same actions.
+/// The same events with the same seed produce the same actions.
 package struct SchedulerMachine: Sendable {
     struct PendingRead: Sendable {
         let slot: JobSlot
@@ -35,7 +35,7 @@ package struct SchedulerMachine: Sendable {
     let settings: SchedulerSettings
     var random: SeededGenerator
     var startedAt: Instant?
-    /// The clocks at the last call, to notice a wall clock that was set.
+    /// The clock readings at the last call, used to detect a jump of the wall clock.
     var lastMoment: Moment?
 
     var library: ScheduleLibrary
@@ -49,28 +49,28 @@ package struct SchedulerMachine: Sendable {
 
     var settledShards = SettledShards()
     var passedShards = PassedShards()
-    /// Jobs that wait for others to go first, and some that did.
+    /// Jobs that wait for higher-ranked nodes to try first; may contain stale entries.
     var turns: [PendingRead] = []
     var turnCount = 0
-    /// Where jobs last ran whose route asks for that.
+    /// The node on which each job with a sticky route last ran.
     var lastNodes: [JobSlot: LastNode] = [:]
-    /// Those that this node has started and not told of.
+    /// This node's starts of sticky jobs that have not been announced yet.
     var newLastNodes: [LastNode] = []
     var absences = StoreAbsences()
     var pendingClaims = PendingClaims()
     var planClock = PlanClock()
-    /// What may be claimed: tenants take turns, and in a tenant the oldest goes first.
+    /// Items ready to be claimed; tenants take turns, each with its oldest item first.
     var ready = FairQueue()
-    /// What may be claimed as soon as there is a slot.
+    /// Items that wait for a free slot.
     var starved = FairQueue()
-    /// What may be made up for as soon as it is not too much at once.
+    /// Missed runs that wait for the catch-up rate limit.
     var paced = FairQueue()
     var quotaWaits = QuotaWaits()
     var workerWaits = WorkerWaits()
     var lanes = Lanes()
     var budget: CatchUpBudget
     var latency = ClaimLatency()
-    /// How much later each next node tries: what is set, stretched to what is measured.
+    /// The delay between successive nodes' attempts: the setting, raised by measurements.
     var stagger: Duration
     /// Catch-up runs used up by jobs in the midst of a long `all(limit)`.
     ///
@@ -79,14 +79,14 @@ package struct SchedulerMachine: Sendable {
 
     var pendingReads: [PendingRead] = []
     var readingCount = 0
-    /// Where unread jobs are looked for next; `nil`: there are none.
+    /// The slot at which the scan for unread jobs continues; `nil` if there are none.
     var unreadSlot: JobSlot?
     var readBackoff = Backoff()
-    /// Where the audit after a change of members goes on; `nil`: it is through.
+    /// The slot at which the audit after a membership change continues; `nil` if it is finished.
     var auditSlot: JobSlot?
     var auditAt: MonotonicInstant?
 
-    /// The random part of turns, one per rank, for all jobs due at the same instant.
+    /// The jitter of each rank's turn, shared by all jobs due at the same time.
     var jitters: (base: Instant, delays: [Duration])?
     /// Jobs to refresh, collected during one call.
     var refreshing: [UID] = []
@@ -107,11 +107,11 @@ package struct SchedulerMachine: Sendable {
         stagger = settings.stagger
     }
 
-    /// Takes note of `event`, does what is due at `now`, and says what the shell is to do.
+    /// Applies `event`, processes what is due at `now`, and returns the actions for the shell.
     ///
-    /// At most one claim and at most one wake-up come out of one call.
+    /// One call returns at most one claim and one wake-up.
     ///
-    /// - Complexity: O(what is due · log jobs), bounded by the settings' limits per call.
+    /// - Complexity: O(due items · log jobs), bounded by the settings' limits per call.
     package mutating func handle(
         _ event: SchedulerEvent,
         at now: Moment
@@ -160,15 +160,15 @@ package struct SchedulerMachine: Sendable {
         return actions
     }
 
-    /// The calendars it was told of.
+    /// The names of the calendars that the scheduler has received.
     package var calendarNames: Set<ObjectKey> { calendars.names }
 
-    /// How many bytes the index takes, what was reserved and what is vacant included.
+    /// The index's size in bytes, including reserved and vacant capacity.
     ///
-    /// Records, the table of uids, queues and plans count, compiled schedules do not.
+    /// Includes records, the uid table, queues and plans, but not compiled schedules.
     package var footprint: Int { jobs.footprint + fires.footprint + plans.footprint }
 
-    /// A few figures, for metrics and for people.
+    /// The scheduler's current counts, for metrics and for display.
     package var status: SchedulerStatus {
         SchedulerStatus(
             jobs: jobs.count,
@@ -184,7 +184,7 @@ package struct SchedulerMachine: Sendable {
     }
 }
 
-/// What a scheduler is busy with.
+/// A summary of a scheduler's current workload.
 package struct SchedulerStatus: Equatable, Sendable {
     package let jobs: Int
     /// Distinct compiled schedules.
@@ -194,9 +194,9 @@ package struct SchedulerStatus: Equatable, Sendable {
     package let waitingForSlots: Int
     /// Jobs with missed runs that wait for on-time work.
     package let catchingUp: Int
-    /// How much later each next node in the ranking tries, as measured.
+    /// The measured delay between the attempts of successive nodes in the ranking.
     package let stagger: Duration
-    /// Claims on their way.
+    /// The number of claims in flight.
     package let claims: Int
     /// Jobs whose cursor is being read.
     package let reading: Int

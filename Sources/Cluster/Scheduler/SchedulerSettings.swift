@@ -1,58 +1,59 @@
-// What can be tuned about the scheduler, with the relations that must hold.
+// The scheduler's settings and their constraints.
 
 internal import Vocabulary
 
 /// Settings of ``SchedulerMachine``; the defaults suit a cluster on one network.
 package struct SchedulerSettings: Equatable, Sendable {
-    /// How much later each next node in the ranking tries, at least; 10 ms to 10 s.
+    /// The minimum delay between the attempts of successive nodes in the ranking; 10 ms to 10 s.
     ///
-    /// More than it takes to claim and to gossip that it is done, or the second node reads the
-    /// store for nothing; also more than what clocks differ by. Both are measured, and a stagger
-    /// that is too short for them is stretched, up to ``staggerLimit``.
+    /// It should exceed the time to claim a run and gossip the result, or the second node reads the
+    /// store needlessly. It should also exceed the clock skew. Both are measured, and a stagger
+    /// that is too short is raised, up to ``staggerLimit``.
     package var stagger = Duration.milliseconds(250)
-    /// What measurements may stretch the stagger to; not less than it, at most 60 s.
+    /// The most that measurements may raise the stagger to; from `stagger` to 60 s.
     package var staggerLimit = Duration.seconds(2)
-    /// How many missed runs this node makes up for in a second; 1 to 100,000.
+    /// The most catch-up runs that this node starts per second; 1 to 100,000.
     package var catchUpRate = 20
-    /// How long the others leave a job that is owed several runs to the first, who counts them, if
-    /// nothing of it is made up for; at least `staggerLimit`.
-    package var catchUpPatience = Duration.seconds(60)
-    /// Up to this age an instant is on time although a newer one is due as well; 0 to 60 s.
+    /// How long other nodes wait for the first to make progress on a job's missed runs.
     ///
-    /// Older ones that lie before the newest are missed: after a hiccup a job that is due every
-    /// second runs for the last few seconds, not for all of them at once. Only what is older can be
-    /// skipped as `store`, so that a short loss of the store costs nothing.
+    /// Applies to jobs owed several runs, which the first node counts. At least `staggerLimit`.
+    package var catchUpPatience = Duration.seconds(60)
+    /// The age up to which a run is on time even though a newer one is also due; 0 to 60 s.
+    ///
+    /// Older runs, except the newest, are missed: after a stall, a job that is due every second
+    /// runs for the last few seconds, not for all of them at once. Only older runs can be skipped
+    /// as `store`, so a short store outage costs nothing.
     package var lateAfter = Duration.seconds(5)
-    /// How long a job rests whose claim was refused as stale, disabled or gone; at least `stagger`.
+    /// The retry delay after a claim was refused as stale, disabled or gone; at least `stagger`.
     package var holdBack = Duration.seconds(5)
-    /// How long an answer to a read of cursors may take before it is asked again; 100 ms or more.
+    /// The timeout after which a read of cursors is retried; at least 100 ms.
     package var readTimeout = Duration.seconds(5)
     /// The first bound of the random wait after a failure of the store; at least 1 ms.
     package var backoff = Duration.milliseconds(50)
-    /// What the bound doubles up to; not less than `backoff`.
+    /// The limit up to which the backoff doubles; at least `backoff`.
     package var backoffLimit = Duration.seconds(5)
     /// Items in the first claim of a burst, so that the first runs start early; at least 1.
     package var firstBatch = 16
     /// Items in any further claim; at least `firstBatch`.
     package var batchLimit = 250
-    /// Claims on their way at the same time, but for those that are set aside; at least 1.
+    /// The most claims in flight at once, excluding those in tenants' lanes; at least 1.
     package var requestLimit = 2
     /// Jobs in one read of cursors; at least 1.
     package var readBatch = 500
     /// Jobs being read at the same time; at least `readBatch`.
     package var readLimit = 4_000
-    /// Instants that one claim of one job may decide; the rest follows in the next claim.
+    /// The most scheduled times of one job in one claim; the rest follow in the next claim.
     package var instantsPerItem = 10_000
-    /// Instants that one call may look at before the rest waits for the next call.
+    /// The most scheduled times examined in one call; the rest wait for the next call.
     package var instantsPerCall = 20_000
     /// Jobs that one call may find due before the rest waits for the next call; at least 1.
     package var jobsPerCall = 10_000
-    /// How far ahead of this node's clock a note may settle anything; 0 to 60 s.
+    /// How far ahead of this node's clock a note may settle a shard; 0 to 60 s.
     package var noteLead = Duration.seconds(1)
 
     package init() {}
 
-    /// Every relation that does not hold, in words; empty if all do.
+    /// Returns a message for each violated constraint; empty if the settings are valid.
     package func faults() -> [String] {
         var faults: [String] = []
         func check(_ holds: Bool, _ words: String) {

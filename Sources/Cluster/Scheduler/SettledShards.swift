@@ -1,17 +1,17 @@
-// Which virtual shards are decided up to when: what this node may say, and what it was told.
+// Tracks the time up to which each virtual shard is settled, locally and as reported by peers.
 
 internal import Vocabulary
 
-/// Keeps the books of notes: what was heard, and what may be told.
+/// Tracks the notes received from other nodes, and the ones that this node may send.
 struct SettledShards: Sendable {
     /// The latest note for each shard.
     private var heard = Array(repeating: Instant.startOfTime, count: VirtualShard.count)
-    /// How many jobs of each shard may have something due without verdict.
+    /// The number of jobs in each shard that may have an undecided due run.
     private var undecided = Array(repeating: Int32(0), count: VirtualShard.count)
     /// Shards in which something was decided since the last note, and up to when.
     private var decided: [VirtualShard: Instant] = [:]
 
-    /// Takes over notes, as far as they do not lie beyond `limit`.
+    /// Records received notes, capping their times at `limit`.
     mutating func hear(_ notes: [SettledNote], upTo limit: Instant) {
         for note in notes {
             let through = min(note.through, limit)
@@ -19,7 +19,7 @@ struct SettledShards: Sendable {
         }
     }
 
-    /// Up to when others have said that `shard` is settled.
+    /// The time up to which other nodes have reported `shard` as settled.
     func heard(of shard: VirtualShard) -> Instant {
         heard[shard.number]
     }
@@ -32,7 +32,7 @@ struct SettledShards: Sendable {
         decided[shard] = max(decided[shard] ?? through, through)
     }
 
-    /// The shards with news and without anything undecided, in order; they are taken out.
+    /// Removes and returns, in order, the shards with new decisions and no undecided jobs.
     mutating func takeSettled() -> [(shard: VirtualShard, through: Instant)] {
         guard !decided.isEmpty else { return [] }
         let settled = decided.filter { undecided[$0.key.number] == 0 }

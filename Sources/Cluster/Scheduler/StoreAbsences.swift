@@ -2,9 +2,9 @@
 
 internal import Vocabulary
 
-/// The last few absences of the store, and those that last.
+/// The recent and ongoing store outages.
 struct StoreAbsences: Equatable, Sendable {
-    /// Why the store counts as away; each reason ends by its own sign of life.
+    /// Why the store counts as unavailable; each reason is cleared by a different event.
     enum Reason: Int, CaseIterable {
         /// The session is not to be trusted; a renewal ends it.
         case untrusted
@@ -12,7 +12,7 @@ struct StoreAbsences: Equatable, Sendable {
         case refused
     }
 
-    /// Older absences are forgotten: their instants count as missed like any others.
+    /// The number of past outages kept; runs due in older ones count as ordinary missed runs.
     private static let limit = 8
 
     private var past: [Absence] = []
@@ -37,7 +37,7 @@ struct StoreAbsences: Equatable, Sendable {
         }
     }
 
-    /// All absences, those that last counted up to `now`.
+    /// All outages, with ongoing ones ending at `now`.
     func all(at now: Instant) -> [Absence] {
         past + open.compactMap { $0 }.filter { $0 < now }.map { Absence(from: $0, through: now) }
     }

@@ -14,7 +14,7 @@ package struct DueInstant: Hashable, Sendable {
     }
 }
 
-/// The stretches of a job's life with their schedules compiled.
+/// The periods of a job's history, each with its compiled schedule.
 package struct Timeline: Sendable {
     package struct Stretch: Sendable {
         /// `nil`: nothing is due in this stretch.
@@ -31,12 +31,12 @@ package struct Timeline: Sendable {
 
     /// Oldest first.
     package let stretches: [Stretch]
-    /// Where the last era ends: the cursor has to pass it even if nothing was due.
+    /// The end of the last era, which the cursor must pass even if nothing was due.
     ///
-    /// A job keeps only its last eras. A cursor that stayed behind a forgotten era would meet
-    /// instants of a schedule that was not in force then.
+    /// A job keeps only its latest eras. A cursor left before a discarded era would produce runs
+    /// from a schedule that was not in force then.
     package let lastEraEnd: Instant?
-    /// Up to here the oldest era may stand in for forgotten ones.
+    /// The time up to which the oldest era may be standing in for discarded ones.
     let uncertainThrough: Instant?
 
     package init(stretches: [Stretch], lastEraEnd: Instant?, uncertainThrough: Instant? = nil) {
@@ -45,7 +45,7 @@ package struct Timeline: Sendable {
         self.lastEraEnd = lastEraEnd
     }
 
-    /// The first instant after `instant`, paused or not; `nil` if there is none.
+    /// The first scheduled time after `instant`, paused or not; `nil` if there is none.
     package func next(after instant: Instant) -> DueInstant? {
         var start = instant
         for stretch in stretches where stretch.through > start {
@@ -57,18 +57,17 @@ package struct Timeline: Sendable {
         return nil
     }
 
-    /// When a cursor at `instant` has something to decide next: an instant, or the last era's end.
+    /// The next time a cursor at `instant` must decide: a scheduled time or the last era's end.
     package func attention(after instant: Instant) -> Instant? {
         let due = next(after: instant)?.instant
         guard let lastEraEnd, lastEraEnd > instant else { return due }
         return min(due ?? lastEraEnd, lastEraEnd)
     }
 
-    /// Counts instants without a memory: how many times the time since the one before fits into the
-    /// time since 1970.
+    /// Numbers a scheduled time statelessly: its Unix time divided by the gap to the previous one.
     ///
-    /// Of instants that lie evenly, each has one more than the one before; where the distance
-    /// changes, as from a Friday to a Monday, the count jumps.
+    /// Evenly spaced times get consecutive numbers. Where the gap changes, as from a Friday to a
+    /// Monday, the number jumps.
     package func ordinal(of instant: Instant) -> Int64 {
         let before = newest(
             after: .startOfTime,
@@ -79,10 +78,10 @@ package struct Timeline: Sendable {
         return instant.unixMilliseconds / step
     }
 
-    /// The newest instant that would be no later than `limit` without its jitter.
+    /// The newest scheduled time that would be no later than `limit` without its jitter.
     ///
-    /// What falls into a pause or behind a last day counts: no older success may stand in for it.
-    /// Up to `birth`, instants are those of a backfill: the present schedule's.
+    /// Times in a pause or after the schedule's last day count, so that no older success can stand
+    /// in for them. Up to `birth`, the current schedule applies, as in a backfill.
     package func newest(dueBeforeJitterBy limit: Instant, bornAt birth: Instant?) -> Instant? {
         let found = newest(dueBeforeJitterBy: limit)
         guard let birth, found ?? birth <= birth, let present = stretches.last?.schedule else {
@@ -103,9 +102,9 @@ package struct Timeline: Sendable {
         return nil
     }
 
-    /// The newest instant in `(lower, upper]` outside of pauses and of what `passing` leaves out.
+    /// The newest scheduled time in `(lower, upper]` that is not paused or excluded by `passing`.
     ///
-    /// `passing` answers, for an instant to be left out, an earlier one to go on from, inclusive.
+    /// To exclude a time, `passing` returns an earlier one to continue from, inclusive.
     package func newest(
         after lower: Instant,
         through upper: Instant,

@@ -1,13 +1,13 @@
-// The store's triggers, and where this node stands with each.
+// The store's triggers, and this node's progress on each.
 
 internal import Vocabulary
 
-/// Triggers that the store listed, each until the store lists it no more.
+/// This node's copy of the triggers that the store currently lists.
 struct TriggerTable: Sendable {
     enum Step: Sendable {
-        /// Until its time, or until it may be tried again.
+        /// Waits for its start time or its next retry.
         case waiting
-        /// Others go first.
+        /// Waits for higher-ranked nodes to try first.
         case turn
         case ready
         case claiming
@@ -16,7 +16,7 @@ struct TriggerTable: Sendable {
     struct Entry: Sendable {
         var trigger: Trigger
         var step: Step
-        /// When it next needs attention, if it waits.
+        /// When a waiting trigger is next examined.
         var at: Instant
         var isListed = true
         var isListedSinceClaim = false
@@ -30,13 +30,13 @@ struct TriggerTable: Sendable {
     }
 
     private(set) var entries: [TriggerID: Entry] = [:]
-    /// May hold alarms that no longer count.
+    /// The pending alarms, which may include stale ones.
     private var alarms = BinaryHeap<Alarm>()
 
-    /// When something may need attention; it may turn out that nothing does.
+    /// The time of the earliest alarm, which may be stale.
     var first: Instant? { alarms.first?.at }
 
-    /// Takes over the store's list: what is not in it any more is done with.
+    /// Applies the store's current triggers, dropping those that are no longer listed.
     mutating func update(_ list: [Trigger], at now: Instant) {
         let listed = Set(list.map(\.id))
         for (id, entry) in entries where !listed.contains(id) {
@@ -58,7 +58,7 @@ struct TriggerTable: Sendable {
         }
     }
 
-    /// Sets one aside until `instant`, unless the store lists it no more.
+    /// Defers a trigger until `instant`, or drops it if the store no longer lists it.
     mutating func wait(_ id: TriggerID, _ step: Step, until instant: Instant) {
         guard entries[id]?.isListed == true else {
             entries[id] = nil
@@ -69,10 +69,10 @@ struct TriggerTable: Sendable {
         alarms.insert(Alarm(at: instant, id: id))
     }
 
-    /// Forgets one that was claimed in vain or won, until the store lists it again.
+    /// Drops a trigger whose claim was won or lost, until the store lists it again.
     ///
-    /// One that was listed while its claim was under way may have been released since the store
-    /// decided the claim: it waits until `instant` and is tried once more.
+    /// A trigger that was listed while its claim was in flight may have been released since the
+    /// store decided the claim, so it is tried once more at `instant`.
     mutating func conclude(_ id: TriggerID, retryAt instant: Instant) {
         if entries[id]?.isListedSinceClaim == true {
             wait(id, .waiting, until: instant)
@@ -86,7 +86,7 @@ struct TriggerTable: Sendable {
         entries[id]?.isListedSinceClaim = false
     }
 
-    /// The next one whose time has come.
+    /// Returns the next waiting trigger that is due.
     mutating func popDue(at now: Instant) -> Entry? {
         while let alarm = alarms.first, alarm.at <= now {
             _ = alarms.popFirst()
@@ -99,7 +99,7 @@ struct TriggerTable: Sendable {
         return nil
     }
 
-    /// After the clock was set back: whatever waits is looked at again at `now`.
+    /// Makes all waiting triggers due at `now`, after the clock jumped back.
     mutating func recall(at now: Instant) {
         for alarm in alarms.removeAll() where entries[alarm.id]?.at == alarm.at {
             guard let entry = entries[alarm.id] else { continue }

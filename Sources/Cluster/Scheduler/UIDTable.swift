@@ -2,8 +2,8 @@
 
 /// A hash table of slots: 4,096 small tables with open addressing, each grown by a quarter.
 ///
-/// An entry is a slot and six bits of the hash, so that few others' records are looked at. Small
-/// tables grow one at a time: no single edit pays for all of ten million jobs.
+/// An entry holds a slot and six bits of the hash, so a lookup rarely reads another job's record.
+/// The small tables grow one at a time, so no single edit rehashes ten million jobs.
 ///
 /// - SeeAlso: Knuth, "The Art of Computer Programming", volume 3, 6.4, algorithm L, and R for
 ///   removal.
@@ -16,7 +16,7 @@ struct UIDTable: Sendable {
     private var parts: [[UInt32]] = Array(repeating: [], count: 1 << partBits)
     private var counts: [UInt32] = Array(repeating: 0, count: 1 << partBits)
 
-    /// How many bytes it takes.
+    /// The table's size in bytes.
     var footprint: Int {
         parts.reduce(0) { $0 + $1.capacity * 4 + ($1.isEmpty ? 0 : 32) } + parts.count * 12
     }
@@ -26,17 +26,17 @@ struct UIDTable: Sendable {
         let even = count >> Int(Self.partBits)
         // Tables are not filled evenly; four standard deviations do for nearly all.
         let most = even + 4 * Int(Double(even).squareRoot())
-        // Three quarters full: of a table that is fuller, too much is looked at in vain.
+        // Aim for three quarters full, since a fuller table needs too many probes.
         let size = most + most / 3
         for part in parts.indices where parts[part].count < size {
             resize(part, to: size, hashes: hashes)
         }
     }
 
-    /// What a search came to.
+    /// The result of a lookup.
     enum Found {
         case slot(JobSlot)
-        /// Nothing, and what is looked for would be entered there.
+        /// The key was not found, and would be inserted here.
         case vacancy(Vacancy)
     }
 
@@ -45,7 +45,7 @@ struct UIDTable: Sendable {
         fileprivate let place: Int
     }
 
-    /// Looks for the slot of hash `hash` that `isIt`.
+    /// Looks for the slot with `hash` for which `isIt` returns `true`.
     func find(_ hash: UInt64, where isIt: (JobSlot) -> Bool) -> Found {
         let part = Self.part(of: hash)
         let size = parts[part].count
@@ -62,19 +62,19 @@ struct UIDTable: Sendable {
         }
     }
 
-    /// Looks at the table that `hash` belongs to, so that it is near for ``touch(_:)``.
+    /// Prefetches the small table that `hash` belongs to, ahead of ``touch(_:)``.
     func touchPart(_ hash: UInt64) -> UInt32 {
         UInt32(truncatingIfNeeded: parts[Self.part(of: hash)].count)
     }
 
-    /// Looks where a search for `hash` would begin, so that it is near when it does.
+    /// Prefetches the entry at which a search for `hash` would begin.
     func touch(_ hash: UInt64) -> UInt32 {
         let part = Self.part(of: hash)
         let size = parts[part].count
         return size == 0 ? 0 : parts[part][Self.home(of: hash, in: size)]
     }
 
-    /// Whether ``grow(for:hashes:)`` must go before one more of hash `hash`.
+    /// Whether ``grow(for:hashes:)`` must be called before inserting an entry with `hash`.
     func isFull(for hash: UInt64) -> Bool {
         let part = Self.part(of: hash)
         // Seven eighths full at most, so that a place is vacant in each.
@@ -87,14 +87,14 @@ struct UIDTable: Sendable {
         resize(part, to: max(4, size + size / 4), hashes: hashes)
     }
 
-    /// Enters a slot that is not there yet; there must be fewer than ``limit``, and room.
+    /// Inserts a new slot; the table must have room, and fewer than ``limit`` slots.
     mutating func insert(_ slot: JobSlot, _ hash: UInt64) {
         let part = Self.part(of: hash)
         put(Self.tag(of: hash) << 26 | UInt32(slot + 1), hash, in: part)
         counts[part] += 1
     }
 
-    /// The same where a search for it has just ended.
+    /// Inserts a new slot at the `vacancy` that a search for it has just returned.
     mutating func insert(_ slot: JobSlot, _ hash: UInt64, at vacancy: Vacancy) {
         let part = Self.part(of: hash)
         parts[part][vacancy.place] = Self.tag(of: hash) << 26 | UInt32(slot + 1)
@@ -112,7 +112,7 @@ struct UIDTable: Sendable {
             hole = hole + 1 == size ? 0 : hole + 1
         }
         counts[part] -= 1
-        // What was pushed beyond the hole moves back into it.
+        // Move entries that were displaced past the hole back into it.
         var place = hole
         while true {
             place = place + 1 == size ? 0 : place + 1
@@ -148,7 +148,7 @@ struct UIDTable: Sendable {
     private static func slot(of entry: UInt32) -> JobSlot { JobSlot(entry & 0x3FF_FFFF) - 1 }
     private static func tag(of hash: UInt64) -> UInt32 { UInt32(truncatingIfNeeded: hash & 0x3F) }
 
-    /// The bits between the part's and the tag's, spread evenly over `size`.
+    /// The first index to probe: the hash's middle bits, scaled evenly to `size`.
     private static func home(of hash: UInt64, in size: Int) -> Int {
         let bits = hash >> 8 & 0xFFFF_FFFF
         return Int((bits * UInt64(size)) >> 32)

@@ -1,4 +1,4 @@
-// What becomes of the instants between a cursor and now: the misfire rules, as a pure function.
+// The misfire rules: a pure function that runs or skips each time between a cursor and now.
 
 package import Vocabulary
 
@@ -13,13 +13,13 @@ package struct Absence: Hashable, Sendable {
     }
 }
 
-/// The part of a job, and of what happened to it, that verdicts depend on.
+/// The job settings and past events that decide whether a scheduled time runs or is skipped.
 package struct VerdictRules: Equatable, Sendable {
     package var misfire: MisfirePolicy
     package var startDeadline: Duration
     package var catchUpWindow: Duration
     package var lateAfter: Duration
-    /// Times whose instants are skipped as `store`; empty for a job that holds.
+    /// The outages whose runs are skipped as `store`; empty unless the job has `store_loss: skip`.
     package var absences: [Absence]
     /// Since when the tenant has been waiting for its quota, if it is.
     var overQuotaSince: Instant?
@@ -55,13 +55,13 @@ package struct VerdictRules: Equatable, Sendable {
 
 /// How much one plan may hold.
 package struct PlanLimits: Equatable, Sendable {
-    /// Instants to decide, at least 1.
+    /// The most scheduled times to decide; at least 1.
     package var instants: Int
     /// Runs to plan; 0 plans skips only.
     package var runs: Int
     /// Catch-up runs to plan.
     package var catchUps: Int
-    /// Catch-up runs that earlier plans of the same catching-up have used of `all(limit)`.
+    /// How much of `all(limit)` earlier plans of the same catch-up have used.
     package var runsBefore: Int
 
     package init(instants: Int, runs: Int, catchUps: Int = .max, runsBefore: Int = 0) {
@@ -72,19 +72,18 @@ package struct PlanLimits: Equatable, Sendable {
     }
 }
 
-/// A verdict for every instant in `(cursor, to]`.
+/// The decision to run or skip each scheduled time in `(cursor, to]`.
 ///
-/// The rules, for an instant `t` at `now`; `newest` is the newest instant outside of pauses and of
-/// what the store's absence skips:
+/// The rules for a scheduled time at `now` follow. The newest is the latest time that is neither
+/// paused nor skipped for a store outage.
 ///
-/// - in a pause: skipped, `paused`;
-/// - in an absence of the store, under `store_loss: skip`, and older than `lateAfter`: skipped,
-///   `store`;
-/// - not older than the start deadline, and the newest or not older than `lateAfter`: runs;
-/// - else, if it has waited for its tenant's quota within its start deadline: skipped, `quota`;
-/// - else it is missed. Missed by more than the catch-up window: skipped, `window`. Otherwise:
-///   `latest` runs it if it is the newest, so an outage ends in one run, be it on time or caught
-///   up; `skip` skips it; `all(limit)` runs the oldest up to the limit and skips the rest, `limit`.
+/// - In a pause: skipped as `paused`.
+/// - In a store outage, under `store_loss: skip`, and older than `lateAfter`: skipped as `store`.
+/// - Within the start deadline, and either the newest or not older than `lateAfter`: runs.
+/// - Otherwise, if it waited for its tenant's quota within its start deadline: skipped as `quota`.
+/// - Otherwise it is missed. Beyond the catch-up window, it is skipped as `window`. Within it,
+///   `latest` runs it if it is the newest, so an outage ends in one run, on time or caught up;
+///   `skip` skips it; `all(limit)` runs the oldest up to the limit and skips the rest as `limit`.
 package struct VerdictPlan: Equatable, Sendable {
     package struct Run: Hashable, Sendable {
         package let instant: Instant
@@ -99,21 +98,21 @@ package struct VerdictPlan: Equatable, Sendable {
     package enum End: Equatable, Sendable {
         /// Everything up to now is decided.
         case complete
-        /// There are more instants than one plan may hold.
+        /// There are more scheduled times than one plan may hold.
         case moreInstants
-        /// The next instant is to run, and no more runs may be planned.
+        /// The next scheduled time should run, but the limit on runs is reached.
         case noSlot
-        /// The next instant is to be caught up, and no more catch-up runs may be planned.
+        /// The next scheduled time should be caught up, but the limit on catch-up runs is reached.
         case paced
     }
 
     package private(set) var runs: [Run] = []
     /// Disjoint, oldest first; none covers a run.
     package private(set) var skips: [SkipRange] = []
-    /// The last instant decided, or the last era's end; the cursor itself if there is nothing.
+    /// The last time decided, or the last era's end; the cursor itself if nothing was decided.
     package private(set) var to: Instant
     package private(set) var end = End.complete
-    /// How many instants were looked at.
+    /// The number of scheduled times examined.
     package private(set) var examined = 0
     /// Catch-up runs so far, those of earlier plans included.
     package private(set) var catchUpRuns: Int
@@ -123,9 +122,9 @@ package struct VerdictPlan: Equatable, Sendable {
         case skip(SkipReason)
     }
 
-    /// Decides the instants in `(cursor, now]`, oldest first, within `limits`.
+    /// Decides the scheduled times in `(cursor, now]`, oldest first, within `limits`.
     ///
-    /// - Complexity: O(instants decided).
+    /// - Complexity: O(times decided).
     package init(
         from cursor: Instant,
         at now: Instant,
@@ -136,7 +135,7 @@ package struct VerdictPlan: Equatable, Sendable {
         to = cursor
         catchUpRuns = limits.runsBefore
         defer {
-            // No count is better than one by a schedule that may not have been in force.
+            // Omit the count rather than derive it from a schedule that may not have applied.
             for index in skips.indices
             where skips[index].from < timeline.uncertainThrough ?? .startOfTime {
                 skips[index].count = 0
@@ -187,7 +186,7 @@ package struct VerdictPlan: Equatable, Sendable {
             return .run(.schedule)
         }
         if let since = rules.overQuotaSince, instant.duration(to: since) <= rules.startDeadline {
-            // Under `all` a newer instant does not take the place of one that may still start.
+            // Under `all`, a newer run does not replace one that may still start.
             guard case .all = rules.misfire, age <= rules.startDeadline else {
                 return .skip(.quota)
             }
@@ -201,7 +200,7 @@ package struct VerdictPlan: Equatable, Sendable {
         }
     }
 
-    /// Counts `instant` into the range before it, if that has the same reason and no run between.
+    /// Records a skip, extending the previous range if it is adjacent and has the same reason.
     private mutating func skip(_ instant: Instant, because reason: SkipReason) {
         if let last = skips.indices.last, skips[last].reason == reason, skips[last].through == to {
             skips[last].through = instant
@@ -213,7 +212,7 @@ package struct VerdictPlan: Equatable, Sendable {
 }
 
 extension VerdictRules {
-    /// The absence that skips `instant`, if it is late enough to suffer from one.
+    /// The store outage that contains `instant`, if `instant` is older than `lateAfter`.
     fileprivate func absence(of instant: Instant, at now: Instant) -> Absence? {
         guard instant.duration(to: now) > lateAfter else { return nil }
         return absences.first { $0.from < instant && instant <= $0.through }

@@ -1,13 +1,13 @@
-// What is due and waits for a free slot of a worker.
+// Due runs that wait for a free worker slot.
 
 internal import Vocabulary
 
 /// The free slots of this node's workers, and what waits for them.
 struct WorkerWaits: Sendable {
     private var slots: [AppName: [WorkerSlots]] = [:]
-    /// Runs that were won since the slots were told.
+    /// The runs won since the free slots were last reported.
     private var won: [WorkerNeed: Int] = [:]
-    /// None is empty.
+    /// The waiting items by the worker they need; no heap is empty.
     private var waiting: [WorkerNeed: BinaryHeap<ReadyItem>] = [:]
 
     var isEmpty: Bool { waiting.isEmpty }
@@ -31,7 +31,7 @@ struct WorkerWaits: Sendable {
         return max(0, able.reduce(0) { $0 + $1.free } - rivals.reduce(0) { $0 + $1.value })
     }
 
-    /// Takes out what there is room for now, the oldest first.
+    /// Removes and returns the items that now have a free slot, oldest first.
     mutating func release(besides reserved: [WorkerNeed: Int]) -> [ReadyItem] {
         var released: [ReadyItem] = []
         for need in waiting.keys {

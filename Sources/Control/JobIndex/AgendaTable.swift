@@ -1,11 +1,11 @@
-// What jobs will start in a stretch of time, and what pauses take out of it; pure.
+// Computes which jobs start in a time range, and which starts pauses remove; pure.
 
 package import API
 package import CronEval
 internal import Manifests
 package import Vocabulary
 
-/// Keeps the jobs that start first in a stretch of time, while any number are handed to it.
+/// Keeps the jobs that start first in a time range, out of any number that are added.
 package struct AgendaTable {
     private static let instantLimit = 50
     private static let tick = Duration.milliseconds(1)
@@ -13,7 +13,7 @@ package struct AgendaTable {
     private let span: Range<Instant>
     private let limit: Int
     private var found: [AgendaView.Job] = []
-    /// Once jobs were left out: one that starts no earlier has no chance.
+    /// Once jobs have been dropped, the time before which a job must start to be kept.
     package private(set) var cutoff: Instant?
 
     package init(_ span: Range<Instant>, limit: Int = PageLimits.items) {
@@ -21,15 +21,15 @@ package struct AgendaTable {
         self.limit = limit
     }
 
-    /// By their first start; those that pauses leave none come last.
+    /// The jobs in order of first start; those whose starts are all paused come last.
     package var items: [AgendaView.Job] {
         Array(found.sorted { ($0.first, $0.job) < ($1.first, $1.job) }.prefix(limit))
     }
 
-    /// Whether ``items`` has every job that was handed to it and is due.
+    /// Whether ``items`` includes every added job that is due.
     package var isComplete: Bool { cutoff == nil && found.count <= limit }
 
-    /// Those of `jobs` that are worth reading, by when they start next.
+    /// The `jobs` that start before the range ends or have pauses, ordered by next start.
     package func candidates(among jobs: [JobSummary]) -> [JobSummary] {
         jobs.filter {
             $0.next ?? .endOfTime < span.upperBound || $0.pause != nil || !$0.plannedPauses.isEmpty
@@ -37,6 +37,8 @@ package struct AgendaTable {
         .sorted { ($0.next ?? .endOfTime, $0.key.name) < ($1.next ?? .endOfTime, $1.key.name) }
     }
 
+    /// Adds a job's starts within the range.
+    ///
     /// - Complexity: O(its pauses), however often it is due.
     package mutating func add(_ name: String, _ job: Job, _ schedule: Schedule) {
         var item = AgendaView.Job()
@@ -74,23 +76,24 @@ extension AgendaView.Job {
     fileprivate var first: Instant { instants.first ?? .endOfTime }
 }
 
-/// The pauses with an end that jobs have or will have, each with all jobs that share it.
+/// The current and planned pauses that have an end, each with the jobs that share it.
 package struct SharedPauses {
     private struct Key: Hashable {
-        /// `nil`: it has begun; jobs are paused one by one, so those beginnings differ.
+        /// The start; `nil` once the pause has begun, as jobs are paused one by one and starts
+        /// differ.
         let from: Instant?
         let until: Instant
         let reason: String
     }
 
-    /// The earliest first.
+    /// The pauses, earliest first.
     package private(set) var items: [AgendaView.SharedPause] = []
     /// Whether all pauses and all their jobs are named.
     package private(set) var isComplete = true
 
-    /// `reasons`: Those of pauses to leave out.
+    /// Groups the pauses of `jobs`, leaving out those with one of `reasons`.
     ///
-    /// `nameLimit`: For all pauses together.
+    /// `nameLimit` limits the job names of all pauses together.
     package init(
         of jobs: [JobSummary],
         besides reasons: Set<String> = [],
