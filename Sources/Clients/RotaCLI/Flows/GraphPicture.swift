@@ -1,4 +1,4 @@
-// A graph of jobs for a terminal, for Graphviz and for a browser; pure.
+// Renders a graph of jobs as text, Graphviz DOT or SVG; pure.
 
 internal import API
 internal import Vocabulary
@@ -14,14 +14,14 @@ struct GraphPicture {
         let row: Int
     }
 
-    /// What a job waits for unless it says otherwise; a picture does not spell it out.
+    /// The default outcome that a dependent job waits for, which is not labelled in the graph.
     private static let usualEnd = WantedEnd.succeeded.word
 
     let jobs: [Job]
     private let instant: String
 
     init(_ graph: GraphView) {
-        // Names have no signs of markup; this holds whatever answers.
+        // Valid names contain no markup characters, but do not rely on the server for that.
         func safe(_ text: String) -> String { text.plain.filter { !"<>&\"\\".contains($0) } }
         instant = graph.instant?.description ?? ""
         jobs = graph.items.map { item in
@@ -42,7 +42,7 @@ struct GraphPicture {
         }
     }
 
-    /// A tree, in which each job stands under the last of those that it names.
+    /// The graph as a text tree, with each job under the last of its dependencies.
     var text: String {
         let rows = branches(under: nil, indent: "")
         let width = rows.map(\.title.count).max() ?? 0

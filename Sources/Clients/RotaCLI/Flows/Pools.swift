@@ -1,4 +1,4 @@
-// Limits over several jobs.
+// Commands for pools, which apply one limit across several jobs.
 
 internal import API
 internal import CommandTable

@@ -1,4 +1,4 @@
-// Further attempts at an instant: planned, or done by hand.
+// Commands that preview a retry or set a run's outcome manually.
 
 internal import API
 internal import CommandTable
@@ -78,7 +78,7 @@ enum Repairs {
 }
 
 extension Invocation {
-    /// The values of an `option` that is written `KEY=VALUE`; of one key, the last.
+    /// Parses the `KEY=VALUE` values of `option`; the last value for a key wins.
     func assignments(_ option: Option) throws(Failure) -> [String: String] {
         var values: [String: String] = [:]
         for word in texts(option) {

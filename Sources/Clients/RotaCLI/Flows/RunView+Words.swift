@@ -1,21 +1,21 @@
-// What people read of a run's parts and of an approval that waits.
+// Human-readable descriptions of a run's shards and pending approval.
 
 internal import API
 internal import Vocabulary
 
 extension RunView {
-    /// What stands in the place of `running` while it waits for a person.
+    /// The state shown instead of `running` while a run waits for approval.
     static let approvalWord = "needs-approval"
 
-    /// Its state as lists show it.
+    /// The run's state as shown in lists.
     var stateWord: String { approval == nil ? state.text : Self.approvalWord }
 
-    /// The same for its instant, where it is a part.
+    /// The combined state of all shards if the run is a shard, or else the run's own state.
     var wholeStateWord: String { parts?.state.text ?? stateWord }
 }
 
 extension RunView.Parts {
-    /// Such as `1 of 4 failed`.
+    /// A summary of the shards, such as `1 of 4 failed`.
     var words: String {
         let verb = counts.failed > 0 ? "failed" : "ended"
         return "\(counts.failed > 0 ? counts.failed : counts.ended) of \(counts.count) \(verb)"
@@ -23,7 +23,7 @@ extension RunView.Parts {
 }
 
 extension RunView.Approval {
-    /// Who may answer until when, and what happens then.
+    /// Describes the approvers, the deadline, and the outcome if the deadline passes.
     func terms(_ time: (Instant) -> String) -> String {
         let people = approvers.isEmpty ? "any operator" : approvers.joined(separator: " or ")
         let end =

@@ -1,4 +1,4 @@
-// One job over weeks, with a small picture.
+// Prints a job's daily statistics, with sparklines.
 
 internal import API
 internal import CommandTable
@@ -19,7 +19,7 @@ enum JobStats {
         let query = JobStatsQuery { $0.days = session.invocation.number(days) ?? $0.days }
         let stats = try await session.api.get(Endpoints.jobStats(name, query: query))
         var facts = facts(stats.content)
-        // A deleted job has no audience, and the token of an app is not told it.
+        // The alert recipients are unavailable for a deleted job, and to an app's token.
         if session.settings.format.isForPeople,
             let audience = await ifAvailable({
                 try await session.api.get(Endpoints.audience(name))
@@ -60,7 +60,7 @@ enum JobStats {
         return facts
     }
 
-    /// One bar for each of `values`, and what the highest stands for; `nil` if there is none.
+    /// Returns a sparkline of `values`, followed by their maximum; `nil` if there are no values.
     private static func bars(_ values: [Int64?], _ text: (Int64) -> String) -> String? {
         guard let top = values.compactMap(\.self).max() else { return nil }
         let heights = Array("▁▂▃▄▅▆▇█")

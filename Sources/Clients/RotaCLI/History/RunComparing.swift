@@ -1,4 +1,4 @@
-// A run beside the last good one.
+// Compares a run with another, by default the last successful one.
 
 internal import API
 internal import CommandTable

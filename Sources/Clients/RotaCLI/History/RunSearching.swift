@@ -1,4 +1,4 @@
-// A text in the logs of many runs.
+// Searches the logs of many runs for a string.
 
 internal import API
 internal import CommandTable
@@ -48,7 +48,7 @@ enum RunSearching {
             all.unread &+= page.unread
             all.partial &+= page.partial
             all.reached = page.reached ?? all.reached
-            // A cursor that does not move would be asked for ever.
+            // Stop if the cursor does not advance, to avoid an endless loop.
             all.next = page.next == all.next ? nil : page.next
         } while all.next != nil && all.items.count < limit
         if isOneDocument { session.print(format.text(of: all.value, as: []) ?? "") }
@@ -95,7 +95,7 @@ enum RunSearching {
 }
 
 extension RunView {
-    /// Its id, job, state and start, fit for a terminal.
+    /// Returns the run's id, job, state and start time, sanitized for a terminal.
     func headline(_ times: TimeText) -> String {
         let part = shard == Shard.whole.description ? "" : " \(shard)"
         return [id.text, job + part, stateWord, times.near(claimed)].joined(separator: " · ").plain

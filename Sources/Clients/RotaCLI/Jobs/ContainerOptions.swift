@@ -1,4 +1,4 @@
-// The options of an image to run, as the member `container` of a spec.
+// Converts container options to the `container` field of a job spec.
 
 internal import CommandTable
 internal import Fields
@@ -28,7 +28,7 @@ enum ContainerOptions {
 
     static let all = [image] + [mount, network, pull].map { $0.only(with: image.name) }
 
-    /// `command`: What runs in place of the image's own.
+    /// Returns the container task; `command`, if given, overrides the image's own command.
     static func task(_ command: ShellOptions.Command?, _ given: Invocation) throws(Failure) -> Value
     {
         var task = WrittenFields<ContainerTask>()

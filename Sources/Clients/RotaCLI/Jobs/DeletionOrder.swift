@@ -1,15 +1,15 @@
-// In which order jobs can be deleted one by one; pure.
+// Computes an order in which jobs can be deleted one by one; pure.
 
 internal import API
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Orders jobs for deletion: a master refuses to delete a job that another comes after.
+/// Orders jobs for deletion, because a master refuses to delete a job that another depends on.
 enum DeletionOrder {
-    /// `names` with each job behind its followers among them, and otherwise as they are.
+    /// Reorders `names` only as needed to put each job after its dependents.
     ///
-    /// `after`: For each job, those that it comes after.
+    /// `after` maps each job to its dependencies.
     static func of(_ names: [String], after: [String: [String]]) -> [String] {
         var followers: [String: [String]] = [:]
         for name in names {
@@ -28,9 +28,9 @@ enum DeletionOrder {
         return order
     }
 
-    /// The jobs that one with this `spec` comes after.
+    /// Returns the dependencies that `spec` lists in `after`.
     static func followed(by spec: SpecTree<JobSpec>) -> [String] {
-        // By the tree, since a later release may want an end that this one cannot read.
+        // Read the raw tree: a newer release may require an outcome that this one cannot parse.
         guard let after = spec.value[FlowSpec.name(of: \.after)] else { return [] }
         return after.object?.keys.sorted() ?? (after.array ?? [after]).compactMap(\.string)
     }

@@ -1,4 +1,4 @@
-// Adding and deleting jobs, which take more than other objects do.
+// Adds and deletes jobs, which need more handling than other objects.
 
 internal import API
 internal import CommandTable
@@ -19,13 +19,13 @@ enum JobEditing {
         do throws(Failure) {
             change = try await session.api.change(Endpoints.addJob(body: body))
         } catch {
-            // A token for one app reaches a job only by its name.
+            // A token scoped to one app can use only the endpoints that address a job by name.
             guard error.code == .notAllowed else { throw error }
             change = try await session.api.make(Endpoints.replaceJob(name, body: body))
         }
         let words = change.answer.content.words(session)
         session.report(noun.title(name), words.isEmpty ? "added" : "added, \(words)", change)
-        // Beside a file these options have no effect, which is only reported while they are unread.
+        // These options are ignored with a file, and reading them would suppress that warning.
         if !session.invocation.has(noun.file) {
             noteTimes(of: change.answer.content, named: name, session)
         }
@@ -51,7 +51,7 @@ enum JobEditing {
         }
     }
 
-    /// This machine's zone, if a schedule was given with times of day and without their zone.
+    /// Returns this machine's non-UTC zone if a zone-dependent schedule was given without a zone.
     private static func zoneThatIsNotMeant(_ session: Session) -> String? {
         let given = session.invocation
         guard !given.has(SpecDocument.zoneOption), hasTimesOfItsZone(session),
@@ -69,7 +69,7 @@ enum JobEditing {
         return goesByZone(schedule: text)
     }
 
-    /// Whether the schedule `text` has other instants in another zone of its job.
+    /// Whether the scheduled times of `text` depend on the job's time zone.
     static func goesByZone(schedule text: String) -> Bool {
         let cron = ifValid { try ScheduleSentence.cron(of: text) } ?? text
         return !text.contains("TZ=") && !cron.trimmed.hasPrefix("@every")
@@ -85,7 +85,7 @@ enum JobEditing {
             try await Timers.warnOfDeleting(name, session)
         }
         try session.confirm("Delete \(noun.titles(names))")
-        // One that others of them follow is refused until those have gone.
+        // Skip the dry run for jobs with selected dependents: it fails until those are deleted.
         for (name, job) in jobs where jobs.count > 1 && !followed.contains(name) {
             try await noun.tryDeleting(name, version: job.head.version, session)
         }
@@ -95,7 +95,8 @@ enum JobEditing {
             let seen = confirmed[name] ?? AnyObjectView()
             var version = seen.head.version
             if followed.contains(name) {
-                // Losing a follower gave it a new version. Somebody else's edit still stops us.
+                // Deleting a dependent bumped this job's version. A concurrent edit still
+                // conflicts.
                 let current = try await session.job(name)
                 if current.head.uid == seen.head.uid, current.spec.value == seen.spec {
                     version = current.head.version

@@ -1,4 +1,4 @@
-// What jobs have beyond the verbs of every kind, or in their place.
+// The job commands that extend or replace the generic object commands.
 
 internal import API
 internal import CommandTable
@@ -85,7 +85,7 @@ extension ObjectSelector {
         option: .text("filter", "TERMS", "All jobs that job list shows for this filter")
     ) { terms, session async throws(Failure) in
         let terms = terms.joined()
-        // A variable that a script has forgotten to set must not choose all jobs.
+        // An unset variable in a script must not select every job.
         let values = terms.filter { $0 != "\"" }.split(whereSeparator: \.isWhitespace).flatMap {
             $0.split(omittingEmptySubsequences: false) { ":,".contains($0) }
         }
@@ -94,7 +94,7 @@ extension ObjectSelector {
         }
         let noun = ObjectNoun(.job)
         let hasName = session.invocation.words(noun.names).contains { !$0.contains("=") }
-        // In a list they would narrow each other, and here they would add up.
+        // In `job list` these selectors intersect, but here they would form a union.
         guard !hasName, !session.invocation.has(label.option) else {
             throw .usage("--filter goes alone. Write name:PREFIX or label:LABEL into it")
         }

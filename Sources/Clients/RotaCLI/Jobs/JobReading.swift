@@ -1,4 +1,4 @@
-// Lists of jobs, and single ones.
+// Commands that list jobs and show a single job.
 
 internal import API
 internal import CommandTable
@@ -40,7 +40,7 @@ enum JobReading {
         if !labels.isEmpty {
             jobs.removeAll { !$0.spec.read().labels.contains(where: labels.contains) }
         }
-        // One answer is in order already; several have to be put in order.
+        // A single response is already sorted; merged responses are not.
         if queries.count > 1 { jobs.sort { $0.head.name < $1.head.name } }
         let isAll = queries == [JobsQuery()] && labels.isEmpty
         let first =
@@ -119,12 +119,12 @@ enum JobReading {
 extension JobView {
     fileprivate var title: String { "job/\(head.name)" }
 
-    /// When it is due, with its zone where that is not the reader's.
+    /// Describes the job's schedule, with its time zone if that differs from the user's.
     func words(_ session: Session) -> String {
         let spec = spec.read()
         var text = spec.schedule
         if case .ping(let ping) = spec.task { text = ping.schedule }
-        // The text may name another zone than the spec does.
+        // The schedule string may override the spec's time zone.
         let zone = text.map { text in
             ifValid {
                 try Schedule(parsing: text, zone: spec.timeZone, in: session.zones, seed: "")
@@ -142,11 +142,11 @@ extension JobView {
         if status.pause != nil { return "paused" }
         if status.last?.approval != nil { return RunView.approvalWord }
         if status.openRuns > 0 || status.pingStart != nil { return RunState.runningWord }
-        // The runs of timers are kept with them, so their job may be anything but new.
+        // Timer runs are stored with their timers, so a job without a last run may not be new.
         return status.last?.wholeStateWord ?? (spec.read().timers == nil ? "new" : "timers")
     }
 
-    /// The same for a list, which says how many parts have failed.
+    /// The job's state as a table cell, which shows the number of failed shards if there are any.
     fileprivate var cell: Cell {
         guard status.pause == nil, status.openRuns == 0, let parts = status.last?.parts,
             parts.counts.failed > 0

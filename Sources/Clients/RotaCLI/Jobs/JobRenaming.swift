@@ -1,4 +1,4 @@
-// Giving a job another name.
+// Renames a job.
 
 internal import API
 internal import CommandTable

@@ -1,4 +1,4 @@
-// What a job has been, and going back to it.
+// Shows a job's version history, and rolls back to an earlier version.
 
 internal import API
 internal import CommandTable
@@ -10,7 +10,7 @@ enum JobVersions {
         let name = session.invocation.argument("JOB") ?? ""
         var versions: [Written<JobVersionView>] = []
         var cursor: String?
-        // The first page is asked for without parameters, which masters of release 0.2.0 refuse.
+        // Request the first page without parameters, because masters of release 0.2.0 reject them.
         repeat {
             let query = PageQuery(limit: nil, cursor: cursor)
             let page = try await session.api.get(Endpoints.jobVersions(name, query: query))

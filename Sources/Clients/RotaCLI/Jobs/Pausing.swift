@@ -1,4 +1,4 @@
-// Pauses: begun, planned and ended.
+// Commands that start, schedule and end pauses.
 
 internal import API
 internal import CommandTable
@@ -20,7 +20,7 @@ enum Pausing {
         .excluding(planned.name)
 
     private static let noun = ObjectNoun(.job)
-    /// So many cut instants of a job are named.
+    /// The maximum number of interrupted scheduled times that are listed per job.
     private static let named = 5
 
     static func pause(_ session: Session) async throws(Failure) -> ExitCode {
@@ -48,7 +48,7 @@ enum Pausing {
         return .done
     }
 
-    /// Typed times are in the reader's zone, where the job's days may begin at other times.
+    /// Warns if the pause's times were parsed in the user's zone, and the job's UTC offset differs.
     private static func warnOfOtherClocks(
         of job: JobView,
         during pause: PauseRequest,
@@ -96,7 +96,7 @@ enum Pausing {
         return .done
     }
 
-    /// Names the instants that a pause of `job` has cut, and goes on with them if that is wanted.
+    /// Lists the scheduled times whose chain the pause interrupted, and offers to continue them.
     private static func offer(
         _ cut: [Instant],
         of job: String,
@@ -135,7 +135,7 @@ enum Pausing {
         if let obstacle { throw obstacle }
     }
 
-    /// Says how to begin `instant` anew if its serial chain cannot go on; answers whether it did.
+    /// If a serial chain has overtaken `instant`, prints how to restart it and returns `true`.
     private static func adviseIfOvertaken(
         _ instant: Instant,
         at job: String,
@@ -148,7 +148,7 @@ enum Pausing {
         let first = steps.first { $0.name == job }?.first ?? job
         let chain = steps.filter { $0.name == first || $0.first == first }
         guard let run = chain.compactMap({ $0.run ?? nil }).first else { return false }
-        // A later job's run would be repeated with another day's data.
+        // Retrying a downstream job's run would use another day's data.
         let command =
             run.job == first
             ? "run retry \(run.id)"
@@ -168,7 +168,7 @@ enum Pausing {
         }
     }
 
-    /// Waits for the turn of `instant`, where its chain has one at a time.
+    /// Continues the chain for `instant`, waiting while a serial chain is busy with another time.
     private static func goOn(
         with instant: Instant,
         from job: String,
@@ -193,7 +193,7 @@ enum Pausing {
         }
     }
 
-    /// Sends each of the chosen jobs its `question`, and tells in `words` what has come of it.
+    /// Sends the request `question` for each selected job, and reports each result using `words`.
     private static func changeEach(
         by question: (String) -> Question<JobView>,
         _ session: Session,

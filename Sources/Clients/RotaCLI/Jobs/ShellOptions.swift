@@ -1,4 +1,4 @@
-// The options of a command to run, as the member `shell` of a spec.
+// Converts command options to the `shell` field of a job spec.
 
 internal import CommandTable
 internal import Manifests
@@ -6,14 +6,14 @@ internal import Vocabulary
 
 /// Builds shell tasks from `job add`'s options.
 enum ShellOptions {
-    /// What is to run: a line, a program with its arguments, or the text of a script.
+    /// A shell command line, a program with its arguments, or the text of a script.
     enum Command {
         case line(String)
         case program([String])
         case script(String)
     }
 
-    /// `nil` if none is given.
+    /// Returns the command given by `--script`, `--shell` or `--argv`, if any.
     static func command(_ given: Invocation, in world: World) throws(Failure) -> Command? {
         let words = given.texts("argv")
         if let path = given.text("script") {
@@ -38,7 +38,7 @@ enum ShellOptions {
         return .object(task.members.merging(try sharedMembers(given)) { $1 })
     }
 
-    /// What a command and a container both have.
+    /// Returns the fields that shell and container tasks have in common.
     static func sharedMembers(_ given: Invocation) throws(Failure) -> [String: Value] {
         var task = WrittenFields<ShellTask>()
         task[\.directory] = given.textValue("dir")
@@ -61,7 +61,7 @@ enum ShellOptions {
 }
 
 extension Value {
-    /// Digits as a number, for limits that count something.
+    /// The value as an integer if it is a numeric string, for limits that are counts.
     fileprivate var asCount: Value {
         string.flatMap { Int64($0) }.map { .integer($0) } ?? self
     }

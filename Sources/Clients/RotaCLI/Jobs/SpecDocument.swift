@@ -1,4 +1,4 @@
-// A job's specification as manifests and the API write it, made from options.
+// Builds a job spec in manifest form from command-line options.
 
 internal import CommandTable
 internal import CronEval
@@ -52,7 +52,7 @@ enum SpecDocument {
         return .object(spec.members)
     }
 
-    /// What becomes of runs that overlap, were missed, or lost their node.
+    /// Returns the policy fields for overlapping runs, missed runs and node loss.
     static func policies(_ given: Invocation) throws(Failure) -> [String: Value] {
         let options: KeyValuePairs<String, PartialKeyPath<JobSpec>> = [
             "overlap": \.overlap, "misfire": \.misfire, "node-loss": \.nodeLoss,
@@ -76,7 +76,7 @@ enum SpecDocument {
         "Start no sooner than this after the last run's end"
     )
 
-    /// The member `where`, by `--on-tag` and `--on-node`.
+    /// Returns the spec's `where` field, built from `--on-tag` and `--on-node`.
     static func selector(_ given: Invocation) throws(Failure) -> Value? {
         var selector = WrittenFields<NodeSelector>()
         selector[\.tags] = try given.mappingValue("on-tag")
@@ -105,12 +105,12 @@ enum SpecDocument {
         return try singleStart(session)
     }
 
-    /// The schedule for `--at`, whose time is one of the zone of `--tz` if that is given.
+    /// Returns the schedule for `--at`, interpreting its time in the zone of `--tz` if given.
     private static func singleStart(_ session: Session) throws(Failure) -> String? {
         guard let typed = session.invocation.text(once.option).map({ "@at \($0)" }) else {
             return nil
         }
-        // What a schedule can say itself stays as it is written.
+        // Keep the input unchanged if it is already valid schedule syntax.
         if isSchedule(typed, session) {
             return typed
         }
@@ -151,7 +151,7 @@ enum SpecDocument {
         return retries.value
     }
 
-    /// What the job does: the kind of its task, and that mapping.
+    /// Returns the kind and the fields of the job's task.
     private static func task(
         _ given: Invocation,
         in world: World
@@ -207,21 +207,21 @@ enum SpecDocument {
 }
 
 extension Invocation {
-    /// An option's text as a member's value; `nil` if it is not given.
+    /// Returns a string option as a field value, or `nil` if it was not given.
     func textValue(_ option: String) -> Value? { text(option).map(Value.string) }
 
-    /// The same of a duration.
+    /// Returns a duration option as a field value, or `nil` if it was not given.
     func durationValue(_ option: String) -> Value? {
         duration(option).map { .string(DurationText.format($0)) }
     }
 
-    /// The same of a whole number.
+    /// Returns an integer option as a field value, or `nil` if it was not given.
     func numberValue(_ option: String) -> Value? { number(option).map { .of($0) } }
 
-    /// The same of a repeated option, as a list.
+    /// Returns a repeated option as a list, or `nil` if it was not given.
     func listValue(_ option: String) -> Value? { flag(option) ? .of(texts(option)) : nil }
 
-    /// The same of a repeated `KEY=VALUE`, as a mapping.
+    /// Returns a repeated `KEY=VALUE` option as a mapping, or `nil` if it was not given.
     func mappingValue(_ option: String) throws(Failure) -> Value? {
         var found: [String: Value] = [:]
         for text in texts(option) {

@@ -143,6 +143,6 @@ enum Windows {
 }
 
 extension WindowView {
-    /// As `-o name` prints it.
+    /// The name that `-o name` prints.
     fileprivate var title: String { "window/\(id)" }
 }

@@ -1,10 +1,10 @@
-// Filters that add up: `--job a --job b` finds what is of either.
+// Expands repeated filters into a union of queries: `--job a --job b` matches either job.
 
 internal import API
 internal import Vocabulary
 
 extension Array where Element: Payload {
-    /// Each of these queries with each of `values` at `path`; the same, if there are none.
+    /// Returns a copy of each query for each of `values` at `path`, or `self` if there are none.
     func varying<Filter>(_ path: WritableKeyPath<Element, Filter?>, over values: [Filter]) -> Self {
         guard !values.isEmpty else { return self }
         return flatMap { query in

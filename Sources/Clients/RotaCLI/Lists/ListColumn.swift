@@ -1,4 +1,4 @@
-// The columns of a list, each with what stands in it.
+// Column definitions for list output.
 
 /// One column of a list of `Item`s.
 struct ListColumn<Item>: Sendable {
@@ -10,7 +10,7 @@ struct ListColumn<Item>: Sendable {
         self.cell = cell
     }
 
-    /// A column of plain text, with a dash where there is none.
+    /// Creates a plain text column that shows a dash for empty values.
     init(_ column: TextTable.Column, text: @escaping @Sendable (Item) -> String?) {
         self.init(column) { item in
             let text = text(item) ?? ""

@@ -1,17 +1,17 @@
-// `--filter` for the lists that no master filters: terms about their columns.
+// Client-side `--filter` by column, for lists that masters do not filter.
 
 internal import CommandTable
 internal import Vocabulary
 
-/// Terms that must all hold of a row, in the grammar of the filters of jobs; pure.
+/// A set of terms that a row must all match, in the syntax of job filters; pure.
 ///
-/// `COLUMN:a,b` wants one of these values there, `name:` the beginning of a name, and a plain word
-/// any cell that has it. `-` before a term means its opposite, and quotation marks keep blanks.
+/// `COLUMN:a,b` matches either value in that column, `name:` matches a name prefix, and a plain
+/// word matches any cell that contains it. A leading `-` negates a term; quotes preserve spaces.
 struct RowFilter {
     private typealias Test = ([Cell]) -> Bool
 
     static let option = Option.text("filter", "TERMS", "Only those of which this holds")
-    /// For the help of a list.
+    /// The description of the filter syntax in each list command's help.
     static let help = """
         A filter's terms must all hold: COLUMN:VALUE for a column of the list, or a word. a,b \
         means either; - before a term its opposite.
@@ -20,7 +20,7 @@ struct RowFilter {
     private let columns: [TextTable.Column]
     private var tests: [Test] = []
 
-    /// - Throws: A misuse, for a column that is none, or a value that its column never has.
+    /// - Throws: A usage error for an unknown column, or a value that is invalid for its column.
     init(_ text: String, over columns: [TextTable.Column]) throws(Failure) {
         self.columns = columns
         var isQuoted = false
@@ -66,7 +66,7 @@ struct RowFilter {
 }
 
 extension TextTable.Column {
-    /// As a filter names it: `last-used` for LAST USED.
+    /// The column's name in a filter, such as `last-used` for LAST USED.
     fileprivate var key: String {
         heading.lowercased().split(separator: " ").joined(separator: "-")
     }

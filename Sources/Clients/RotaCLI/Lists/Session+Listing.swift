@@ -1,13 +1,13 @@
-// How every `list` asks, filters and prints.
+// The filtering and printing shared by all `list` commands.
 
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
 extension Session {
-    /// Prints those of `all` that `--filter` and `--limit` want, and answers them.
+    /// Prints and returns the items of `all` that `--filter` and `--limit` select.
     ///
-    /// `value`: What programs get of one. `none`: What is said if there are none at all.
+    /// `value` gives an item's machine-readable form. `none` is printed if `all` is empty.
     @discardableResult
     func list<Item>(
         _ all: [Item],
@@ -30,7 +30,7 @@ extension Session {
         return items
     }
 
-    /// The same for what a master has answered, in these `columns`.
+    /// Prints the items of an API response in `columns`, applying `--filter` and `--limit`.
     func list<Item>(
         _ all: [Written<Item>],
         as title: (Item) -> String,
@@ -42,10 +42,10 @@ extension Session {
         }
     }
 
-    /// What is said of a filter that leaves nothing.
+    /// The message printed when a filter matches nothing.
     private static let noMatch = "Nothing matches."
 
-    /// Whether `--filter` wants an item, by its row in `table`; `nil` if there is no filter.
+    /// Returns a predicate that applies `--filter` to an item's row; `nil` if there is no filter.
     func filter<Item>(
         over table: @escaping ([Item]) -> TextTable
     ) throws(Failure) -> ((Item) -> Bool)? {
@@ -56,7 +56,7 @@ extension Session {
 }
 
 extension Command {
-    /// The entry of a list, with the options that every list has behind its own.
+    /// Defines a `list` command, appending the common list options to `options`.
     static func list(
         _ noun: String,
         _ summary: String,

@@ -1,17 +1,17 @@
-// One page of a log, as a member has answered it.
+// Parses one page of a log from a member's response.
 
 internal import API
 internal import Platform
 internal import Vocabulary
 
-/// Objects, one a line; that of a stretch is followed by its printed bytes.
+/// A log page with one JSON object per line; a `stretch` object is followed by raw output bytes.
 struct LogAnswer: Sendable {
     private(set) var parts: [(entry: LogEntry, bytes: ArraySlice<UInt8>)] = []
-    /// `nil` if the answer was cut.
+    /// The page's trailer, or `nil` if the response was truncated.
     private(set) var foot: LogTrailer?
     private let size: Int
 
-    /// Whether most of it is what the run printed, rather than words about that.
+    /// Whether more than half of the response is raw task output rather than metadata.
     var isDense: Bool { 2 * parts.reduce(0) { $0 + $1.bytes.count } > size }
 
     init(_ body: [UInt8]) {
@@ -30,12 +30,12 @@ struct LogAnswer: Sendable {
     }
 }
 
-/// Where to read on, and where the log ends.
+/// The offset of the next page, and the offset of the log's end.
 struct LogTrailer: Sendable {
     let next: Int64
     let end: Int64
 
-    /// `nil` for the end of a log that was followed.
+    /// Returns `nil` for the end marker of a followed log, which has no end offset.
     init?(_ closing: LogEndView) {
         guard case .offset(let end) = closing.end else { return nil }
         next = closing.next

@@ -1,4 +1,4 @@
-// What runs printed: whole, the end of it, or as it comes.
+// Prints, tails and follows the logs of runs.
 
 internal import API
 internal import CommandTable
@@ -8,7 +8,7 @@ internal import Vocabulary
 /// The command that shows logs.
 enum LogReading {
     private static let pageBytes = 1 << 20
-    /// Of the first page: a log of any size starts printing at once.
+    /// The first page is smaller, so that a log of any size starts printing immediately.
     private static let firstPageBytes = 1 << 16
     /// How many lines a search prints at most.
     private static let hitLimit = 1_000
@@ -38,7 +38,7 @@ enum LogReading {
         return .done
     }
 
-    /// Goes on with the runs that have taken a Pod over.
+    /// Follows the logs of any later runs that adopted the run's Pod.
     private static func followSuccessors(of first: RunID, _ session: Session) async throws(Failure)
     {
         guard await ifAvailable({ try await session.api.get(Endpoints.run(first)) })?.pod != nil
@@ -82,8 +82,7 @@ enum LogReading {
         return .done
     }
 
-    /// Prints the last `count` lines: from near the log's end on, or from further back until there
-    /// are enough.
+    /// Prints the last `count` lines, reading ever larger suffixes of the log until it has enough.
     private static func tail(
         of id: String,
         _ count: Int,
@@ -100,7 +99,7 @@ enum LogReading {
         writer.release()
     }
 
-    /// Prints the log up to where it stands now.
+    /// Prints the log up to its current end.
     private static func whole(
         _ id: String,
         _ writer: LogWriter,
@@ -110,7 +109,7 @@ enum LogReading {
         writer.release()
     }
 
-    /// Hands over pages of the log up to where it stands now; a negative `start` counts from there.
+    /// Passes the log from `start` onward to `writer`; a negative `start` counts from the end.
     private static func read(
         _ id: String,
         from start: Int64,
@@ -131,7 +130,7 @@ enum LogReading {
         var offset = start
         var coming = Optional(fetch(from: start, limit: firstPageBytes))
         while let page = try await coming.take()?.value.map(LogAnswer.init).get() {
-            // The next page is on its way while this one is printed.
+            // Prefetch the next page while this one is printed.
             if let foot = page.foot, foot.next > offset, foot.next < foot.end {
                 offset = foot.next
                 coming = fetch(from: offset, limit: page.isDense ? 4 * pageBytes : pageBytes)
@@ -149,13 +148,13 @@ enum LogReading {
     }
 }
 
-/// Follows one run's log to its end, across cuts of the connection.
+/// Follows one run's log to its end, reconnecting if the connection drops.
 struct LogFollower: Sendable {
     let run: String
     let session: Session
     let deadline: Deadline
 
-    /// Prints the log to its end, with a limit of failures in a row without a single line.
+    /// Prints the log to its end, giving up after too many consecutive attempts with no new line.
     func follow(
         _ writer: LogWriter,
         _ beginning: Patience.Beginning
@@ -188,9 +187,9 @@ struct LogFollower: Sendable {
     }
 }
 
-/// Cuts bytes into lines as they come.
+/// Splits a byte stream into lines incrementally.
 struct LineCutter: Sendable {
-    /// A longer line is no line of the API: its limit is far below.
+    /// The buffer limit for one line, in bytes, far above the API's own line limit.
     private static let limit = 8 << 20
 
     private var rest: [UInt8] = []

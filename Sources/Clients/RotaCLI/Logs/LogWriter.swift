@@ -10,7 +10,7 @@ internal import Vocabulary
 enum LogForm: Sendable {
     /// As text on standard output or standard error.
     case output, errors
-    /// As the API has them: under `items` of one JSON object, one a line, or as YAML documents.
+    /// As API objects: under `items` of one JSON object, as JSON lines, or as YAML documents.
     case items, lines, documents
 
     init(_ format: OutputFormat) {
@@ -23,16 +23,16 @@ enum LogForm: Sendable {
     }
 }
 
-/// Prints a log's lines, each once, whatever is sent again after a cut.
+/// Prints each line of a log once, even if it is resent after a reconnect.
 final class LogWriter: Sendable {
     private struct State {
         /// The offset of the last line, and how many lines had it: empty lines may share one.
         var lastOffset: Int64 = -1
         var seenAtLast = 0
-        /// Lines at the last offset that will come once more and are to be passed over.
+        /// How many lines at `lastOffset` were received since resuming; used to skip duplicates.
         var skipped = 0
         var count = 0
-        /// How many of them were of a stream that is printed.
+        /// The number of accepted lines that belong to a selected stream.
         var shown = 0
         var hasEnded = false
         var foot: LogTrailer?
@@ -46,13 +46,13 @@ final class LogWriter: Sendable {
 
     private let session: Session
     private let form: LogForm
-    /// Whether somebody looks at it: then what is no text is shown as such, and lines end.
+    /// Whether output goes to a terminal, where binary data is shown as text and every line ends.
     private let isSeen: Bool
-    /// Empty: all.
+    /// The streams to print; empty means all.
     private let streams: [LogLineView.Stream]
     private let state: Mutex<State>
 
-    /// With `holding`, only the last so many lines before ``release()`` are printed.
+    /// Creates a writer that, given `holding`, keeps only that many last lines until ``release()``.
     init(_ session: Session, holding: Int?, _ form: LogForm) {
         self.session = session
         self.form = form
@@ -64,10 +64,10 @@ final class LogWriter: Sendable {
         state = Mutex(State(holding: holding))
     }
 
-    /// The one stream that is printed, if it is only one.
+    /// The selected stream, or `nil` if both are printed.
     var wanted: LogStreams? { streams == [.out] ? .out : streams == [.err] ? .err : nil }
 
-    /// Asks for the log from `offset` on, and has the master leave out what would not be printed.
+    /// Returns a query for the log from `offset`, in which the master filters by stream.
     func query(from offset: Int64) -> LogQuery {
         LogQuery { query in
             query.offset = Int(offset)
@@ -75,7 +75,8 @@ final class LogWriter: Sendable {
         }
     }
 
-    /// What there is to say of a search that answered `hits` of `count` lines, on any stream.
+    /// Returns a note, if needed, on a search that returned `hits` of `count` matches on any
+    /// stream.
     func summary(ofHits hits: Int, of count: Int) -> String? {
         if count == 0 { return "No line of the log has this text." }
         guard let wanted else {
@@ -95,7 +96,7 @@ final class LogWriter: Sendable {
     var hasEnded: Bool { state.withLock { $0.hasEnded } }
     var foot: LogTrailer? { state.withLock { $0.foot } }
 
-    /// Where to read on; the line there was printed and is passed over.
+    /// The offset to resume from; the lines already printed at that offset will be skipped.
     var resumeOffset: Int64 {
         state.withLock { state in
             state.skipped = 0
@@ -103,7 +104,7 @@ final class LogWriter: Sendable {
         }
     }
 
-    /// Whether it prints the task's bytes as they are, and so need not look at each line.
+    /// Whether task output is printed verbatim, so that it need not be processed line by line.
     var takesStretches: Bool {
         form == .output && !isSeen && !session.invocation.flag("timestamps")
             && !session.invocation.flag("lines")
@@ -123,8 +124,7 @@ final class LogWriter: Sendable {
         take(entries: entries)
     }
 
-    /// Takes lines of `application/x-ndjson`, and prints what comes of them together; what is none
-    /// of the API's is passed over.
+    /// Parses lines of `application/x-ndjson` and prints them as a batch, skipping invalid ones.
     func take(_ lines: [[UInt8]]) {
         take(entries: lines.compactMap(Wire.value).compactMap(LogEntry.init))
     }
@@ -141,7 +141,7 @@ final class LogWriter: Sendable {
             case .line(let line): if let text = shown(line) { texts.append(text) }
             case .stretch: break
             case .end(let closing):
-                // What is said of the log comes behind the lines before it.
+                // Flush the preceding lines before printing any note about the log.
                 print(exchange(&texts, with: []))
                 state.withLock { note(closing, in: &$0) }
             }
@@ -165,13 +165,13 @@ final class LogWriter: Sendable {
         }
     }
 
-    /// Ends the document; without it, as after a failure, the log does not look whole.
+    /// Closes the JSON document; after a failure it stays open, so the log is visibly incomplete.
     func finish() {
         guard form == .items else { return }
         session.print(state.withLock { $0.hasPrinted } ? "\n]}\n" : "{\"items\":[]}\n")
     }
 
-    /// What is to be printed of a line, if anything is now.
+    /// Returns the bytes to print for `line`; `nil` if it is a duplicate, filtered out or buffered.
     private func shown(_ line: Written<LogLineView>) -> [UInt8]? {
         state.withLock { state -> [UInt8]? in
             guard accepts(line.offset, in: &state) else { return nil }
@@ -189,15 +189,15 @@ final class LogWriter: Sendable {
         }
     }
 
-    /// How many lines are held back.
+    /// The number of buffered lines.
     var heldCount: Int { state.withLock { $0.held.count } }
 
-    /// Forgets what was held back, since more is to come before it.
+    /// Discards the buffered lines, so that reading can restart from an earlier offset.
     func restart() {
         state.withLock { $0 = State(holding: $0.holding) }
     }
 
-    /// Prints what was held back and holds no more.
+    /// Prints the buffered lines and stops buffering.
     func release() {
         let texts = state.withLock { state -> [[UInt8]] in
             defer {
@@ -248,7 +248,7 @@ final class LogWriter: Sendable {
         }
     }
 
-    /// The bytes as the task printed them, into a file or a pipe; to people a line for each.
+    /// Returns the task's original bytes for a file or pipe, or a line of text for a terminal.
     private func printed(_ line: LogLineView, _ state: inout State) -> [UInt8] {
         let settings = session.settings
         let styler = form == .errors ? settings.errorPaint : settings.styler
@@ -257,7 +257,7 @@ final class LogWriter: Sendable {
             bytes = Base64Codec.bytes(printed[...]) ?? bytes
         }
         if line.stream == .note {
-            // An empty one only ends the line before it.
+            // An empty note only terminates the previous line.
             guard !bytes.isEmpty else {
                 defer { state.isLineOpen = false }
                 return state.isLineOpen ? [0x0A] : []

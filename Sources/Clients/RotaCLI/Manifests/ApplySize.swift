@@ -1,17 +1,17 @@
-// Manifests that are too much for one apply.
+// Handles sets of manifests that are too large for one apply.
 
 internal import API
 internal import Manifests
 internal import Vocabulary
 
-/// Measures manifests as they are sent, and divides those that are too much; pure.
+/// Measures the encoded size of manifests, and splits oversized sets into batches; pure.
 enum ApplySize {
-    /// The size of a part, which etcd takes too as it is set up by default.
+    /// The size limit of a batch, in bytes, which fits etcd's default configuration.
     private static let partBytes = 512 << 10
-    /// About what a store writes of an object beside its manifest: keys, uid, author and times.
+    /// The approximate bytes stored per object besides its manifest: keys, uid, author and times.
     private static let recordBytes = 256
 
-    /// Why no master takes `items` in one apply; `nil` if their size is no reason.
+    /// Returns an error if `items` exceed the size or count limit of one apply.
     static func refusal(of items: [Value]) -> Failure? {
         let bytes = Wire.bytes(ApplyRequest(items).value).count
         let excess: String
@@ -32,7 +32,7 @@ enum ApplySize {
         )
     }
 
-    /// An export in parts that can be applied in turn: none names what a later one brings.
+    /// Splits an export into batches to apply in order; none refers to an object in a later batch.
     static func parts(of manifests: [Value]) -> [[Value]] {
         let isJob = { (manifest: Value) in Manifest.Subject(of: manifest) == .object(.job) }
         let named = manifests.filter(isJob).map { ($0[.name]?.string ?? "", $0) }
@@ -42,7 +42,7 @@ enum ApplySize {
         let followersFirst = DeletionOrder.of(jobs.keys.sorted(by: >), after: after)
         var parts: [[Value]] = [[]]
         var bytes = 0
-        // The jobs that the commit of the last part writes.
+        // The jobs that the current batch's commit writes.
         var written: Set<String> = []
         func add(_ manifest: Value, costing cost: () -> Int) {
             if bytes + cost() > partBytes {
@@ -56,7 +56,7 @@ enum ApplySize {
         for manifest in manifests where !isJob(manifest) { add(manifest) { size(of: manifest) } }
         for name in followersFirst.reversed() {
             guard let job = jobs[name] else { continue }
-            // A job learns of a new follower, and so is written again with it.
+            // A job records its dependents, so adding a dependent also rewrites that job.
             let touched = [name] + after[name, default: []]
             add(job) { Set(touched).subtracting(written).reduce(0) { $0 + (sizes[$1] ?? 0) } }
             written.formUnion(touched)
