@@ -1,4 +1,4 @@
-// Why a run is not started, answered or taken back.
+// Error messages for starting, approving and cancelling runs.
 
 package import Vocabulary
 

@@ -1,10 +1,10 @@
-// The small things of which every tenant may have the same number.
+// Fixed per-tenant limits on small objects.
 
 internal import Vocabulary
 
-/// What members read as a whole, and what therefore has a limit whether or not one is set.
+/// Collections that members read in full, and that are therefore limited even without a quota.
 package enum TenantLimit: String, CaseIterable, Sendable {
-    /// Acknowledgements are among them.
+    /// Includes acknowledgements.
     case silences
     case windows
     case drains = "drained hosts and workers"
@@ -28,7 +28,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
         }
     }
 
-    /// Refuses one more where `tenant` has `present` already.
+    /// Throws if `tenant`, which has `present` items, has no room for another.
     func demandRoom(beside present: Int, in tenant: String) throws(Problem) {
         guard present >= count else { return }
         throw Refusals.tenants.overLimit(tenant, count, rawValue, hint)

@@ -1,19 +1,19 @@
-// The accounts of those whom a provider of single sign-on vouches for.
+// Accounts of users who sign in through a single sign-on provider.
 
 package import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Somebody as the provider describes them at one sign-in.
+/// A user as described by the identity provider at one sign-in.
 package struct ProvidedUser: Equatable, Sendable {
-    /// Issuer and subject: the only claims that stay with a person and are never another's.
+    /// Issuer and subject, the only claims that are stable and unique to a person.
     ///
     /// - SeeAlso: OpenID Connect Core 1.0, 5.7.
     package let subject: String
-    /// What a new account is called, if that name is free.
+    /// The name for a new account, if it is not taken.
     package let name: String
     package var mail: String?
-    /// An address of theirs that the provider says it has not verified, in lower case.
+    /// The user's lowercased mail address, if the provider reports it as unverified.
     package var unverifiedAddress: String?
     package var roles: [String: Role] = [:]
     package var clusterRole: Role?
@@ -25,7 +25,7 @@ package struct ProvidedUser: Equatable, Sendable {
 
     fileprivate var hasRole: Bool { clusterRole != nil || !roles.isEmpty }
 
-    /// `user` with all that the provider decides.
+    /// Returns `user` with the provider-managed fields overwritten.
     fileprivate func applied(to user: User) -> User {
         var user = user
         user.subject = subject
@@ -37,17 +37,18 @@ package struct ProvidedUser: Equatable, Sendable {
 }
 
 extension Accounts {
-    /// Gives the account of `provided` the roles that they have now, and opens a session for it.
+    /// Updates the roles of the account of `provided`, and opens a session for it.
     ///
-    /// The account is found by its subject and keeps its name. A new one whose name somebody else
-    /// has gets a number behind it. `source` is recorded under the account's name.
+    /// The account is found by its subject and keeps its name. A new account whose name is taken
+    /// gets a numeric suffix. `source` is recorded under the account's name.
     ///
-    /// A new role in a tenant that has all its users, or cannot be made anew yet, is left out, with
-    /// an entry in that tenant's audit log: one tenant's refusal keeps nobody from another.
+    /// A new role is omitted if its tenant is at its user quota or cannot be recreated yet, and
+    /// that tenant's audit log records this. So one tenant's refusal does not block access to the
+    /// others.
     ///
-    /// - Returns: `nil` if they have no role. Then no account is made.
-    /// - Throws: That refusal, if it has left them without a role.
-    /// - Complexity: O(users), since masters of older releases would keep no index up to date.
+    /// - Returns: `nil` if the user has no role, in which case no account is created.
+    /// - Throws: A tenant's refusal, if it leaves the user without any role.
+    /// - Complexity: O(users), because masters of older releases would not maintain an index.
     package func signIn(
         _ source: AuditSource,
         provided: ProvidedUser,
@@ -90,7 +91,7 @@ extension Accounts {
         withAllRolesOf provided: ProvidedUser,
         browser: String
     ) async throws(Problem) -> LoginSecret? {
-        // Release 0.2.0 made an account for each name that a subject came with.
+        // Release 0.2.0 created an account for each name that a subject signed in with.
         let accounts = try await users().filter { $0.subject == provided.subject }
         let names = accounts.map(\.name).filter { $0 != provided.unverifiedAddress }
         let name = names.first { $0 == provided.name } ?? names.first ?? provided.name
@@ -102,22 +103,23 @@ extension Accounts {
             return try await open(name, for: provided, source, browser)
         } catch {
             guard error.kind == .nameTaken else { throw error }
-            // By chance, so that nobody can take this name beforehand as well.
+            // The suffix is random, so that this name cannot be squatted as well.
             let numbered = "\(name.prefix(90))-\(Int.random(in: 100_000...999_999))"
             return try await open(numbered, for: provided, source, browser)
         }
     }
 
-    /// Writes into the cluster's audit log that a sign-in was refused, with `details` as its lines.
+    /// Records a refused sign-in in the cluster's audit log, with `details` as its lines.
     package func recordRefusal(of source: AuditSource, details: [String]) async throws(Problem) {
         let entry = AuditEntry("session.refuse", source.name, by: source, at: now(), diff: details)
         try await ledger.post([.audit(entry)])
     }
 
-    /// Brings an account up to date for which no session is opened.
+    /// Updates an account without opening a session for it.
     ///
-    /// It gains no tenant, where it would take a place that the account in use may need. One that
-    /// release 0.2.0 named after an unverified address is removed: approvals go by names.
+    /// It joins no new tenant, where it would use quota that the active account may need. An
+    /// account that release 0.2.0 named after an unverified address is removed, since approvals
+    /// match by name.
     private func update(
         _ account: User,
         to provided: ProvidedUser,

@@ -1,15 +1,15 @@
-// The quota of users, however a user comes by their role.
+// Enforces the user quota for every way of granting a role.
 
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
 extension Accounts {
-    /// Refuses one more user in each of `tenants` that has all that it may have.
+    /// Throws if any of `tenants` has reached its user quota.
     ///
-    /// - Returns: Writes by which the commit fails if a tenant with this quota has got a user
-    ///   meanwhile. They are of one key for all tenants, since a commit has at most ten conditions.
-    /// - Complexity: O(users) if one of them has the quota, else one read of the store.
+    /// - Returns: Writes that fail the commit if a tenant with this quota gained a user
+    ///   concurrently. All tenants share one key, because a commit has at most ten conditions.
+    /// - Complexity: O(users) if one of the tenants has the quota, else one read of the store.
     func admitUser(to tenants: Set<String>) async throws(Problem) -> [LedgerWrite] {
         guard !tenants.isEmpty else { return [] }
         let turn = LedgerKind.userTurn.prefix

@@ -4,11 +4,11 @@ package import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// What opens a session.
+/// The kind of credential that opens a session.
 enum SessionProof {
     case password
     case link
-    /// A token, or the provider's word.
+    /// A token, or an assertion by the identity provider.
     case vouched
 
     func issuer(in login: Login) -> Issuer {
@@ -23,13 +23,14 @@ enum SessionProof {
 extension Accounts {
     /// How long a session lasts.
     package static let sessionLifetime = Duration.seconds(14 * 86_400)
-    /// Shorter, since Rota learns of a change at the provider only at the next sign-in.
+    /// The lifetime of single sign-on sessions, shorter because provider changes apply only at
+    /// sign-in.
     private static let providedLifetime = Duration.seconds(12 * 3_600)
 
     private static let wrongPassword = Refusals.people.passwordWrong()
     private static let spentLink = Refusals.people.linkSpent()
 
-    /// Opens a session for the user that `source` names; a wrong name is told as a wrong password.
+    /// Opens a session for the user in `source`; an unknown name is reported as a wrong password.
     package func signIn(
         _ source: AuditSource,
         password: String,
@@ -49,7 +50,7 @@ extension Accounts {
         {
             return hash
         }
-        // What is nobody's name may be somebody's password, typed into the wrong field.
+        // Do not log an unknown name: it may be a password typed into the wrong field.
         var source = source
         source.name = state?.user?.name ?? "(unknown)"
         let tenant = state?.user?.onlyTenant ?? AuditEntry.cluster
@@ -59,7 +60,7 @@ extension Accounts {
         throw Self.wrongPassword
     }
 
-    /// The code in `text`, if its link still holds; this does not use it up.
+    /// Parses a link's code and checks that it is still valid, without consuming it.
     package func code(_ text: String) async throws(Problem) -> LoginSecret {
         guard let code = LoginSecret(text),
             try await state(of: code.account).login.link?.id == code.id
@@ -67,7 +68,7 @@ extension Accounts {
         return code
     }
 
-    /// Uses a link up and opens a session; a new `password` ends all other sessions.
+    /// Consumes a link and opens a session; a new `password` ends all other sessions.
     package func signIn(
         _ source: AuditSource,
         code: LoginSecret,
@@ -135,7 +136,7 @@ extension Accounts {
         }
     }
 
-    /// Changes the password of the user that `source` names, and ends their sessions but one.
+    /// Changes the password of the user in `source`, and ends all their sessions except `session`.
     package func changePassword(
         of source: AuditSource,
         from old: String,

@@ -4,15 +4,15 @@ package import LockLease
 package import Manifests
 package import Vocabulary
 
-/// Reads and changes accounts; it needs no running member, and asks nobody for their role.
+/// Reads and changes accounts, without role checks and without needing a running member.
 ///
-/// All is read from the store, so a session that was ended is over on every master at once.
+/// Every read goes to the store, so ending a session takes effect on all masters at once.
 package struct Accounts: Sendable {
-    /// One account as it is now.
+    /// The current state of one account.
     package struct State: Sendable {
-        /// `nil` for a token, and for a name that nobody has.
+        /// The user, or `nil` for a token or an unknown name.
         ///
-        /// However the user's roles change, the login keeps only what its issuers may still have.
+        /// Every role change revokes the credentials whose issuer may no longer act as the user.
         package internal(set) var user: User? {
             didSet {
                 guard let user, let oldValue else { return }
@@ -20,18 +20,19 @@ package struct Accounts: Sendable {
             }
         }
         package internal(set) var login: Login
-        /// What changes of the user have ended, as ``Login/restrict(to:formerly:)`` names it.
+        /// The credentials revoked by changes to `user`, as named by
+        /// ``Login/restrict(to:formerly:)``.
         var ended: [String] = []
     }
 
-    /// How long a link holds that is sent to a person.
+    /// How long a sign-in link sent to a person stays valid.
     package static let linkLifetime = Duration.seconds(3 * 86_400)
 
     let ledger: Ledger
     private let tenancy: Tenancy
     let now: @Sendable () -> Instant
 
-    /// `fleet`: As for ``Tenancy/init(_:fleet:)``.
+    /// Accesses the accounts in `store`; `fleet` is as for ``Tenancy/init(_:fleet:)``.
     package init(
         store: any LeaseStore,
         fleet: (any Fleet)? = nil,
@@ -47,7 +48,7 @@ package struct Accounts: Sendable {
         try await ledger.values(under: Account.user("").userKey).map { User($0.value) }
     }
 
-    /// One read of the store.
+    /// Loads an account with one read of the store.
     package func state(of account: Account) async throws(Problem) -> State {
         state(of: account, in: try await ledger.values([account.userKey, account.loginKey]))
     }
@@ -59,9 +60,9 @@ package struct Accounts: Sendable {
         )
     }
 
-    /// Changes an account, and says so in the audit log in the same commit.
+    /// Changes an account and writes the audit entry in the same commit.
     ///
-    /// Without `tenant` the entry is the cluster's, unless the user belongs to one tenant alone.
+    /// Without `tenant`, the entry goes to the cluster's log, unless the user has only one tenant.
     @discardableResult
     func change<Answer>(
         _ account: Account,
@@ -106,9 +107,9 @@ package struct Accounts: Sendable {
         }
     }
 
-    /// Makes the code of a link that signs in once; the account's former link ends.
+    /// Creates the code of a one-time sign-in link, revoking the account's previous link.
     ///
-    /// It is for those who may act as the account whatever rights that gets.
+    /// Use this only for callers who may act as the account whatever rights it gains later.
     package func link(
         for account: Account,
         lasting lifetime: Duration = linkLifetime,
@@ -137,7 +138,7 @@ package struct Accounts: Sendable {
         return code
     }
 
-    /// Makes the user `admin` and answers their link, once in the life of a store; later `nil`.
+    /// Creates the user `admin` and returns their link, once per store; later calls return `nil`.
     package func welcome(by source: AuditSource) async throws(Problem) -> LoginSecret? {
         let mark = LedgerKind.welcome.prefix
         guard try await ledger.value(mark) == nil else { return nil }
@@ -157,7 +158,7 @@ package struct Accounts: Sendable {
 }
 
 extension User {
-    /// The tenant beyond which this user has no right, if there is one.
+    /// The single tenant that all of this user's rights are confined to, if any.
     var onlyTenant: String? { clusterRole == nil && roles.count == 1 ? roles.keys.first : nil }
 }
 

@@ -1,18 +1,18 @@
-// Who could have a link, a password or a session, beside the user.
+// Tracks who, besides the user, could hold a link, password or session.
 
 internal import Manifests
 internal import Vocabulary
 
-/// With whose rights a way into an account was opened.
+/// The authority under which a credential was issued.
 ///
-/// Whoever makes a link can use it themselves. So the password that is chosen by a link, and the
-/// sessions that either opens, have the link's issuer.
+/// A link's creator can use it themselves. So a password set through a link, and the sessions
+/// opened by either, inherit the link's issuer.
 enum Issuer: Equatable, Sendable {
     /// An admin of the cluster, a command on a master's host, a token, or the provider.
     case cluster
     /// An admin of that tenant alone.
     case tenant(String)
-    /// Release 0.2.0 did not note it, and its masters drop the note.
+    /// Release 0.2.0 did not record the issuer, and its masters drop the field.
     case unknown
 
     /// Reads what ``value`` wrote.
@@ -32,12 +32,12 @@ enum Issuer: Equatable, Sendable {
         }
     }
 
-    /// Whether what this issuer has issued may go on, now that `former` has become `user`.
+    /// Whether this issuer's credentials stay valid after the user changes from `former` to `user`.
     func mayActAs(_ user: User, formerly former: User) -> Bool {
         switch self {
         case .cluster: true
         case .tenant(let name): user.onlyTenant == name
-        // It may have been the admin of any tenant, who would gain all that is new.
+        // The issuer may have been any tenant's admin, who would gain all the new rights.
         case .unknown:
             user.onlyTenant != nil && user.onlyTenant == former.onlyTenant
                 || !user.hasRights(beyond: former)

@@ -1,4 +1,4 @@
-// What somebody signs in with, and where they are signed in.
+// An account's credentials and sessions.
 
 package import API
 package import Fields
@@ -6,13 +6,13 @@ internal import Manifests
 internal import Sealing
 internal import Vocabulary
 
-/// Whose login it is.
+/// The owner of a login.
 package enum Account: Equatable, Sendable {
     case user(String)
-    /// By its digest: a browser can be signed in with the rights of a token.
+    /// A token, identified by its digest, whose rights a browser session can use.
     case token(String)
 
-    /// No user's name begins with an underscore.
+    /// The account's name in keys; tokens get a leading underscore, which no user name has.
     fileprivate var text: String {
         switch self {
         case .user(let name): name
@@ -43,11 +43,11 @@ package struct LoginSecret: Sendable {
         self.text = text
     }
 
-    /// All that is stored of it, and the id of its session.
+    /// The secret's digest, which is the only part stored and also the session's id.
     package var id: String { Hashing.digest(Array(text.utf8)).description }
 }
 
-/// An account's password, link and sessions; what has expired is left out.
+/// An account's password, and its unexpired link and sessions.
 package struct Login: Sendable {
     /// A session, or a link that opens one.
     package struct Pass: Equatable, Sendable {
@@ -69,10 +69,10 @@ package struct Login: Sendable {
         }
     }
 
-    /// A further session ends the oldest.
+    /// The maximum number of sessions per account; one more evicts the oldest.
     static let sessionLimit = 20
 
-    /// The hash.
+    /// The password's hash.
     var password: String?
     var passwordIssuer = Issuer.unknown
     var link: Pass?
@@ -87,12 +87,12 @@ package struct Login: Sendable {
         sessions.removeAll { $0.expires <= now }
     }
 
-    /// Whether there is neither a password nor a link to sign in by.
+    /// Whether the account has neither a password nor a sign-in link.
     var isLocked: Bool { password == nil && link == nil }
 
-    /// Ends what somebody has issued who may not act as `user`, who was `former` until now.
+    /// Revokes credentials whose issuer may not act as `user` after the change from `former`.
     ///
-    /// - Returns: Which of `password`, `link` and `sessions` that has hit.
+    /// - Returns: Which of `password`, `link` and `sessions` were revoked.
     mutating func restrict(to user: User, formerly former: User) -> [String] {
         func isOver(_ issuer: Issuer) -> Bool { !issuer.mayActAs(user, formerly: former) }
         var ended: [String] = []
@@ -121,7 +121,7 @@ package struct Login: Sendable {
 extension Login: Document {
     package static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// The format stored in the ledger.
     package static let table = FieldTable<Self>(
         [
             Field("password", \.password, .anyText, help: "Its hash."),

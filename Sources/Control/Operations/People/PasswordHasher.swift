@@ -1,4 +1,4 @@
-// Where passwords are hashed.
+// Password hashing.
 
 internal import Platform
 internal import Sealing
@@ -13,7 +13,7 @@ actor PasswordHasher {
 
     nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
 
-    /// Length is the only rule (NIST SP 800-63B, 5.1.1.2).
+    /// Validates and hashes a password; length is the only rule (NIST SP 800-63B, 5.1.1.2).
     func hash(_ password: String) throws(Problem) -> String {
         guard (10...256).contains(password.unicodeScalars.count) else {
             throw .field("password", Refusals.people.passwordLengthWrong())

@@ -1,4 +1,4 @@
-// Why a user, a token or a session is not made or found.
+// Error messages for users, tokens and sessions.
 
 package import Vocabulary
 

@@ -1,11 +1,11 @@
-// What the editor reads and writes when a job gets another name.
+// The editor's reads and writes for renaming a job.
 
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
 extension Editor {
-    /// The stored object that `manifest` is about, and a warning if a name of it may be stale.
+    /// The stored object that `manifest` targets, and a warning if one of its names may be stale.
     func target(
         of manifest: Manifest,
         _ key: ObjectKey,
@@ -25,7 +25,7 @@ extension Editor {
         return (former, former == nil ? Refusals.renames.nothingToRename(name) : nil)
     }
 
-    /// The writes that carry what followers know of a renamed job over to its new name.
+    /// The writes that update downstream jobs' stored steps to a renamed job's new name.
     func stepWrites(for steps: [Replacement]) async throws(Problem) -> [LedgerWrite] {
         let renames = JobRenames(in: steps.map(\.0))
         guard !renames.newNames.isEmpty else { return [] }
@@ -40,7 +40,7 @@ extension Editor {
         return writes
     }
 
-    /// The step that has the job `follower` use the new names in `after` and in its templates.
+    /// The step that updates `after` and the templates of `follower` to the new names.
     func step(
         adapting follower: ObjectRecord,
         to renames: JobRenames
@@ -75,7 +75,7 @@ extension JobRenames {
 }
 
 extension SpecDiff {
-    /// The line of a rename, if there is one.
+    /// The diff line for a rename, or nothing if the name is unchanged.
     static func lines(fromName old: String?, to new: String) -> [String] {
         guard let old, old != new else { return [] }
         return ["\(Manifest.Key.name.rawValue): \(old) → \(new)"]

@@ -1,20 +1,21 @@
-// What goes by a job's name and does not follow a rename; pure.
+// Objects that refer to a job by name and are not updated by a rename; pure.
 
 internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// The things of one tenant that choose jobs by name.
+/// A tenant's objects that select jobs by name.
 struct JobNameUsers {
-    /// The patterns of each policy that has some.
+    /// The job name patterns of each policy that has any.
     let policies: [String: [String]]
     let silences: [Silence]
     let incidents: [Incident]
     let windows: [MaintenanceWindow]
 
-    /// What the rename leaves behind.
+    /// Warnings about references that the rename does not update.
     ///
-    /// - Throws: That a window has the job: it could neither release it nor catch it up.
+    /// - Throws: If a maintenance window covers the job, since it could not resume it or catch it
+    ///   up.
     func warnings(renaming old: String, _ spec: JobSpec, to new: String) throws(Problem) -> [Reason]
     {
         let reasons = Refusals.renames

@@ -1,13 +1,13 @@
-// The names that a job has had, for reading what is kept by name and day.
+// A job's past names, for reading statistics that are stored by name and day.
 
 internal import API
 internal import Fields
 internal import Manifests
 package import Vocabulary
 
-/// When a job had which name, as far as its versions are kept.
+/// A job's names over time, as far back as its versions are retained.
 package struct NameHistory: Sendable {
-    /// Runs are added up a little after they end, by a member that may not know of a rename yet.
+    /// Slack for runs that are aggregated shortly after they end, by a member unaware of a rename.
     private static let margin = Duration.seconds(300)
 
     /// Oldest first.
@@ -15,12 +15,12 @@ package struct NameHistory: Sendable {
 
     package init(_ first: String, since: Instant = .epoch) { spans = [(first, since)] }
 
-    /// Takes in the next version of the job.
+    /// Records the name of the job's next version.
     package mutating func add(_ name: String, at time: Instant) {
         if name != spans.last?.name { spans.append((name, time)) }
     }
 
-    /// The names under which the job's sums of `day` are kept.
+    /// The names under which the job's totals for `day` are stored.
     package func names(on day: CivilDate) -> Set<String> {
         // Without a rename, a job that was deleted and made again keeps its statistics.
         guard spans.count > 1 else { return Set(spans.map(\.name)) }
@@ -33,7 +33,7 @@ package struct NameHistory: Sendable {
 }
 
 extension Operations {
-    /// The names of `job`; reads all of its versions that are kept.
+    /// Builds the name history of `job` by reading all its retained versions.
     package func nameHistory(of job: ObjectRecord) async throws(Problem) -> NameHistory {
         var heads: [ObjectHead] = []
         try await formerVersions(of: job.uid).forEach { heads.append(ObjectHead(lenient: $0)) }

@@ -10,11 +10,11 @@ internal import Messages
 package import Vocabulary
 
 extension Operations {
-    /// Renames a job and adapts its followers, in one commit; it keeps its uid.
+    /// Renames a job and updates its downstream jobs in one commit; the job keeps its uid.
     ///
-    /// - Returns: The job, and a warning for each thing that still goes by the old name.
-    /// - Throws: That there is no such job, or it is not as expected; that `newName` is invalid or
-    ///   taken; that code, another scheduler's client or a window relies on the old name.
+    /// - Returns: The job, and a warning for each remaining reference to the old name.
+    /// - Throws: If the job does not exist or fails the precondition; if `newName` is invalid or
+    ///   taken; if code, another scheduler's client or a window relies on the old name.
     /// - Complexity: A few reads of the store for the job and each follower, and one commit.
     package func renameJob(
         _ name: String,
@@ -28,7 +28,7 @@ extension Operations {
             try ObjectName.check(newName)
             let key = caller.job(newName)
             let other = try await editor.current(key)
-            // The answer to an earlier request may have been lost.
+            // The response to an earlier request may have been lost.
             if let other, caller.app == nil,
                 try await editor.recordOrTombstone(caller.job(name))?.isLeft(byRenaming: other)
                     == true
@@ -49,9 +49,10 @@ extension Operations {
         }
     }
 
-    /// Checks the renames among `steps`, and adds their warnings and the steps of their followers.
+    /// Validates the renames among `steps`, and adds warnings and steps for their downstream jobs.
     ///
-    /// A follower that has a step already is left to it: its manifest has to use the new name.
+    /// A downstream job that already has a step is not adjusted: its manifest must use the new
+    /// name.
     func completeRenames(in steps: inout [ManifestStep], as caller: Caller) async throws(Problem) {
         let edits = steps.compactMap(\.edit)
         let renames = JobRenames(in: edits)
@@ -79,7 +80,7 @@ extension Operations {
         }
     }
 
-    /// Refuses a job whose source would bring the old name back.
+    /// Rejects a job whose external source would recreate it under the old name.
     private func demandNoOtherSource(of job: ObjectRecord) async throws(Problem) {
         let name = job.key.name
         if let app = job.jobSpec?.task.app {
@@ -110,7 +111,8 @@ extension Operations {
         )
     }
 
-    /// Refuses a backup that may have a renamed job twice, or not at all: it reads by name.
+    /// Throws if a job was renamed since `start`, since a backup by name could duplicate or miss
+    /// it.
     func demandNoRename(since start: Revision) async throws(Problem) {
         let head = try await ask { store async throws(StoreError) in
             try await store.identify().head.revision

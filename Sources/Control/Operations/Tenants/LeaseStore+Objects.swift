@@ -1,12 +1,12 @@
-// The objects of one kind and tenant, as the store has them.
+// Listing a tenant's objects of one kind directly from the store.
 
 package import LockLease
 package import Vocabulary
 
 extension LeaseStore {
-    /// The first `limit` wanted objects of a kind under `tenant`, tombstones included, by name.
+    /// The first `limit` matching objects of a kind in `tenant`, by name, including tombstones.
     ///
-    /// - Complexity: One read of the store for every 200 objects that are looked at.
+    /// - Complexity: One read of the store per 200 objects scanned.
     package func objects(
         of kind: ObjectKind,
         in tenant: String,

@@ -1,10 +1,10 @@
-// Every kind of entry in the ledger, and whose it is.
+// The kinds of ledger entries, and their owners.
 
-/// A kind of entry in the ledger, by how its keys begin.
+/// A kind of ledger entry, identified by its key prefix.
 ///
-/// The removal of a tenant goes through the cases in their order: what leads to further entries
-/// comes before those, and what others are found by comes after them. A tidy test refuses a key in
-/// the sources that is not listed here, and those that the store itself writes are listed too.
+/// Tenant removal deletes the kinds in declaration order: entries that cause others come before
+/// them, and entries needed to find others come after them. A tidy test rejects any key in the
+/// sources that is not listed here. Keys that the store itself writes are listed too.
 package enum LedgerKind: String, CaseIterable, Sendable {
     case incident = "local/incident/"
     case silence = "local/silence/"
@@ -41,7 +41,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case savedGroup = "saved-group/"
 
     case settings = "tenant/"
-    /// Changes whenever a tenant gets something new; that it is there keeps an empty tenant listed.
+    /// Changes with every addition to a tenant; its presence keeps an empty tenant listed.
     case addition = "tenant-added/"
     case laterQuotas = "tenant-quotas/"
     case postedMessages = "local/posted/"
@@ -56,7 +56,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case removal = "tenant-removed/"
     /// Changes whenever any tenant is removed.
     case removalTurn = "local/removals"
-    /// Changes whenever a tenant with a quota of users gets one.
+    /// Changes whenever a tenant with a user quota gains a user.
     case userTurn = "local/users"
     case user = "user/"
     case login = "login/"
@@ -71,12 +71,12 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case nodeProfile = "local/node/"
     case request = "local/request/"
     case expiry = "expiry/"
-    /// Is there for a moment, while a restore tries how much the store takes.
+    /// A temporary entry with which a restore probes the store's size limit.
     case sizeProbe = "local/size-probe"
 
-    /// How the entries of one tenant are found, by what follows the kind's prefix.
+    /// The layout of the key after the kind's prefix, which is used to find a tenant's entries.
     package enum Owner: Equatable, Sendable {
-        /// None is a tenant's: they stay.
+        /// Cluster-wide entries, which survive a tenant's removal.
         case cluster
         /// The tenant's name.
         case tenant
@@ -84,15 +84,15 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case tenantAnd(String)
         /// A day, a slash and the tenant's name; perhaps a colon and more.
         case dayAndTenant
-        /// The uid of one of its jobs.
+        /// The uid of one of the tenant's jobs.
         case job
-        /// The uid of one of its jobs, a slash and more.
+        /// The uid of one of the tenant's jobs, a slash and a suffix.
         case jobAndPart
-        /// The id of one of its messages, perhaps marked as withdrawn.
+        /// The id of one of the tenant's messages, possibly marked as withdrawn.
         case message
-        /// The id of one of its messages, a slash and more.
+        /// The id of one of the tenant's messages, a slash and a suffix.
         case messageAndPart
-        /// Anything; the value has a member `tenant`.
+        /// Any key; the value's `tenant` field names the owner.
         case namedInValue
     }
 
@@ -122,6 +122,6 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         }
     }
 
-    /// The key that goes on with `rest`.
+    /// The key made of this kind's prefix followed by `rest`.
     package func key(_ rest: String) -> String { prefix + rest }
 }

@@ -1,17 +1,17 @@
-// A tenant that somebody names, and that is not there.
+// Detecting requests for a tenant that does not exist.
 
 internal import JobList
 internal import LockLease
 internal import Vocabulary
 
-/// What a caller with a role for the cluster is told of a tenant that is not there.
+/// The details about a nonexistent tenant that are shown to callers with a cluster role.
 package struct MissingTenant: Equatable, Sendable {
     /// The tenant that the caller may have meant.
     package let nearest: String?
 }
 
 extension Operations {
-    /// `nil` if there is a tenant `name`, or if the store cannot tell.
+    /// Describes a nonexistent tenant, or returns `nil` if `name` exists or the lookup fails.
     ///
     /// - Complexity: No read of the store for a tenant that has a job.
     package func missingTenant(_ name: String) async -> MissingTenant? {

@@ -1,11 +1,11 @@
-// Tells a request which tenants it makes.
+// Tracks which tenants a request creates.
 
 internal import Synchronization
 package import Vocabulary
 
-/// Hears of the tenants that operations are about to make, and may forbid that.
+/// Observes the tenants that operations are about to create, and can forbid their creation.
 ///
-/// It goes with the task, so that no operation has to pass it on.
+/// It is task-local, so operations need not pass it along.
 package final class NewTenants: Sendable {
     /// Whether an operation may make a tenant.
     package enum Rule: Sendable { case allowed, refused }
@@ -17,10 +17,11 @@ package final class NewTenants: Sendable {
 
     package init(_ rule: Rule) { self.rule = rule }
 
-    /// In order; they were made if the operation has succeeded, and was no trial.
+    /// The sorted names of the tenants, which now exist unless the operation failed or was a dry
+    /// run.
     package var names: [String] { heard.withLock { $0.sorted() } }
 
-    /// Does `work`, and hears of the tenants that it makes.
+    /// Runs `work` and records the tenants that it creates.
     package func observe<Answer: Sendable>(
         _ work: () async throws(Problem) -> Answer
     ) async throws(Problem) -> Answer {
@@ -32,9 +33,9 @@ package final class NewTenants: Sendable {
         return try outcome.get()
     }
 
-    /// Says that the present operation makes the tenant `name`.
+    /// Reports that the current operation creates the tenant `name`.
     ///
-    /// - Throws: That whoever observes it does not want that.
+    /// - Throws: If the observer forbids new tenants.
     static func announce(_ name: String) throws(Problem) {
         guard let observer = current.get() else { return }
         guard observer.rule == .allowed else {

@@ -1,19 +1,19 @@
-// Removing a tenant: whole, or not at all.
+// Atomic removal of a tenant.
 
 internal import LockLease
 internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// Which tenants there are, and what is theirs.
+    /// Looks up tenants and the objects they own.
     package var tenancy: Tenancy { editor.tenancy }
 
-    /// Removes the caller's tenant with all that it owns; the next one of its name begins empty.
+    /// Removes the caller's tenant and all it owns, so a later tenant with that name starts empty.
     ///
-    /// The standard tenant is always there, so it loses only its defaults and quotas.
+    /// The default tenant always exists, so it loses only its defaults and quotas.
     ///
-    /// - Throws: That there is none, or that it still has jobs, calendars, tokens, users or open
-    ///   runs. Nothing is changed then.
+    /// - Throws: If the tenant does not exist, or still has jobs, calendars, tokens, users or open
+    ///   runs. Nothing is changed in that case.
     /// - Complexity: A read of the store for each of its messages, and two for each deleted job.
     package func removeTenant(as caller: Caller) async throws(Problem) {
         guard caller.tenant != Tenancy.standard else {
@@ -22,11 +22,12 @@ extension Operations {
             return try await changeTenant(as: caller) { _ throws(Problem) in try TenantSpec([:]) }
         }
         try await beginRemovingTenant(as: caller)
-        // The tenant is gone. If the rest fails, upkeep does it, or whoever uses the name again.
+        // The tenant is gone. If cleanup fails, maintenance or the next use of the name finishes
+        // it.
         await bestEffort { try await tenancy.finishRemoval(of: caller.tenant) }
     }
 
-    /// The one commit that ends the tenant: its objects and settings go, and the rest is due.
+    /// Deletes the tenant's objects and settings in one commit, and marks the rest for cleanup.
     func beginRemovingTenant(as caller: Caller) async throws(Problem) {
         try caller.demand(.governTenants)
         let name = caller.tenant
@@ -50,9 +51,9 @@ extension Operations {
         }
     }
 
-    /// The objects that go with the tenant.
+    /// The objects that are deleted together with the tenant.
     ///
-    /// - Throws: All that it still has and somebody has to remove by name.
+    /// - Throws: An error listing everything that must first be removed explicitly.
     private func setup(ofIdleTenant name: String) async throws(Problem) -> [ObjectRecord] {
         var setup: [ObjectRecord] = []
         var obstacles: [(words: String, command: String)] = []
@@ -90,7 +91,7 @@ extension Operations {
         do throws(Problem) {
             _ = try await editor.commit(edits, id: .random, author: caller.name, posting: writes)
         } catch {
-            // Somebody else has deleted one of them meanwhile.
+            // One of the objects was deleted concurrently.
             throw error.kind == .notFound ? .overtaken : error
         }
     }

@@ -1,4 +1,4 @@
-// When a tenant begins and ends.
+// The lifecycle of tenants.
 
 internal import Documents
 internal import Gossip
@@ -7,20 +7,20 @@ internal import Manifests
 internal import Platform
 package import Vocabulary
 
-/// Knows from the store alone which tenants there are, and keeps additions and removals apart.
+/// Determines from the store which tenants exist, and serializes additions against removals.
 ///
-/// Whatever gives a tenant something new posts the writes of ``admit(to:)``, and a removal posts
-/// those of ``writes(removing:)``. Of two such commits that overlap, the later one fails as
-/// overtaken. Additions do not get in each other's way.
+/// Every commit that adds to a tenant includes the writes of ``admit(to:)``, and a removal includes
+/// those of ``writes(removing:)``. If the two overlap, the later one fails with a conflict.
+/// Additions do not conflict with each other.
 package struct Tenancy: Sendable {
-    /// Is always there.
+    /// The default tenant, which always exists.
     package static let standard = ObjectKey.standardTenant
 
     let store: any LeaseStore
     private let fleet: (any Fleet)?
     var ledger: Ledger { Ledger(store) }
 
-    /// `fleet`: `nil` for whoever only reads, or is no member and so knows of no others.
+    /// Accesses the tenants in `store`; `fleet` is `nil` for read-only use or outside a member.
     package init(_ store: any LeaseStore, fleet: (any Fleet)? = nil) {
         self.store = store
         self.fleet = fleet
@@ -30,9 +30,9 @@ package struct Tenancy: Sendable {
 
     /// The writes for a commit that gives each tenant of `names` an object, a user or settings.
     ///
-    /// It finishes a removal that a master has left half done, and tells ``NewTenants``.
+    /// This also finishes any interrupted removal, and notifies ``NewTenants``.
     ///
-    /// - Complexity: One read of the store, but for a tenant's first addition.
+    /// - Complexity: One read of the store, except for a tenant's first addition.
     package func admit(to names: Set<String>) async throws(Problem) -> [LedgerWrite] {
         guard !names.isEmpty else { return [] }
         let turn = LedgerKind.removalTurn.prefix
@@ -49,9 +49,9 @@ package struct Tenancy: Sendable {
         return writes
     }
 
-    /// Tells ``NewTenants`` of those of `names` that are not there yet.
+    /// Notifies ``NewTenants`` of the `names` that do not exist yet.
     ///
-    /// - Throws: That a member would show one of them the past of a removed namesake.
+    /// - Throws: If an old member would expose the history of a removed tenant with the same name.
     func announce(_ names: Set<String>) async throws(Problem) {
         for name in names.sorted() where try await !exists(name) {
             try await demandHiddenPast(of: name)
@@ -69,11 +69,11 @@ package struct Tenancy: Sendable {
 
     // MARK: What there is
 
-    /// Whether something has made the tenant `name`, and nobody has removed it since.
+    /// Whether the tenant `name` has been created and not removed since.
     func exists(_ name: String) async throws(Problem) -> Bool {
         let keys = [LedgerKind.addition.key(name), LedgerKind.settings.key(name)]
         guard name != Self.standard, try await ledger.values(keys).isEmpty else { return true }
-        // Releases up to 0.2.0 noted no additions.
+        // Releases up to 0.2.0 did not record additions.
         for kind in ObjectKind.allCases
         where try await !objects(of: kind, ownedBy: name, limit: 1).isEmpty {
             return true
@@ -81,14 +81,14 @@ package struct Tenancy: Sendable {
         return try await hasUsers(name)
     }
 
-    /// Refuses a caller who acts in a tenant that is not there.
+    /// Throws if the caller's tenant does not exist.
     func demandTenant(of caller: Caller) async throws(Problem) {
-        // Anybody else has a token or a role in the tenant, which makes it exist.
+        // Any other caller has a token or role in the tenant, which implies that it exists.
         guard caller.clusterRole != nil else { return }
         guard try await exists(caller.tenant) else { throw Problem.noTenant(caller.tenant) }
     }
 
-    /// Whether the list remembers something that a tenant `name` has deleted, and was not removed.
+    /// Whether the job list has tombstones of the tenant `name` that postdate its last removal.
     func hasTombstones(_ name: String) async throws(Problem) -> Bool {
         let line = try await removal(of: name)?.revision ?? .zero
         for kind in ManifestKind.allCases.map(\.objectKind) {
@@ -106,7 +106,7 @@ package struct Tenancy: Sendable {
         }
     }
 
-    /// The first `limit` objects of a kind that are the tenant's, as the store has them.
+    /// Reads the tenant's first `limit` objects of a kind from the store.
     func objects(
         of kind: ObjectKind,
         ownedBy name: String,
@@ -123,13 +123,13 @@ package struct Tenancy: Sendable {
 
     // MARK: Removing
 
-    /// The writes for the commit that ends a tenant; get them before looking at what it has.
+    /// The writes for the commit that removes a tenant; get them before reading its contents.
     func writes(removing name: String) async throws(Problem) -> [LedgerWrite] {
         let addition = LedgerKind.addition.key(name)
         let removal = LedgerKind.removal.key(name)
         let found = try await ledger.values([addition, removal])
         let begun = TenantRemoval.begun()
-        // Its settings go at once, so that no edit of the next tenant is held to them.
+        // Delete the settings now, so that they never apply to a new tenant with this name.
         let settings = LedgerKind.allCases.filter { $0.owner == .tenant && $0 != .addition }
         var rest = settings.map { LedgerWrite.remove($0.key(name)) }
         rest.append(.put(LedgerKind.removalTurn.prefix, JSON.bytes(begun)))
@@ -137,7 +137,7 @@ package struct Tenancy: Sendable {
             + LedgerWrite.replace(removal, found[removal], by: begun) + rest
     }
 
-    /// Clears the ledger of the tenants whose removal has begun; any number of masters may.
+    /// Deletes the ledger entries of tenants being removed; safe to run on several masters at once.
     package func finishRemovals() async throws(Problem) {
         try await ledger.values(under: LedgerKind.removal.prefix).attemptEach {
             name,
@@ -146,7 +146,7 @@ package struct Tenancy: Sendable {
         }
     }
 
-    /// The same for one tenant.
+    /// Deletes the ledger entries of the tenant `name`, if its removal is unfinished.
     func finishRemoval(of name: String) async throws(Problem) {
         try await finishRemoval(
             of: name,
@@ -159,7 +159,7 @@ package struct Tenancy: Sendable {
         try await TenantSweep(tenancy: self, tenant: name, begun: stored).run()
     }
 
-    /// Calls the store, with its failures as refusals.
+    /// Calls the store, converting its errors to `Problem`.
     func ask<Answer>(
         _ question: () async throws(StoreError) -> Answer
     ) async throws(Problem) -> Answer {
@@ -168,7 +168,7 @@ package struct Tenancy: Sendable {
 }
 
 extension [ObjectEdit] {
-    /// The tenants to which these may give an object that they did not have.
+    /// The tenants in which these edits may create an object.
     package var growingTenants: Set<String> {
         Set(
             compactMap { edit -> String? in
@@ -180,9 +180,9 @@ extension [ObjectEdit] {
 }
 
 extension Problem {
-    /// The refusal of a tenant that is not there, or is somebody else's.
+    /// The error for a tenant that does not exist or is not the caller's.
     ///
-    /// `known`: Tenants that the caller may hear of; one with a like name is offered.
+    /// It suggests a similar name from `known`, the tenants that the caller may see.
     package static func noTenant(_ name: String, among known: [String] = []) -> Self {
         Refusals.tenants.noSuchTenant(name.plain, name.nearest(among: known))
     }

@@ -1,4 +1,4 @@
-// Why a tenant is not made, changed or removed.
+// Error messages for creating, changing and removing tenants.
 
 package import Vocabulary
 

@@ -1,22 +1,22 @@
-// The line between a removed tenant and the next one of its name.
+// The boundary between a removed tenant and a later tenant with the same name.
 
 package import LockLease
 package import Vocabulary
 
-/// Where the histories that all tenants share stood when a tenant was last removed.
+/// The positions of the cluster-wide histories when a tenant was last removed.
 ///
-/// Runs, tombstones, feeds and the audit log are pruned by age. What they have under the tenant's
-/// name up to these places is not shown to the next tenant of that name. No clock takes part.
+/// Runs, tombstones, feeds and the audit log are pruned by age. The tenant's entries up to these
+/// positions are hidden from a later tenant with the same name. No clock is involved.
 package struct TenantRemoval: Equatable, Sendable {
-    /// Of the list.
+    /// The revision of the job list.
     package let revision: Revision
     package let events: EventPosition
     /// The number of the audit log's newest entry.
     let auditNumber: Int64
-    /// Whether the tenant's entries have left the ledger; until then everything is behind the line.
+    /// Whether the tenant's ledger entries are deleted; until then all its history is hidden.
     let isFinished: Bool
 
-    /// A finished removal, at the places where `store` is now.
+    /// A finished removal at the current positions of `store`.
     init(endingIn store: any LeaseStore) async throws(StoreError) {
         revision = try await store.identify().head.revision
         events = try await store.eventHead()
@@ -36,7 +36,7 @@ package struct TenantRemoval: Equatable, Sendable {
         isFinished = stored != nil
     }
 
-    /// What is stored of a removal that has just begun; no two are alike.
+    /// A unique value to store for a removal that has just begun.
     static func begun() -> Value { ["turn": .string(RequestID.random.text)] }
 
     /// Whether `record` is a tombstone that the removed tenant has left.
@@ -56,21 +56,21 @@ extension Tenancy {
         try await ledger.value(LedgerKind.removal.key(name)).map { TenantRemoval($0) }
     }
 
-    /// The run `id` if it is of `tenant`, and not of a removed one of that name.
+    /// The run `id`, if it belongs to `tenant` and not to a removed tenant with the same name.
     package func run(_ id: RunID, of tenant: String) async throws(Problem) -> RunRecord? {
         let run = try await ask { () async throws(StoreError) in try await store.anyRun(id) }
         guard let run, run.name.tenant == tenant else { return nil }
         return try await own([run], of: tenant).first
     }
 
-    /// The runs that fit `filter`; if it names a tenant, without those of a removed namesake.
+    /// The runs that match `filter`, excluding those of a removed tenant with the filter's name.
     package func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
         let runs = try await ask { () async throws(StoreError) in try await store.runs(filter) }
         guard let tenant = filter.tenant else { return runs }
         return try await own(runs, of: tenant)
     }
 
-    /// The object called `key` or its tombstone, unless a removed tenant has left that.
+    /// The object `key` or its tombstone, unless the tombstone belongs to a removed tenant.
     package func objectOrTombstone(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
         let record = try await ask { () async throws(StoreError) in try await store.object(key) }
         guard let record, record.isDeleted, let removal = try await removal(of: key.tenant) else {

@@ -1,24 +1,24 @@
-// Clears the ledger of a tenant that was removed.
+// Deletes a removed tenant's ledger entries.
 
 internal import Documents
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// Removes a tenant's entries of every ``LedgerKind`` in small commits, then ends its removal.
+/// Deletes a tenant's entries of every ``LedgerKind`` in small commits, then completes its removal.
 ///
-/// It may stop anywhere and begin again, also on several masters at once. Each commit holds only
-/// while the removal lasts, so a slow sweep takes nothing from the next tenant of that name.
+/// It can be interrupted, restarted, and run on several masters at once. Each commit requires that
+/// the removal is still in progress, so a slow sweep cannot harm a new tenant with the same name.
 struct TenantSweep {
     private static let pageSize = 100
-    /// Thrown within the sweep, to leave it.
+    /// Thrown internally to abort the sweep.
     private static let finishedElsewhere = Refusals.tenants.finishedElsewhere()
-    /// The notifier has these in memory too, and would write them again.
+    /// The kinds that the notifier caches in memory and would write back.
     private static let notifiersKinds: Set<LedgerKind> = [.incident, .inbox, .outbox, .notifier]
 
     let tenancy: Tenancy
     let tenant: String
-    /// What is stored of the removal while it lasts.
+    /// The removal's stored value while it is in progress.
     let begun: Value
 
     private var store: any LeaseStore { tenancy.store }
@@ -26,7 +26,8 @@ struct TenantSweep {
 
     func run() async throws(Problem) {
         let jobs = try await tenancy.ask { () async throws(StoreError) in
-            // The sums of its last runs would be written later.
+            // Aggregate now, or the totals of the tenant's last runs would be written after the
+            // sweep.
             try await store.addUpRuns()
             return try await store.objects(of: .job, in: tenant, where: \.isDeleted).map(\.uid.text)
         }
@@ -69,7 +70,7 @@ struct TenantSweep {
                 try await remove(keys, of: kind)
             }
         case .namedInValue:
-            // Until the first commit has relieved it, the notifier may add more.
+            // The notifier may add entries until the first commit has fenced it off.
             while case let own = try await keysNamingTenant(of: kind), !own.isEmpty {
                 try await remove(own, of: kind)
             }
@@ -98,7 +99,7 @@ struct TenantSweep {
         }
     }
 
-    /// The days of which any tenant has an entry; one read for each.
+    /// The days for which any tenant has an entry, at one read per day.
     private func days(of kind: LedgerKind) async throws(Problem) -> [String] {
         var days: [String] = []
         var range = LedgerRange(under: kind.prefix)

@@ -1,4 +1,4 @@
-// One request to a webhook: whether it is genuine, and which timer it stands for; pure.
+// Verifies a webhook request and converts it to a timer; pure.
 
 internal import Documents
 internal import LockLease
@@ -7,12 +7,12 @@ internal import Messages
 internal import Sealing
 internal import Vocabulary
 
-/// A request as it has arrived.
+/// A raw webhook request.
 package struct HookDelivery: Sendable {
     private static let tolerance = Duration.seconds(300)
     private static let bodyBytes = 1 << 20
 
-    /// By their names in small letters.
+    /// The headers, keyed by lowercased name.
     private let headers: [String: String]
     private let body: [UInt8]
 
@@ -23,7 +23,7 @@ package struct HookDelivery: Sendable {
         self.body = body
     }
 
-    /// Refuses it unless it was made with `secret`, and lately where the scheme tells.
+    /// Throws unless the request is authenticated by `secret` and, if it is timestamped, is recent.
     ///
     /// - SeeAlso: GitHub, "Validating webhook deliveries"; Stripe, "Receive Stripe events in your
     ///   webhook endpoint"; Standard Webhooks 1.0.0.
@@ -68,7 +68,7 @@ package struct HookDelivery: Sendable {
         else { throw Refusals.timers.hookTooOld(Self.tolerance) }
     }
 
-    /// The timer that it sets; `nil` if it is none of those that `hook` wants.
+    /// The timer that the request sets, or `nil` if `hook` filters the request out.
     func change(by hook: HookSpec, of spec: JobSpec) throws(Problem) -> TimerChange? {
         guard body.count <= Self.bodyBytes else {
             throw Refusals.timers.hookBodyTooLarge(body.count, Self.bodyBytes)
@@ -108,7 +108,7 @@ package struct HookDelivery: Sendable {
         return TimerChange(.set(setting), try key(at: hook.keyPart, document))
     }
 
-    /// GitHub can also send its document as the only field of a form.
+    /// The JSON body, which GitHub can also send as the only field of a form.
     private var json: [UInt8] {
         let field = "payload=".utf8
         guard body.starts(with: field) else { return body }
@@ -131,7 +131,7 @@ package struct HookDelivery: Sendable {
         guard let path = part.path else { return headers[part.text.lowercased()] }
         guard let value = self.value(at: path, in: document), value != .null else { return nil }
         if let text = value.string { return text }
-        // Skimming has made texts of the numbers within it.
+        // Parse again, because `JSON.skim` has turned the nested numbers into strings.
         let exact = ifValid { try JSON.parse(json) }.flatMap { self.value(at: path, in: $0) }
         return String(decoding: JSON.bytes(exact ?? value), as: UTF8.self)
     }
@@ -157,9 +157,9 @@ extension HookSpec {
         }
     }
 
-    /// What names a delivery; `nil`: its body does.
+    /// The part of a request that identifies the delivery, or `nil` to use the body.
     ///
-    /// GitHub's id of one is not signed.
+    /// GitHub's delivery id is not used because it is not signed.
     fileprivate var keyPart: HookPart? {
         switch scheme {
         case .github: nil

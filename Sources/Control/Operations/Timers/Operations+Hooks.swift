@@ -1,14 +1,14 @@
-// Requests to webhooks, which prove themselves by their signatures.
+// Webhook requests, which are authenticated by their signatures.
 
 package import LockLease
 internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// Commits the timer that `delivery` stands for; `nil` if the hook does not want it.
+    /// Commits the timer for `delivery`, or returns `nil` if the hook filters it out.
     ///
-    /// - Throws: The same for a job that is not there as for one without a hook; that the signature
-    ///   is wrong or old; that the request lacks what the hook reads.
+    /// - Throws: If the job is missing or has no hook, with the same error for both; if the
+    ///   signature is wrong or too old; if the request lacks a value that the hook reads.
     package func deliver(
         _ delivery: HookDelivery,
         to job: ObjectKey

@@ -7,11 +7,11 @@ internal import Messages
 internal import Vocabulary
 
 extension Operations {
-    /// Adds a warning to each policy that `steps` save, if it asks for what timers do not report.
+    /// Adds a warning to each policy saved by `steps` that relies on events timers do not report.
     ///
-    /// `steps` begin with those of `manifests`, in their order.
+    /// `steps` must begin with the steps of `manifests`, in the same order.
     ///
-    /// - Complexity: O(jobs of the tenant) for each policy that names such a kind.
+    /// - Complexity: O(jobs of the tenant) for each such policy.
     func warnOfTimers(
         in steps: inout [ManifestStep],
         of manifests: [Value],
