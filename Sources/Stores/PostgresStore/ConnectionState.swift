@@ -59,7 +59,7 @@ final class ConnectionState: Sendable {
         state.withLock { state in
             state.severedBy = reason
             state.generation += 1
-            // From here on, the history check after identification detects lost writes.
+            // From here on, `HistoryWitness` detects lost writes.
             state.writes = 0
         }
         pool.closeAll()

@@ -1,4 +1,4 @@
-// Our values as columns of arrays: one statement writes any number of rows.
+// Encoding store values as arrays of rows, so that one statement writes any number of rows.
 
 internal import LockLease
 internal import Postgres
@@ -27,9 +27,10 @@ extension Digest {
     }
 }
 
-/// The columns of a type that a statement takes rows of, in the order in which they are sent.
+/// The columns of a row type that statements take, in the order in which they are sent.
 ///
-/// Part of the first migration, so never changed: a release that sends more makes another type.
+/// These types belong to the first migration and never change: a release that needs more columns
+/// adds a new type.
 struct ColumnList {
     /// Names with their types, as in `uid text, at int8`.
     let definition: String
@@ -44,12 +45,12 @@ struct ColumnList {
         }
     }
 
-    /// The names with commas in between, each behind `prefix`.
+    /// The column names, comma-separated, each preceded by `prefix`.
     func names(_ prefix: String = "") -> String {
         columns.map { prefix + $0 }.joined(separator: ", ")
     }
 
-    /// A mark for each column's value.
+    /// A placeholder for each column's value: `$1, $2, …`.
     var marks: String {
         columns.indices.map { "$\($0 + 1)" }.joined(separator: ", ")
     }
@@ -83,7 +84,7 @@ struct RowTypes: Equatable {
         return (name, RowType(row: row, array: UInt32(truncatingIfNeeded: columns.integer())))
     }
 
-    /// Values for a parameter of type `name[]`; the server refuses a type that there is not.
+    /// Encodes `rows` as a parameter of type `name[]`; the server rejects an unknown type.
     func rows(_ name: String, _ rows: [[Parameter]]) -> Parameter {
         .rows(rows, of: types[name] ?? RowType(row: 0, array: 0))
     }
@@ -126,7 +127,7 @@ extension JobCursor {
         ]
     }
 
-    /// What claims and finishes change, and the turn in which they found it.
+    /// The columns that claims and finishes change, and the `turn` at which they read the row.
     static let moveColumns = ColumnList("uid text, at int8, fence int8, open int8, turn int8")
 
     func move(in turn: Int64?) -> [Parameter] {
@@ -165,7 +166,7 @@ extension PendingTrigger {
 }
 
 extension StoredRun {
-    /// Those of its tables; no type has them all.
+    /// All columns of the run tables; no single row type has them all.
     static let postgresColumns = ColumnList(
         """
         id text, uid text, instant int8, shard int8, shards int8, attempt int8, tenant text,
@@ -176,7 +177,7 @@ extension StoredRun {
         """
     )
 
-    /// What a run has when it is opened.
+    /// The columns that are set when a run is opened.
     static let openColumns = ColumnList(
         """
         id text, uid text, instant int8, shard int8, shards int8, attempt int8, tenant text,
@@ -198,7 +199,7 @@ extension StoredRun {
         ]
     }
 
-    /// What the end of a run adds.
+    /// The columns that are set when a run ends.
     static let endColumns = ColumnList(
         """
         id text, state text, finished_at int8, exit_kind text, exit int8, reason text, retry int8

@@ -1,15 +1,15 @@
-// PostgreSQL's failures in the store's words: who is to do what about them.
+// Translates PostgreSQL errors into store errors that say how to fix them.
 
 internal import LockLease
 internal import Postgres
 
 extension PostgresError {
-    /// Whether another transaction was in the way and this one was undone for it.
+    /// Whether this transaction was rolled back because of a conflict with another.
     var isCollision: Bool {
         guard kind == .refused else { return false }
         switch code {
         case .deadlock, .serializationFailure, .uniqueViolation: return true
-        // These two are ours: see ``DeltaWriter`` and how calendars are looked at again.
+        // We raise these two on purpose: see ``DeltaWriter`` and the recheck of calendars.
         case .notNullViolation, .divisionByZero: return true
         case _: return false
         }
@@ -25,12 +25,12 @@ extension PostgresError {
 }
 
 extension StoreError {
-    /// A failure of the server at `url`.
+    /// Converts an error from the server at `url`.
     ///
     /// - Parameters:
-    ///   - error: What the server or libpq said.
-    ///   - url: Where; nothing secret of it is shown.
-    ///   - isCommitSent: Whether what was under way may have been done.
+    ///   - error: The error from the server or libpq.
+    ///   - url: The server's address; its secrets are never shown.
+    ///   - isCommitSent: Whether the transaction in progress may have committed.
     init(_ error: PostgresError, at url: SchemaAddress, isCommitSent: Bool) {
         let address = "\(url.address)"
         let said = "\(error.message)\(error.code.map { " (\($0.text))" } ?? "")"

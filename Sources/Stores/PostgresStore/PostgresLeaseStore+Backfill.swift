@@ -33,7 +33,7 @@ extension PostgresLeaseStore {
             .instant(order.instants.first ?? .epoch), .instant(order.instants.last ?? .epoch),
         ]
         let within = "uid=\(named) AND instant BETWEEN $4 AND $5"
-        // Open runs before closed ones: what ends in between is seen twice rather than not at all.
+        // Read open runs first, so that a run that ends in between is seen twice instead of missed.
         let answers = try link.round(
             [
                 Step.begin,

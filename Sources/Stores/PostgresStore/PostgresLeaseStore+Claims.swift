@@ -43,7 +43,7 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// What the items are decided by, as this store remembers it.
+    /// Returns the slice needed to decide `items` from the cache, if it is all there.
     private func recall(
         _ session: SessionID,
         _ items: [ClaimItem],
@@ -59,7 +59,7 @@ extension PostgresLeaseStore {
         return memory.slice(for: session, items, settings)
     }
 
-    /// The clock, the memory of a request, and a session; where none of that is, still a row.
+    /// SQL for the clock, a request's recorded outcome, and a session; always returns one row.
     private static let claimant = """
         SELECT \(SliceQuery.clock(3)), r.outcome, s.id, s.node, s.boot_id, s.pid, s.address,
         s.beat + t.beats, s.term_ms, s.live, 0::int8 FROM (SELECT 1) AS one
@@ -82,8 +82,8 @@ extension PostgresLeaseStore {
             }
         }
         let first = steps.count
-        // The memory is asked for behind the cursors: whoever finds them moved by an earlier
-        // sending of this very request finds that as well.
+        // Read the recorded outcome after the cursors: if an earlier attempt of this request has
+        // moved them, its outcome is then visible too.
         steps.append(
             Step(
                 SliceQuery.cursors(where: "uid=ANY($1)", holding),
@@ -116,7 +116,7 @@ extension PostgresLeaseStore {
         return slice
     }
 
-    /// Claims under a quota are decided under locks.
+    /// Locks and loads the tenants' quotas, forcing a retry with locks if this attempt holds none.
     private func addQuotas(
         _ tenants: Rows,
         _ holding: Holding,
@@ -134,7 +134,7 @@ extension PostgresLeaseStore {
         try lockQuotas(of: limited, &slice, deadline)
     }
 
-    /// Reads what waits or runs of jobs whose policy looks at it.
+    /// Loads the waiting triggers and open runs that the jobs' overlap policies depend on.
     private func addWhatOverlaps(
         _ items: [ClaimItem],
         _ slice: inout Slice,
@@ -165,10 +165,10 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// Reads the calendars that instants were worked out by; their bodies decide nothing.
+    /// Loads the calendars that the scheduled times were computed from, without their bodies.
     ///
-    /// They are looked at again behind the lock of the list, so that no edit of one that has
-    /// returned is missed.
+    /// They are rechecked under the job list lock, so that no completed edit of a calendar is
+    /// missed.
     private func addCalendars(
         _ items: [ClaimItem],
         _ slice: inout Slice,
@@ -209,14 +209,15 @@ extension PostgresLeaseStore {
         ]
     }
 
-    /// Divides by zero unless the calendars are as they were seen, now that no edit can come.
+    /// SQL that divides by zero if the calendars changed between being read and the list being
+    /// locked.
     private static let checkCalendars = """
         SELECT 1 / (count(*) = $5)::int4 FROM object JOIN
         unnest($1::text[], $2::text[], $3::int8[], $4::int8[]) AS v(tenant, name, epoch, sequence)
         USING (tenant, name, epoch, sequence) WHERE kind='calendar'
         """
 
-    /// Brings back the outcomes that this very request had, if it was done before.
+    /// Restores this request's outcomes if it was already applied.
     private func recall(
         _ memory: [UInt8]?,
         _ session: SessionID,
@@ -261,7 +262,7 @@ extension PostgresLeaseStore {
         slice.isRepeated = true
     }
 
-    /// What each run was to do, also if its job was edited since.
+    /// Returns the digest of the definition that each run was claimed with, despite later edits.
     private func digests(
         of runs: [RunID: RunRecord],
         _ model: StoreModel,

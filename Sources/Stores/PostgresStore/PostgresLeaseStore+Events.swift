@@ -1,4 +1,4 @@
-// The feed of what became of runs, in an order in which nothing comes later with a lower number.
+// The feed of run events, ordered so that no event appears later with a lower number.
 
 package import LockLease
 internal import Platform
@@ -14,7 +14,7 @@ struct EventWriter: Hashable {
 extension PostgresLeaseStore {
     package func eventHead() async throws(StoreError) -> EventPosition {
         if let settled = try await settledEvents() { return settled }
-        // Whoever begins further back than they need hears of some events that they know.
+        // Starting too far back only makes the reader see some events again.
         return try position(of: "SELECT epoch, (SELECT min(number) FROM event) FROM meta")
     }
 
@@ -53,17 +53,17 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// The highest number below which no transaction can add an event any more.
+    /// The highest position below which no transaction can still add an event.
     ///
-    /// Numbers are taken before their transactions commit, and not in the same order. A transaction
-    /// that has taken one holds a lock on the table until it ends. So only those are waited for,
-    /// and no other transaction on the server. `nil`: one of them is still open.
+    /// Transactions take their numbers before they commit, and may commit in another order. One
+    /// that has taken a number holds a lock on the table until it ends, so only the lock holders
+    /// are waited for. The result is `nil` if one of them is still open.
     private func settledEvents() async throws(StoreError) -> EventPosition? {
         let newest = try position(
             of: "SELECT epoch, (SELECT last_value FROM event_number) FROM meta"
         )
         var writers = try eventWriters()
-        // Claims share this thread, so it is asked ever more seldom, some 500 ms in all.
+        // Claims share this thread, so poll with backoff, for about 500 ms in total.
         for pause in [2, 4, 8, 16, 32, 64, 128, 256] where !writers.isEmpty {
             do { try await Task.sleep(for: .milliseconds(pause)) } catch { return nil }
             writers.formIntersection(try eventWriters())

@@ -5,7 +5,7 @@ internal import Postgres
 package import Vocabulary
 
 extension PostgresLeaseStore {
-    /// So many jobs are looked at by one statement.
+    /// The number of jobs that one statement examines.
     private static let jobsAtOnce = 1_000
 
     package func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord] {
@@ -43,7 +43,7 @@ extension PostgresLeaseStore {
         try link.sweep([Step(sql)])
     }
 
-    /// After pruning, an older failure may be the newest run that one of `jobs` has left.
+    /// Records older failures that pruning has left as the newest run of any of `jobs`.
     func noteFailures(of jobs: [String]) throws(StoreError) {
         guard try hasFailureTable() else { return }
         let sql =
@@ -51,7 +51,7 @@ extension PostgresLeaseStore {
         try link.sweep([Step(sql, [.texts(jobs)])])
     }
 
-    /// The table is complete once ``HistoryTables`` has merged all partitions.
+    /// Whether `failure` is complete, as it is once ``HistoryTables`` has merged all partitions.
     private func hasFailureTable() throws(StoreError) -> Bool {
         try link.read("SELECT \(HistoryTables.isMerged)").first?.flag(0) == true
     }

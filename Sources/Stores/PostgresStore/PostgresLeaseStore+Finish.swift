@@ -1,4 +1,4 @@
-// How runs end: what is locked and read before the verdict.
+// Finishing runs: what is locked and read before the decision.
 
 package import LockLease
 internal import Postgres
@@ -57,12 +57,12 @@ extension PostgresLeaseStore {
             until: deadline
         )
         try link.decoding { () throws(StoreError) in try slice.addRuns(closed[0]) }
-        // What is answered of these rests on the commit that closed them.
+        // The result for these runs depends on the earlier commit that closed them.
         slice.isRepeated = closed[0].count > 0
         return slice
     }
 
-    /// Adds jobs, their open runs, what waits for them, and the clock.
+    /// Adds jobs, their open runs, their waiting triggers, and the clock to `slice`.
     private func add(_ answers: [Rows], to slice: inout Slice) throws(LinkFailure) {
         try link.decoding { () throws(StoreError) in
             try slice.addJobs(answers[0])
@@ -70,7 +70,7 @@ extension PostgresLeaseStore {
             try slice.addTriggers(answers[2])
             slice.setClock(answers[3])
         }
-        // A claim that committed between the statements; its job is there the next time.
+        // A missing job means that a claim committed between the statements. A retry will load it.
         for id in slice.model.openRuns {
             guard let job = slice.model.runs[id]?.record.key.job else { continue }
             if slice.model.jobs[job] == nil { throw .collision(.overtaken) }
@@ -78,15 +78,16 @@ extension PostgresLeaseStore {
     }
 
     package func closeSession(_ session: SessionID) throws(StoreError) {
-        // By portions: a session may leave more behind than one call has time for. The first one
-        // ends it; whatever comes in between the others, the rest is for whoever takes over.
+        // Work in batches, since a session may have more open runs than one call has time for. The
+        // first batch ends the session, so after an interruption the node that takes over closes
+        // the rest.
         var isOurs = false
         while try close(session, isOurs: isOurs) == Self.portion { isOurs = true }
     }
 
     private static let portion = 500
 
-    /// Ends the session and some of its runs; answers how many.
+    /// Ends the session, closes one batch of its runs, and returns how many it closed.
     private func close(_ session: SessionID, isOurs: Bool) throws(StoreError) -> Int {
         let deadline = link.deadline()
         let call = WriteCall(counter: .session(session)) { model, now throws(StoreError) in
@@ -110,7 +111,7 @@ extension PostgresLeaseStore {
             )
             var slice = Slice(settings: settings)
             try link.decoding { () throws(StoreError) in try slice.addSessions(answers[1]) }
-            // What an expired session left open is for whoever takes over.
+            // An expired session's open runs are left to the node that takes over.
             guard slice.model.isLive(session) == true || isOurs else {
                 slice.isRepeated = slice.model.sessions[session] != nil
                 return slice
@@ -175,7 +176,7 @@ extension PostgresLeaseStore {
 }
 
 extension SessionView {
-    /// The same, alive: for the further portions of what its end does.
+    /// A copy marked as live, so that later batches can keep closing the session's runs.
     fileprivate var revived: Self {
         Self(
             id: id,
@@ -190,7 +191,7 @@ extension SessionView {
 }
 
 extension PostgresError {
-    /// Somebody committed between two statements that should have seen the same.
+    /// Another transaction committed between two statements that had to see the same data.
     static let overtaken = Self(
         kind: .refused,
         code: .serializationFailure,

@@ -1,21 +1,21 @@
-// What the rules of flows ask for, in PostgreSQL.
+// Locking and loading the data that the flow rules need, in PostgreSQL.
 
 package import LockLease
 internal import Postgres
 internal import Vocabulary
 
 extension PostgresLeaseStore {
-    /// In the order of their numbers, which are positive: the store's other locks have none such.
+    /// SQL that locks tenants in order of their lock numbers, which are positive, unlike the
+    /// store's other locks.
     private static let lockTenants = """
         SELECT pg_advisory_xact_lock($1::int4, number) FROM (
             SELECT DISTINCT (hashtext(tenant) & 1073741823) + 1 AS number
             FROM unnest($2::text[]) AS tenant ORDER BY number) AS ordered
         """
 
-    /// A tenant's calls that have to do with flows go one by one: none knows its jobs before it
-    /// decides.
+    /// The locks that serialize a tenant's flow calls, whose jobs are unknown until they decide.
     ///
-    /// Members of 0.2.0 take the first lock for themselves, whatever the tenant.
+    /// Members running 0.2.0 take the first lock exclusively, for any tenant.
     func flowLocks(of tenants: Set<String>) -> [Step] {
         guard !tenants.isEmpty else { return [] }
         return [
@@ -48,8 +48,8 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// One round trip, under ``flowLocks(of:)``; an edit that comes between is found by the jobs'
-    /// turns.
+    /// Loads `facts` in one round trip, under ``flowLocks(of:)``; each job's `turn` detects
+    /// concurrent edits.
     func load(
         _ facts: Set<StoreFact>,
         into slice: inout Slice,

@@ -1,11 +1,12 @@
-// What people should know of the server that a store is on.
+// Health warnings about the store's PostgreSQL server.
 
 package import LockLease
 internal import Postgres
 package import Vocabulary
 
 extension PostgresLeaseStore {
-    /// What wears a server down or will stop it, as far as the store's user may see it.
+    /// Reports conditions that degrade or will stop the server, as far as the database user can
+    /// see.
     package func examine() async throws(StoreError) -> [Reason] {
         let rows = try link.read([
             Step(Self.longTransactions), Step(Self.forgotten), Step(Self.standbys), Step(Self.age),
@@ -40,7 +41,8 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// The least of three limits; what other users hold now is taken off the server's.
+    /// SQL for the lowest of three connection limits, the server's being reduced by other users'
+    /// connections.
     private static let connections = """
         SELECT least(current_setting('max_connections')::int8
                 - current_setting('superuser_reserved_connections')::int8
@@ -63,7 +65,9 @@ extension PostgresLeaseStore {
         UNION ALL SELECT slot_name::text, false FROM pg_replication_slots
         WHERE NOT active LIMIT 5
         """
-    /// Without `pg_read_all_stats` a user sees that there are standbys, and NULL for what they are.
+    /// SQL for whether a required synchronous standby is missing.
+    ///
+    /// Without `pg_read_all_stats`, a user sees the standbys' rows but with a NULL `sync_state`.
     private static let standbys = """
         SELECT current_setting('synchronous_standby_names') <> ''
         AND NOT EXISTS (SELECT FROM pg_stat_replication

@@ -1,4 +1,4 @@
-// History: who the store is, and what accepting a restored one does.
+// Identifying the store, and accepting a restored history.
 
 package import LockLease
 internal import Postgres
@@ -10,7 +10,7 @@ extension PostgresLeaseStore {
         return try identity()
     }
 
-    /// SQL for all that is counted, from the store's own row and those of the sessions.
+    /// SQL for the total of `counter` over the store's own row and the sessions' rows.
     static func total(_ counter: String) -> String {
         func sum(_ table: String) -> String {
             "(SELECT coalesce(sum(\(counter)), 0)::int8 FROM \(table))"
@@ -46,7 +46,7 @@ extension PostgresLeaseStore {
         let deadline = link.deadline(settings.sweepLimit)
         do throws(LinkFailure) {
             try link.prepare(until: deadline)
-            // Everybody has to wait here, those too who need no lock of the list.
+            // Lock the tables too, to block calls that do not take the job list lock.
             let rows = try link.round(
                 [
                     Step.begin,
@@ -105,7 +105,7 @@ extension PostgresLeaseStore {
                 [reason, .instant(now), .texts(causes.map(\.word))]
             ),
             Step("DELETE FROM pending"),
-            // Whoever follows the events has to list the runs now.
+            // This forces readers of the event feed to list the runs again.
             Step("DELETE FROM event"),
             Step("INSERT INTO event(at, body) VALUES(0, ''::bytea)"),
             Step(

@@ -7,7 +7,7 @@ internal import Vocabulary
 extension PostgresLeaseStore {
     static let values = "SELECT key, value FROM ledger WHERE key=ANY($1)"
 
-    /// The tenants with a quota, among those of some jobs.
+    /// SQL for the tenants of the given jobs that have a quota.
     static let limitedTenants = """
         SELECT tenant FROM (SELECT DISTINCT tenant FROM cursor WHERE uid=ANY($1)) AS job
         WHERE EXISTS(SELECT 1 FROM ledger WHERE key='\(RunQuota.prefix)' || tenant)
@@ -33,7 +33,8 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// One lock for all writers: a key that is not there has no row to lock.
+    /// Locks the whole ledger, since a missing key has no row to lock, and loads the keys of
+    /// `writes`.
     func lockLedger(
         for writes: [LedgerWrite],
         _ slice: inout Slice,
@@ -52,9 +53,9 @@ extension PostgresLeaseStore {
         slice.setClock(answers[2])
     }
 
-    /// Locks the quotas of `tenants`, so that their claims go one by one, and reads their use.
+    /// Locks the quotas of `tenants` to serialize their claims, and reads their usage.
     ///
-    /// Runs may end meanwhile, which only leaves more room.
+    /// Runs may end concurrently, which only frees more capacity.
     func lockQuotas(
         of tenants: [String],
         _ slice: inout Slice,

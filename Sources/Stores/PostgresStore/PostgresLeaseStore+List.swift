@@ -1,4 +1,4 @@
-// The list: commits, its history, and its state.
+// The job list in PostgreSQL: commits, change history, and snapshots.
 
 package import LockLease
 internal import Postgres
@@ -24,8 +24,8 @@ extension PostgresLeaseStore {
         SELECT \(SliceQuery.clock(2)), r.outcome, m.head_epoch, m.sequence, m.digest, m.epoch,
         m.floor, m.fence_floor FROM meta AS m LEFT JOIN request AS r ON r.id=$1
         """
-    /// One look-up for each name: a join, planned while the list was short, reads all of it for
-    /// each.
+    /// SQL that looks up each name separately; a join planned on a small table would scan it per
+    /// name.
     private static let named = """
         unnest($1::text[], $2::text[], $3::text[]) AS v(t, k, n),
         LATERAL (SELECT * FROM object WHERE tenant=t AND kind=k AND name=n LIMIT 1) AS o
@@ -181,7 +181,7 @@ extension PostgresLeaseStore {
         return (try answers[0].all("an object") { ObjectRecord(&$0) }, position ?? .start)
     }
 
-    /// `limit`, at least nothing and at most ``PostgresStoreSettings/rowLimit``.
+    /// Clamps `limit` between 0 and ``PostgresStoreSettings/rowLimit``.
     func bounded(_ limit: Int) -> Int64 {
         Int64(min(max(0, limit), settings.rowLimit))
     }

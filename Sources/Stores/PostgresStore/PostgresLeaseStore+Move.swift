@@ -24,7 +24,7 @@ extension PostgresLeaseStore: MoveTarget {
                 "SELECT setval('session_id', $1, false), setval('trigger_id', $2, false)",
                 [.integer(counters.sessions + 1), .integer(counters.triggers + 1)]
             ),
-            // Nodes of releases that know no moves must not open a session either.
+            // The constraint also keeps nodes of releases without moves from opening a session.
             Self.admitSessions,
             .once(
                 "ALTER TABLE session ADD CONSTRAINT unfinished_move CHECK(id<=\(counters.sessions))"
@@ -83,7 +83,7 @@ extension PostgresLeaseStore: MoveTarget {
         "ALTER TABLE session DROP CONSTRAINT IF EXISTS unfinished_move"
     )
 
-    /// Named one by one, because the schema may hold others' tables too.
+    /// The store's data tables, listed explicitly because the schema may hold unrelated tables.
     private static let tablesOfRecords = """
         object, change, batch, cursor, session, tally, open_run, closed_run, pending, skip,
         request, event, ledger, timer, timer_count

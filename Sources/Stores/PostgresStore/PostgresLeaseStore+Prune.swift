@@ -1,4 +1,4 @@
-// How long closed things stay.
+// Deleting data that is past its retention period.
 
 package import LockLease
 internal import Postgres
@@ -10,7 +10,7 @@ extension PostgresLeaseStore {
         let now = Instant(unixMilliseconds: reading ?? 0)
         func ago(_ age: Duration) -> Instant { now.advanced(by: .zero - age) }
         var failure: (any Error)?
-        // A step that fails for good must not let everything else pile up.
+        // A step that keeps failing must not stop the others from pruning.
         @discardableResult func attempt(_ step: @autoclosure () throws -> Int) -> Int {
             do { return try step() } catch {
                 failure = failure ?? error
@@ -34,7 +34,7 @@ extension PostgresLeaseStore {
         return count
     }
 
-    /// Removes some old requests, those that nobody is looking at.
+    /// A statement that deletes up to `limit` old request records, skipping locked ones.
     static func forgetRequests(before oldest: Instant, limit: Int) -> Step {
         Step(
             """
@@ -45,7 +45,7 @@ extension PostgresLeaseStore {
         )
     }
 
-    /// Removes the events before `oldest` but for the newest of them.
+    /// A statement that deletes the events before `oldest`, except the newest of them.
     private static func forgetEvents(before oldest: Instant) -> Step {
         Step(
             """
@@ -56,7 +56,7 @@ extension PostgresLeaseStore {
         )
     }
 
-    /// Does `steps` in one transaction; answers how many rows the last one changed.
+    /// Runs `steps` in one transaction, and returns how many rows the last one changed.
     private func sweep(_ steps: [Step]) throws(StoreError) -> Int {
         try link.sweep(steps)[steps.count - 1].changed
     }
@@ -76,7 +76,7 @@ extension PostgresLeaseStore {
         return count
     }
 
-    /// Removes closed runs beyond what their job keeps, those of some jobs at a time.
+    /// Deletes closed runs past their job's retention, a batch of jobs at a time.
     private func pruneRuns(at now: Instant) throws(StoreError) -> Int {
         let since = runUpkeep.begin(at: now)
         let active = try link.sweep([
@@ -115,7 +115,7 @@ extension PostgresLeaseStore {
         return count
     }
 
-    /// Removes dead sessions; what they counted is the store's from then on.
+    /// Deletes dead sessions, and adds their counters to the store's own row.
     private func pruneSessions(_ oldest: Instant) throws(StoreError) -> Int {
         let sum = { (counter: String) in
             "\(counter)=\(counter)+(SELECT coalesce(sum(\(counter)), 0)::int8 FROM counted)"
@@ -134,15 +134,15 @@ extension PostgresLeaseStore {
 
     /// Removes what is left of jobs and objects that were deleted long ago.
     ///
-    /// Shares the list, so that no edit comes in between: a new job of an old name must not start
-    /// below the fences of the one before it.
+    /// Holds the job list lock in shared mode to keep edits out: a new job that reuses a name must
+    /// not start below its predecessor's fencing tokens.
     private func pruneTombstones(_ oldest: Instant) throws(StoreError) -> Int {
         let old = "(SELECT uid FROM cursor WHERE deleted_at<$1 AND open=0)"
         let values: [Parameter] = [.instant(oldest)]
         let isDue =
             "SELECT EXISTS \(old) OR EXISTS (SELECT FROM object WHERE deleted AND updated_at<$1)"
         guard try link.read(isDue, values).first?.flag(0) == true else { return 0 }
-        // Beforehand, so that the locks below are held only for a moment.
+        // Delete the runs first, so that the locks below are held only briefly.
         _ = try sweepAll(
             "id=ANY(ARRAY(SELECT id FROM closed_run WHERE uid IN \(old) LIMIT $2))",
             from: "closed_run",

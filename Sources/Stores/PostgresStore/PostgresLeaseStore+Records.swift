@@ -1,4 +1,4 @@
-// Records: what ran, and what was skipped.
+// Reading the records of runs and skips.
 
 package import LockLease
 internal import Platform
@@ -34,7 +34,7 @@ extension PostgresLeaseStore {
         require("id<", filter.before.map { .text($0.text) })
         require("id>=", filter.lowestID.map { .text($0) })
         let columns = StoredRun.postgresColumns.names()
-        // No index has the first order, so the runs are then found by their scheduled times.
+        // No index matches `id || ''`, which makes the planner search by scheduled time instead.
         let order = filter.isOfDistantPeriod(at: SystemClock.wall) ? "id || ''" : "id"
         let parts = Self.sources(of: filter.states).map { table, state in
             let wanted = (conditions + [state]).joined(separator: " AND ")
@@ -50,7 +50,8 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// Each state is read by itself, so that an index has its runs in the order of their ids.
+    /// One table and condition per state, so that an index can return each state's runs in id
+    /// order.
     private static func sources(of states: Set<RunState>) -> [(table: String, condition: String)] {
         guard !states.isEmpty else { return [("open_run", "true"), ("closed_run", "true")] }
         return RunState.allCases.filter(states.contains).map {
@@ -58,9 +59,10 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// SQL for the closed runs of `job`, newest first, in an order that only the jobs' index has.
+    /// SQL for the closed runs of `job`, newest first, written so that only the index by job fits.
     ///
-    /// Given `uid=` and few jobs, the planner walks back through the runs of all jobs instead.
+    /// With `uid=` and few jobs, the planner would scan backward through the runs of all jobs
+    /// instead.
     static func newestRuns(of job: String) -> String {
         "uid>=\(job) AND uid<=\(job) ORDER BY uid DESC, id DESC"
     }
@@ -71,7 +73,7 @@ extension PostgresLeaseStore {
             WHERE \(newestRuns(of: "wanted")) LIMIT $2) AS run
         """
 
-    /// One round trip.
+    /// Reads each job's open runs and newest `count` closed runs in one round trip.
     package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {
         let answers = try link.read([
             Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(jobs)]),
@@ -100,12 +102,12 @@ extension PostgresLeaseStore {
 }
 
 extension Step {
-    /// For statements whose best index depends on their values.
+    /// Forces custom plans, for statements whose best index depends on their parameters.
     static let planByValues = setLocal("plan_cache_mode", to: "force_custom_plan")
 }
 
 extension RunFilter {
-    /// Whether the period is shorter than the time since its end, and so has fewer runs to read.
+    /// Whether the period is shorter than the time since it ended, so searching by time reads less.
     fileprivate func isOfDistantPeriod(at now: Instant) -> Bool {
         guard job == nil, let from, let through else { return false }
         return from.duration(to: through) < through.duration(to: now)

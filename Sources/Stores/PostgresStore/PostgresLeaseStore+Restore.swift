@@ -1,4 +1,4 @@
-// The runs and skips of a backup in PostgreSQL.
+// Restoring a backup's runs and skips into PostgreSQL.
 
 package import LockLease
 internal import Postgres
@@ -14,7 +14,8 @@ extension PostgresLeaseStore {
             let answers = try link.round(
                 [
                     Step.begin,
-                    // A job that is not there has no row to lock, and must not arrive meanwhile.
+                    // Lock the job list: a missing job has no row to lock, and must not be created
+                    // meanwhile.
                     Step(SliceQuery.lockList, [lockSpace]),
                     Step("SELECT \(SliceQuery.clock(1))", [clock]),
                     Step(SliceQuery.cursors(where: "uid=ANY($1)", .locking), [.texts(past.jobs)]),

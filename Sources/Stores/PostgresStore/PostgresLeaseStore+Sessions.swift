@@ -1,4 +1,4 @@
-// Sessions: opening, looking at and expiring them.
+// Opening, listing and expiring sessions.
 
 package import LockLease
 internal import Postgres
@@ -14,7 +14,7 @@ extension PostgresLeaseStore {
         term: Duration
     ) throws(StoreError) -> SessionID {
         do throws(StoreError) {
-            // Two of one name at once: one of them finds the other's row in the unique index.
+            // If two nodes with the same name race, the unique index stops one of them.
             let deadline = link.deadline()
             let call = WriteCall(counter: .store) { model, now throws(StoreError) in
                 try model.openSession(node, term: term, at: now)

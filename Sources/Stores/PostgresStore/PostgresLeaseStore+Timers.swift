@@ -1,4 +1,4 @@
-// Timers in PostgreSQL: each row is locked by itself, and no job's cursor is.
+// Timers in PostgreSQL, which lock their own rows and never a job's cursor.
 
 package import LockLease
 internal import Postgres
@@ -54,7 +54,7 @@ extension PostgresLeaseStore {
             try model.carryOut(order, at: now)
         }
         switch order.action {
-        // This only spares them the round in which they would find out that they need the lock.
+        // Only an optimization: it saves the attempt that would discover that the lock is needed.
         case .claim, .finish: call.tenants = limitedTimers[order.job].map { [$0] } ?? []
         case .change, .kill, .purge, .restore: break
         }
@@ -63,7 +63,7 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// One round trip, and one more for a claim under a quota.
+    /// Loads the slice for `order` in one round trip, plus one for a claim under a quota.
     private func load(
         for order: TimerOrder,
         _ deadline: Connection.Deadline

@@ -1,4 +1,4 @@
-// Triggers and kills: runs by hand, what waits to be claimed, and orders to end runs.
+// Triggers and kills: manual starts, triggers waiting to be claimed, and kill orders.
 
 package import LockLease
 internal import Postgres
@@ -30,7 +30,7 @@ extension PostgresLeaseStore {
         _ deadline: Connection.Deadline
     ) throws(LinkFailure) -> Slice {
         let key: [Parameter] = [.text(job.tenant), .text(job.kind.rawValue), .text(job.name)]
-        // Runs of the past are in nobody's way; some seconds are left for a clock that is read
+        // Past runs cannot collide. The margin of some seconds allows for the clock being read
         // twice.
         let closed = """
             SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE uid=\(Self.named)
@@ -84,7 +84,7 @@ extension PostgresLeaseStore {
         """
 
     package func triggerOutlook(perJob limit: Int) throws(StoreError) -> TriggerOutlook {
-        // As `StoreModel.dueTriggers` has it: a long queue of one job must not hide the others.
+        // As in `StoreModel.dueTriggers`, one job's long queue must not hide the other jobs.
         let sql = """
             SELECT \(PendingTrigger.postgresColumns.names("due.")) FROM (
                 SELECT *, row_number() OVER (
@@ -208,7 +208,7 @@ extension PostgresLeaseStore {
             try slice.addJobs(answers[1])
             for rows in answers[2...3] { try slice.addRuns(rows) }
             try slice.addTriggers(answers[4])
-            // The order stands already: an answer that rests on an earlier commit.
+            // If the kill is already recorded, the result depends on an earlier commit.
             slice.isRepeated = slice.model.runs[run]?.record.kill != nil
             return slice
         }
