@@ -1,26 +1,26 @@
-// Which nodes take part in the race for a job, and what keeps the others out.
+// Which nodes are eligible to claim a job's runs, and why the others are not.
 
-/// A node that may take part in the race, as one member knows it by gossip.
+/// A node that may claim runs, as one member sees it through gossip.
 package struct Candidate: Equatable, Sendable {
     package var name: NodeName
     package var tags: [String: String]
-    /// It takes no new runs.
+    /// Whether the node has stopped taking new runs.
     package var isDraining: Bool
-    /// Its copy of the list is too old to decide by, by its own word.
+    /// Whether the node reports that its replica is too old to schedule from.
     package var isStale = false
-    /// Its wall clock is off by more than the bound, by its own word.
+    /// Whether the node reports that its wall clock is off by more than the allowed bound.
     package var isClockOff = false
-    /// Its runner does not answer, by its own word.
+    /// Whether the node reports that its runner is not responding.
     package var isRunnerSilent = false
-    /// The release of its time zone data; empty if it does not say.
+    /// The release of the node's time zone data; empty if not reported.
     package var zoneData = ""
-    /// Time zones that jobs name and its host lacks.
+    /// The time zones that jobs use but the node's host lacks.
     package var missingZones: [String] = []
-    /// Runs under way there, by its last word.
+    /// The number of active runs that the node last reported.
     package var running = 0
-    /// How many it would have under way at once; 0 if it does not say.
+    /// The node's limit on concurrent runs; 0 if not reported.
     package var slots = 0
-    /// How far its wall clock is ahead of ours; `nil` before it is known.
+    /// How far the node's wall clock is ahead of the local one; `nil` until it is known.
     package var clockOffset: Duration?
 
     package init(name: NodeName, tags: [String: String] = [:], isDraining: Bool = false) {
@@ -31,42 +31,42 @@ package struct Candidate: Equatable, Sendable {
 
     package var served: ServedTenants { ServedTenants(tags: tags) }
 
-    /// Whether it runs Pods in the Kubernetes cluster of this name.
+    /// Whether the node can run Pods in the Kubernetes cluster of this name.
     package func reaches(_ cluster: String) -> Bool {
         tags[PodTask.nodeTag]?.parts(between: ",").contains(cluster) == true
     }
 
-    /// How busy it is, in eighths of its slots, from 0 to 8.
+    /// The node's load in eighths of its slots, from 0 to 8.
     ///
-    /// Coarse, so that members who heard of its load at different times mostly agree.
+    /// It is coarse so that members that received the load at different times mostly agree.
     package var loadInEighths: Int {
         slots > 0 ? min(8, max(0, running) * 8 / slots) : 0
     }
 }
 
-/// What keeps a node out of the race for a job.
+/// A reason why a node is not eligible to run a job.
 package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
-    /// Its host's rule names other tenants.
+    /// The host rule does not include this tenant.
     case tenant(String)
-    /// The job's selector does not match it; what it lacks, as in `gpu=1`.
+    /// The node does not match the job's selector; the value is the unmet term, such as `gpu=1`.
     case selector(String)
     /// The job's route names another node.
     case route(NodeName)
     case draining
     case runnerSilent
-    /// Its host lacks podman, or its rule allows no image.
+    /// The host lacks podman, or its rule allows no image.
     case containers
-    /// Its rule allows no namespace of this Kubernetes cluster.
+    /// The host rule allows no namespace of this Kubernetes cluster.
     case cluster(String)
-    /// Its clock is off, and another's is not; by how much, as far as we know.
+    /// The node's clock is off, by this much if known, and another node's is not.
     case clock(Duration?)
-    /// Its list is too old, and another's is not.
+    /// The node's replica is too old, and another node's is not.
     case stale
-    /// Its time zone data is of the one release, and the other counts.
+    /// The node's time zone data is of a release other than `wanted`.
     case zoneData(String, wanted: String)
-    /// Its host lacks the job's time zone, so that it cannot tell when the job is due.
+    /// The host lacks the job's time zone, so the node cannot compute when the job is due.
     case zone(String)
-    /// It has no worker of this app, or none of the build; when it last had one.
+    /// The node has no worker of this app at `build` or later; `lastSeen` is when it last had one.
     case worker(String, build: Int, lastSeen: String?)
 
     package var reason: Reason {
@@ -94,26 +94,26 @@ extension Duration {
     fileprivate var magnitude: Duration { self < .zero ? .zero - self : self }
 }
 
-/// The nodes that take part in the race for a job.
+/// The nodes that are eligible to claim a job's runs.
 ///
-/// Tenants, selector, route and draining are the user's word and always count. So do a silent
-/// runner and a time zone that a host lacks: nothing could start there. A clock that is off, a
-/// stale list and other time zone data are our own doubts: each counts only while it leaves
-/// somebody, so that a job is rather run by a doubtful node than by none. Whoever is left may
-/// claim; safety rests with the store alone.
+/// Tenants, selector, route and draining are set by the user and always apply. So do an
+/// unresponsive runner and a missing time zone, since nothing could start on such a node. Clock
+/// skew, a stale replica and different time zone data are soft constraints: each applies only if it
+/// leaves at least one node, because a doubtful node is better than none. Any remaining node may
+/// claim; only the store guarantees safety.
 package struct Eligibility: Equatable, Sendable {
-    /// By name.
+    /// The eligible nodes, sorted by name.
     package private(set) var eligible: [Candidate]
-    /// The nodes that the job is meant for, including those that a fault keeps out of the race.
+    /// The nodes that the job targets, including those that are ineligible because of a fault.
     ///
     /// With `shards: nodes` each gets a shard, so that no fault makes a host miss a run unnoticed.
     package private(set) var selected: [NodeName] = []
-    /// What keeps out the others, by name.
+    /// The reason why each ineligible node is excluded.
     package private(set) var obstacles: [NodeName: Obstacle] = [:]
 
-    /// Whom a job admits, and whether it reads time zone data.
+    /// A job's requirements on nodes, including whether it needs time zone data.
     package struct Terms: Hashable, Sendable {
-        /// A job that every node would run, whatever tenants it serves.
+        /// Requirements that every node meets, whichever tenants it serves.
         package static let anybody = {
             var terms = Self(of: JobSpec(task: .shell(ShellTask(command: ""))))
             terms.tenant = nil
@@ -124,9 +124,9 @@ package struct Eligibility: Equatable, Sendable {
         package let tags: [String: String]
         package let nodes: Set<NodeName>
         package let only: NodeName?
-        /// The time zone that its schedule goes by; empty if it needs no data for that.
+        /// The time zone of the job's schedule; empty if it needs no time zone data.
         package let zone: String
-        /// Whose workers a node must have, and from which build on.
+        /// The app whose workers a node must have, at `build` or later.
         package let app: AppName?
         let build: Int
         let hasContainer: Bool
@@ -152,7 +152,7 @@ package struct Eligibility: Equatable, Sendable {
             return .worker(app.name, build: build, lastSeen: node.tags[app.goneTag])
         }
 
-        /// What a node lacks that the selector asks for.
+        /// Returns a selector term that `candidate` does not meet, or `nil` if it matches.
         fileprivate func lack(of candidate: Candidate) -> String? {
             if !nodes.isEmpty, !nodes.contains(candidate.name) {
                 return "nodes \(nodes.sorted().map(\.text).joined(separator: ", "))"
@@ -189,7 +189,8 @@ package struct Eligibility: Equatable, Sendable {
         guard terms.isZoned else { return }
         let telling = eligible.filter { !$0.zoneData.isEmpty }
         let isKnown = telling.contains { $0.zoneData == release }
-        // Two releases may name different instants; so it is one of them, whatever is left.
+        // Two releases may yield different scheduled times, so the remaining nodes must use just
+        // one.
         let chosen = isKnown ? release : Self.commonRelease(of: telling)
         keepOutUnlessAll {
             $0.zoneData.isEmpty || $0.zoneData == chosen
@@ -197,10 +198,9 @@ package struct Eligibility: Equatable, Sendable {
         }
     }
 
-    /// All members: those who take part in the order in which they go first, then the others by
-    /// name.
+    /// Returns the eligible members in claim order, followed by the others sorted by name.
     ///
-    /// Where the order changes from run to run, as for a round robin, it is that of `question`.
+    /// If the order changes from run to run, as for a round robin, `question` selects the run.
     package static func order(
         of members: [Candidate],
         for spec: JobSpec,
@@ -214,7 +214,7 @@ package struct Eligibility: Equatable, Sendable {
         return first.map { ($0, nil) } + rest
     }
 
-    /// What most members have; of equally many, the newest.
+    /// Returns the most common time zone data release, preferring the newest in a tie.
     package static func commonRelease(of members: [Candidate]) -> String {
         var counts: [String: Int] = [:]
         for member in members where !member.zoneData.isEmpty {
@@ -237,25 +237,25 @@ package struct Eligibility: Equatable, Sendable {
     }
 }
 
-/// What a job's order of nodes depends on beside its shard.
+/// The inputs, besides the virtual shard, that determine the order of nodes for a job.
 package struct RouteQuestion: Hashable, Sendable {
     package var route: RoutePolicy
-    /// Where it last ran, for ``RoutePolicy/sticky``.
+    /// The node on which the job last ran, for ``RoutePolicy/sticky``.
     package var last: NodeName?
-    /// Counts the job's instants, for ``RoutePolicy/roundRobin``.
+    /// The sequence number of the scheduled time, for ``RoutePolicy/roundRobin``.
     package var ordinal: Int64 = 0
 
     package init(route: RoutePolicy) {
         self.route = route
     }
 
-    /// For jobs that say nothing of their route.
+    /// The default for jobs that specify no route.
     package static let plain = RouteQuestion(route: .spread)
 }
 
 extension VirtualShard {
-    /// `eligible` in the order in which they go first under a route, the same on every machine that
-    /// knows the same of them.
+    /// Returns `eligible` in claim order for a route, which is the same on every member that has
+    /// the same view of these nodes.
     package func ranked(_ eligible: [Candidate], under question: RouteQuestion) -> [NodeName] {
         let plain = ranked(eligible.map(\.name))
         guard !plain.isEmpty else { return [] }

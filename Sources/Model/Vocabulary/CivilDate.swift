@@ -8,7 +8,7 @@ package struct CivilDate: Hashable, Sendable {
     package let month: Int
     package let day: Int
 
-    /// A date that exists, or `nil`.
+    /// Creates a date, or returns `nil` if it does not exist.
     package init?(year: Int, month: Int, day: Int) {
         guard (1...12).contains(month), day >= 1,
             day <= Self.length(ofMonth: month, year: year)

@@ -1,33 +1,33 @@
 // What a job does on the days on which clocks change.
 
-/// What becomes of wall times that a clock change skips or repeats.
+/// The handling of wall times that a clock change skips or repeats.
 ///
-/// What is left open follows from the schedule's text: if its second, minute or hour field begins
-/// with `*`, it follows the clock (`gap: skip`, `overlap: both`), else it fires once for each wall
+/// Unset options default from the schedule's text: if its second, minute or hour field begins with
+/// `*`, it follows the clock (`gap: skip`, `overlap: both`); otherwise it fires once for each wall
 /// time (`gap: next`, `overlap: first`).
 package struct ClockChangePolicy: Hashable, Sendable {
-    /// Of a wall time that clocks put forward skip.
+    /// The handling of a wall time that is skipped when clocks go forward.
     package enum Gap: String, CaseIterable, Hashable, Sendable {
-        /// It fires at the first minute after the gap.
+        /// The job fires at the first minute after the gap.
         case next
-        /// It does not fire.
+        /// The job does not fire.
         case skip
     }
 
-    /// Of a wall time that clocks put back repeat.
+    /// The handling of a wall time that is repeated when clocks go back.
     package enum Overlap: String, CaseIterable, Hashable, Sendable {
-        /// It fires the first time round.
+        /// The job fires at the first occurrence.
         case first
-        /// It fires the last time round.
+        /// The job fires at the last occurrence.
         case last
-        /// It fires both times.
+        /// The job fires at both occurrences.
         case both
     }
 
     package var gap: Gap?
     package var overlap: Overlap?
 
-    /// By the text.
+    /// The policy that derives both options from the schedule's text.
     package static let standard = Self()
 
     package init(gap: Gap? = nil, overlap: Overlap? = nil) {

@@ -1,35 +1,35 @@
-// Where a database is, in the words of ODBC's connection strings, read with suspicion.
+// A strict parser for ODBC connection strings.
 
-/// The keys and values of a connection string, or the name of a data source alone.
+/// The keys and values of a connection string, or just the name of a data source.
 ///
-/// Stricter than driver managers are: a text that two readers could take differently is a flaw.
+/// It is stricter than driver managers: a string that two parsers could read differently is
+/// invalid.
 ///
 /// - SeeAlso: ODBC Programmer's Reference, `SQLDriverConnect`, on connection strings and braces.
 package struct ConnectionString: Hashable, Sendable {
-    /// One `KEY=VALUE`; the key in small letters and without blanks.
+    /// One `KEY=VALUE`, with the key in lower case and without spaces.
     package struct Pair: Hashable, Sendable {
         package let key: String
         package let value: String
     }
 
-    /// Why a text is not taken, with what to write instead; no value is in it.
+    /// The reason why a string is invalid, with a suggested fix; it never quotes a value.
     package struct ValidationError: Error, Equatable, Sendable {
         package let detail: String
     }
 
     package let pairs: [Pair]
 
-    /// Reads a text in which everything is filled in.
+    /// Parses a connection string whose template variables are already filled in.
     package init(_ text: String) throws(ValidationError) {
         var reader = ConnectionReader(text, templates: false)
         pairs = try reader.read()
         try check()
     }
 
-    /// Reads `template`, with names in double braces for what differs from run to run.
+    /// Parses `template`, which has names in double braces for values that vary between runs.
     ///
-    /// One that is such a name and nothing else may be anything; only the filled text can be
-    /// judged.
+    /// A template that is just one such name is accepted, as only the filled string can be checked.
     package init(template: String) throws(ValidationError) {
         var reader = ConnectionReader(template, templates: true)
         pairs = try reader.read()
@@ -43,18 +43,18 @@ package struct ConnectionString: Hashable, Sendable {
         }
     }
 
-    /// Whether it names a data source, a user and a password, and nothing else.
+    /// Whether the string has no keys other than a data source, a user and a password.
     package var isSourceAlone: Bool {
         pairs.allSatisfy { $0.key == "dsn" || $0.key == "uid" || Self.passwords.contains($0.key) }
     }
 
-    /// The data source it names; `nil`: it names a driver.
+    /// The name of the data source; `nil` if the string names a driver instead.
     package var source: String? { pairs.first { $0.key == "dsn" }?.value }
 
     // MARK: What may be in it
 
     private static let passwords = ["pwd", "password"]
-    /// They name files that would be loaded, read or written with the node's rights.
+    /// The keys that name files to be loaded, read or written with the node's permissions.
     private static let files = ["filedsn", "savefile", "loadext"]
 
     private func check() throws(ValidationError) {
@@ -68,7 +68,8 @@ package struct ConnectionString: Hashable, Sendable {
             guard pair.key == "driver" else { continue }
             let isName =
                 !pair.value.isEmpty && pair.value.utf8.first != UInt8(ascii: ".")
-                // What is no name, the driver manager loads from wherever the loader finds it.
+                // The driver manager would load anything but a name as a library, from wherever the
+                // loader finds it.
                 && !pair.value.contains("/") && !pair.value.contains(".so")
                 && !pair.value.contains(ConnectionReader.placeholder)
             guard isName else {
@@ -81,9 +82,9 @@ package struct ConnectionString: Hashable, Sendable {
     }
 }
 
-/// Takes a connection string apart.
+/// Splits a connection string into keys and values.
 private struct ConnectionReader {
-    /// What stands for a name in double braces.
+    /// The character that replaces a name in double braces during parsing.
     static let placeholder: Character = "\u{FFFC}"
 
     private var rest: Substring

@@ -1,12 +1,12 @@
-// Everything that is wrong with a document, each with its place.
+// The validation errors of a document, each with its location.
 
-/// One thing that is wrong.
+/// One validation error in a document.
 package struct DocumentFault: Error, Equatable, Sendable {
     /// A JSON pointer as a fragment: `#/spec/schedule`.
     ///
     /// - SeeAlso: RFC 6901.
     package var pointer: String
-    /// What is there and what to write instead.
+    /// The description of the error, with a suggested fix.
     package var reason: Reason
     /// Which characters of the text at `pointer` are at fault, counted from 0, the end excluded.
     package var span: Range<Int>?

@@ -29,9 +29,9 @@ package enum DurationText {
         return .milliseconds(total)
     }
 
-    /// The same for a command line, where weeks may stand in front, as in `1w2d`.
+    /// Parses a duration from the command line, which may begin with weeks, as in `1w2d`.
     ///
-    /// Documents have no weeks, because earlier releases could not read them.
+    /// Documents do not allow weeks, because earlier releases could not parse them.
     package static func parseTyped(_ text: String) -> Duration? {
         guard let mark = text.firstIndex(of: "w") else { return parse(text) }
         let rest = text[mark...].dropFirst()

@@ -1,24 +1,23 @@
-// What a job says of other jobs, of its parts, its pool and its parameters.
+// A job's dependencies, shards, pool and parameters.
 
-/// The fields of a spec by which an instant is more than one run by itself; see
-/// `docs/jobs/chains.md`.
+/// The fields that make a scheduled time more than one independent run; see `docs/jobs/chains.md`.
 package struct FlowSpec: Hashable, Sendable {
     package static let standardWait = Duration.seconds(3_600)
     package static let outageGraceLimit = Duration.seconds(3_600)
 
     /// The jobs that must have ended first, by name.
     package var after: [String: WantedEnd] = [:]
-    /// How long an instant of the job's own schedule waits for them.
+    /// How long a scheduled time of the job's own schedule waits for the jobs in `after`.
     package var within = standardWait
-    /// Whether its chain works on one instant at a time.
+    /// Whether the job's chain processes only one scheduled time at once.
     package var isSerial = false
     /// How long after the end of a run the next may start.
     package var cooldown: Duration?
-    /// How much longer a task goes on without the store, and how much later it is taken over.
+    /// The extra time that a task may run without the store, which also delays its takeover.
     package var outageGrace = Duration.zero
     package var shards: Sharding?
     package var pool: String?
-    /// Inside its pool; the higher goes first.
+    /// The job's priority within its pool; higher values go first.
     package var priority = 0
     package var parameters: [String: JobParameter] = [:]
     /// If the job has a list of schedules: the parameters that each of them sets.
@@ -43,12 +42,12 @@ package enum WantedEnd: String, CaseIterable, Sendable {
     }
 }
 
-/// Into how many parts an instant is divided.
+/// How many shards each scheduled time is divided into.
 package enum Sharding: Hashable, Sendable {
     package static let limit = 10_000
 
     case count(Int)
-    /// As many as an input says, such as `after.list.count`.
+    /// The count comes from an input, such as `after.list.count`.
     case input(String)
     /// One on each node that may run the job.
     case nodes
@@ -69,7 +68,7 @@ package enum Sharding: Hashable, Sendable {
         }
     }
 
-    /// As one writes it.
+    /// The form used in manifests.
     package var text: String {
         switch self {
         case .count(let count): "\(count)"
@@ -80,11 +79,11 @@ package enum Sharding: Hashable, Sendable {
     }
 }
 
-/// A job's neighbours in its graph, by name; the master keeps them right with every edit.
+/// A job's neighbours in its dependency graph, by name; the master updates them with every edit.
 package struct JobLinks: Hashable, Sendable {
     package var after: [String: UID] = [:]
     package var followers: [String: UID] = [:]
-    /// Of a job with a schedule: for each job in `after`, the first job of that one's chain.
+    /// If this job has a schedule, maps each job in `after` to the first job of its chain.
     package var firsts: [String: UID] = [:]
 
     package init() {}
@@ -94,30 +93,31 @@ package struct JobLinks: Hashable, Sendable {
 
 /// A task that does nothing but wait for a person.
 package struct ApprovalTask: Hashable, Sendable {
-    /// What counts when nobody has answered in time.
+    /// The outcome if no approver responds before the deadline.
     package enum Fallback: String, CaseIterable, Sendable {
         case refuse, approve, skip
     }
 
-    /// The users who may answer; empty: every operator.
+    /// The users who may approve or refuse; empty allows every operator.
     package var approvers: [String] = []
     package var deadline = Duration.seconds(86_400)
     package var otherwise = Fallback.refuse
 
     package init() {}
 
-    /// Whether the operator called `name` may answer, and start what follows by hand.
+    /// Whether the operator `name` may approve or refuse, and start downstream jobs manually.
     package func admits(_ name: String) -> Bool { approvers.isEmpty || approvers.contains(name) }
 }
 
 extension JobSpec {
-    /// Whether it is due when the jobs before it have ended, and at no time of its own.
+    /// Whether the job has no schedule and is due when its upstream jobs have ended.
     package var isFollower: Bool { schedule == nil && !flow.after.isEmpty }
 
-    /// Release 0.2.0 can read neither.
+    /// Whether the job has schedule bounds or a cooldown, which release 0.2.0 cannot parse.
     package var hasBoundsOrCooldown: Bool { !rules.bounds.isOpen || flow.cooldown != nil }
 
-    /// Whether the store keeps a step for each of its instants; release 0.1.0 knows no such job.
+    /// Whether the store keeps a step for each scheduled time, which release 0.1.0 does not
+    /// support.
     package var needsFlows: Bool {
         let isNewTask =
             switch task {

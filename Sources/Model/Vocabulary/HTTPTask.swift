@@ -1,12 +1,12 @@
-// What a job asks of an HTTP server.
+// The definition of an HTTP task.
 
 /// One HTTP request; its response body is the run's output.
 ///
-/// The texts are ``TaskTemplate``s: the URL from its path on, the headers' values, the body, and
-/// the credentials. Secrets may stand in all of these but the URL.
+/// The URL from its path on, the header values, the body and the credentials are ``TaskTemplate``s.
+/// All of these except the URL may use secrets.
 package struct HTTPTask: Hashable, Sendable {
     package var url: String
-    /// Origins that stand in for that of ``url``, in order, while nothing has been sent.
+    /// Alternative origins for ``url``, tried in order as long as nothing has been sent.
     package var fallbacks: [String] = []
     package var method = "GET"
     package var headers: [String: String] = [:]
@@ -15,15 +15,15 @@ package struct HTTPTask: Hashable, Sendable {
     package var files = HTTPFiles()
     /// How many redirects are followed; `nil`: 5 for GET and HEAD, none for others.
     package var redirectLimit: Int?
-    /// Until the connection stands, with name look-up and encryption.
+    /// The timeout for connecting, including name resolution and the TLS handshake.
     package var connectTimeout = HTTPTask.standardConnectTimeout
     /// Status codes that count as success; empty: 200 to 299.
     package var expectedStatus: [ClosedRange<Int>] = []
     /// Statuses by which the server says that there was nothing to do.
     package var skipStatuses: [Int] = []
-    /// A ``BytePattern`` that the answer's first MiB must contain.
+    /// A ``BytePattern`` that must match within the first MiB of the response.
     package var expectedBody: String?
-    /// Whether a 202 only begins the work, which a call to `Rota-Callback` ends.
+    /// Whether a 202 response leaves the run open until a call to `Rota-Callback` ends it.
     package var isAsynchronous = false
 
     package static let standardConnectTimeout = Duration.seconds(10)
@@ -33,7 +33,7 @@ package struct HTTPTask: Hashable, Sendable {
         self.url = url
     }
 
-    /// What follows scheme, host and port in `url`.
+    /// Returns the part of `url` after its scheme, host and port.
     package static func path(of url: String) -> Substring {
         url.drop { $0 != "/" }.dropFirst(2).drop { !"/?#".contains($0) }
     }
@@ -45,17 +45,17 @@ extension JobSpec {
     }
 }
 
-/// Who a request is from.
+/// The credentials that authenticate a request.
 package enum HTTPCredentials: Hashable, Sendable {
     case basic(user: String, password: String)
     case bearer(token: String)
 }
 
-/// Files on the node for encrypted connections, all PEM; `nil`: the system's, or none.
+/// The paths of PEM files on the node for TLS; `nil` means the system's default, or none.
 package struct HTTPFiles: Hashable, Sendable {
-    /// The authorities whose servers are trusted.
+    /// The trusted certificate authorities.
     package var authorities: String?
-    /// The certificate to show, and its key.
+    /// The client certificate and its key.
     package var certificate: String?
     package var key: String?
 

@@ -1,4 +1,4 @@
-// Names for the things the cluster talks about. One type per noun, so none can be mixed up.
+// Identifier types, one for each kind of entity so that they cannot be mixed up.
 
 /// The name of a node or master, chosen by its operator; one live process per name.
 package struct NodeName: Hashable, Comparable, Sendable, CustomStringConvertible {
@@ -12,7 +12,7 @@ package struct NodeName: Hashable, Comparable, Sendable, CustomStringConvertible
     package var description: String { text }
 }
 
-/// What an object is for ever, whatever it is renamed to: 32 lower-case hexadecimal digits.
+/// An object's permanent ID, which survives renames: 32 lower-case hexadecimal digits.
 package struct UID: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let text: String
 
@@ -38,7 +38,7 @@ package struct RunID: Hashable, Comparable, Sendable, CustomStringConvertible {
     package var description: String { text }
 }
 
-/// A node's proof of life in the store; never reused.
+/// The ID of the store session that proves a node's liveness; never reused.
 package struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let rawValue: Int64
 
@@ -50,7 +50,8 @@ package struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertibl
     package var description: String { "session \(rawValue)" }
 }
 
-/// Counts the renewals of one session; whoever expires it names the beat it saw stand still.
+/// A session's renewal counter; a request to expire the session names the value at which it
+/// stalled.
 package struct Beat: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let rawValue: Int64
 
@@ -62,7 +63,7 @@ package struct Beat: Hashable, Comparable, Sendable, CustomStringConvertible {
     package var description: String { "beat \(rawValue)" }
 }
 
-/// A number that grows with every claim of a job, so that a stale holder can be refused.
+/// A fencing token, which grows with every claim of a job so that a stale holder can be refused.
 package struct Fence: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let rawValue: Int64
 
@@ -74,7 +75,7 @@ package struct Fence: Hashable, Comparable, Sendable, CustomStringConvertible {
     package var description: String { "fence \(rawValue)" }
 }
 
-/// The name of one request to the store, kept when its outcome is unknown and it is sent again.
+/// The ID of one store request, which is reused when retrying after an unknown outcome.
 package struct RequestID: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let text: String
 
@@ -86,7 +87,7 @@ package struct RequestID: Hashable, Comparable, Sendable, CustomStringConvertibl
     package var description: String { text }
 }
 
-/// A pending run that cron did not cause, until a node claims it.
+/// The ID of a pending run that no cron schedule caused, until a node claims it.
 package struct TriggerID: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let rawValue: Int64
 
@@ -98,7 +99,7 @@ package struct TriggerID: Hashable, Comparable, Sendable, CustomStringConvertibl
     package var description: String { "trigger \(rawValue)" }
 }
 
-/// Part `index` of `count`, both counted from 1; an ordinary run is part 1 of 1.
+/// Shard `index` of `count`, both counted from 1; an ordinary run is shard 1 of 1.
 package struct Shard: Hashable, Sendable, CustomStringConvertible {
     package let index: Int
     package let count: Int

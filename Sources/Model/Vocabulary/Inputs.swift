@@ -1,14 +1,14 @@
-// What a run is given: its parameters, and the results of the jobs before it.
+// A run's inputs: its parameters, and the results of upstream jobs.
 
-/// The names of inputs, as they stand in templates.
+/// The names of inputs, as they appear in templates.
 package enum InputName {
     package static let resultPrefix = "after."
     package static let parameterPrefix = "parameters."
-    /// Of a timer's run: its key, its payload if it has one, and its round from the second on.
+    /// The inputs of a timer's run: its key, its payload if any, and its round if after the first.
     package static let timer = RunVariable.timer.rawValue
     package static let payload = RunVariable.payload.rawValue
     package static let round = "timer-round"
-    /// The most bytes of a run's results, names included, that reach the next job.
+    /// The size limit in bytes for the results passed to the next job, including their names.
     package static let travellingBytes = 4_096
 
     package static func result(_ name: String, of job: String) -> String {
@@ -22,7 +22,7 @@ package enum InputName {
 }
 
 extension [String: String] {
-    /// As many results as travel to the next job: 4 KiB in all, the shortest first.
+    /// The results that are passed to the next job: the shortest first, up to 4 KiB in total.
     package var travelling: Self {
         var room = InputName.travellingBytes
         let fitting = sorted { ($0.value.utf8.count, $0.key) < ($1.value.utf8.count, $1.key) }
@@ -34,7 +34,7 @@ extension [String: String] {
     }
 }
 
-/// What a parameter of a job may be; every value is kept as text.
+/// The type and constraints of a job parameter; every value is stored as a string.
 package struct JobParameter: Hashable, Sendable {
     package enum Kind: String, CaseIterable, Sendable {
         case text, integer, number, boolean, date
@@ -44,7 +44,7 @@ package struct JobParameter: Hashable, Sendable {
 
     package var kind = Kind.text
     package var description = ""
-    /// `nil`: every start has to give a value.
+    /// The default value; with `nil`, every start must supply one.
     package var standard: String?
     package var choices: [String] = []
     /// A ``BytePattern`` that the whole value must match.
@@ -54,7 +54,7 @@ package struct JobParameter: Hashable, Sendable {
 
     package init() {}
 
-    /// What to write instead of `value`; `nil` if it is right.
+    /// Describes the expected value if `value` is invalid; returns `nil` if it is valid.
     package func advice(on value: String) -> String? {
         guard value.utf8.count <= Self.valueBytes, value == value.plain else {
             return "one line of at most \(Self.valueBytes) bytes"
@@ -81,9 +81,9 @@ package struct JobParameter: Hashable, Sendable {
     }
 }
 
-/// A template of a job, and where it stands.
+/// A template in a job's spec, and the field that contains it.
 package struct FieldTemplate: Sendable {
-    /// As in `http.body`.
+    /// The field's path, such as `http.body`.
     package let field: String
     package let template: TaskTemplate
 
@@ -91,19 +91,22 @@ package struct FieldTemplate: Sendable {
 }
 
 extension JobSpec {
-    /// A text of an environment, a payload or a `param`; `nil` if it is handed on as written.
+    /// Parses an environment, payload or `param` string as a template; `nil` if it is passed
+    /// verbatim.
     package func template(inData text: String) -> TaskTemplate? {
         possibleTemplate(in: text).flatMap { fills($0) ? $0 : nil }
     }
 
-    /// Up to release 0.3.0, other braces in data were text; they still are unless the job asks.
+    /// Whether `data` is filled; unless the job opts in, that needs an input or timer name, as in
+    /// release 0.3.0.
     package func fills(_ data: TaskTemplate) -> Bool { fillsNames || data.namesInputOrTimer }
 
-    /// `text` with the names that this job could fill; `nil` if it has nothing in double braces.
+    /// Parses `text` for the names that this job could fill; `nil` if it has nothing in double
+    /// braces.
     package func possibleTemplate(in text: String) -> TaskTemplate? {
         TaskTemplate(data: text) { name in
             if let fact = RunVariable(rawValue: name) { return !fact.isOfTimer || timers != nil }
-            // Release 0.1.0 had no inputs, and took any text in an environment.
+            // Release 0.1.0 had no inputs, and accepted any string in an environment.
             let hasInputs = !flow.after.isEmpty || !flow.parameters.isEmpty || timers != nil
             return InputName.isOne(name) && (hasInputs || task.program == nil)
         }
@@ -114,7 +117,8 @@ extension JobSpec {
         task.program?.environment.compactMapValues(template(inData:)) ?? [:]
     }
 
-    /// The texts of its environment, payload or `param` with double braces, filled or not.
+    /// The environment, payload or `param` strings with double braces, whether they are filled or
+    /// not.
     package var dataWithBraces: [FieldTemplate] {
         func data(_ field: String, _ texts: some Sequence<String>) -> [FieldTemplate] {
             texts.sorted().compactMap(possibleTemplate)
@@ -130,7 +134,7 @@ extension JobSpec {
         }
     }
 
-    /// The texts of its task that a run fills its inputs into.
+    /// The task's templates that are filled with a run's inputs.
     package var inputTemplates: [FieldTemplate] {
         func strict(_ field: String, _ texts: [String?], _ more: [String] = []) -> [FieldTemplate] {
             texts.compactMap { text in ifValid { try TaskTemplate(text ?? "", knowing: more) } }
@@ -150,13 +154,13 @@ extension JobSpec {
         }
     }
 
-    /// Every text that is filled before the task starts; those of a message are filled later.
+    /// All templates that are filled before the task starts; a message's are filled later.
     var taskTemplates: [TaskTemplate] {
         inputTemplates.filter { !$0.isOfMessage }.map(\.template)
             + task.loginTexts.compactMap { text in ifValid { try TaskTemplate(text ?? "") } }
     }
 
-    /// Whether it asks for a name to be filled where release 0.3.0 cannot do so.
+    /// Whether the job uses a template name where release 0.3.0 cannot fill it.
     package var hasLaterNames: Bool {
         fillsNames || taskTemplates.flatMap(\.facts).contains(where: \.isOfLocalTime)
             || inputTemplates.filter(\.isOfMessage).flatMap(\.template.facts).contains(
@@ -164,16 +168,17 @@ extension JobSpec {
             )
     }
 
-    /// The inputs that its templates and its `shards` ask for.
+    /// The inputs that the job's templates and `shards` refer to.
     package var inputNames: Set<String> {
         let shards = ifValid { try TaskTemplate(flow.shards?.text ?? "") }?.inputs ?? []
         return Set(inputTemplates.flatMap(\.template.inputs) + shards)
     }
 
-    /// Whether any template of it has a `{{json.NAME}}`, which release 0.2.0 cannot fill.
+    /// Whether any of the task's templates uses `{{json.NAME}}`, which release 0.2.0 cannot fill.
     package var hasJSONNames: Bool { taskTemplates.contains(where: \.hasJSONNames) }
 
-    /// Whether the job itself gives the input `name` the empty text, or offers that as a choice.
+    /// Whether the job itself sets the input `name` to the empty string, or offers that as a
+    /// choice.
     package func offersEmptyValue(for name: String) -> Bool {
         flow.parameters.contains { own, parameter in
             name == InputName.parameter(own)
@@ -184,7 +189,7 @@ extension JobSpec {
 }
 
 extension TaskSpec {
-    /// The templates that say as whom it signs in, and where.
+    /// The templates for the task's credentials and connection string.
     fileprivate var loginTexts: [String?] {
         switch self {
         case .http(let task):
@@ -201,7 +206,7 @@ extension TaskSpec {
 }
 
 extension String {
-    /// Whether it has `{{after.` or `{{parameters.` in it, with or without `json.` in front.
+    /// Whether the string contains `{{after.` or `{{parameters.`, with or without a `json.` prefix.
     package var namesInput: Bool {
         filter { $0 != " " }.split(separator: "{{", omittingEmptySubsequences: false).dropFirst()
             .contains { InputName.isOne(TaskTemplate.bare(String($0))) }
@@ -209,10 +214,10 @@ extension String {
 }
 
 extension JobSpec {
-    /// Why a run cannot begin with `inputs`; `nil` if it can.
+    /// Returns the reason why a run cannot start with `inputs`, or `nil` if it can.
     ///
-    /// A value that a chain was started with has not been held to this job's rules, and the job may
-    /// have been edited since a timer was set.
+    /// The values that started a chain have not been validated against this job's rules, and the
+    /// job may have been edited since a timer was set.
     package func misfit(of inputs: [String: String], areOfTimer: Bool) -> String? {
         for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key }) {
             guard let value = inputs[InputName.parameter(name)] else {

@@ -1,9 +1,9 @@
-// Wall time in UTC: what names runs and what people and other machines see.
+// Wall time in UTC, which identifies runs and is shared with users and other machines.
 
 /// A point of UTC time in whole milliseconds since 1970-01-01T00:00:00Z, leap seconds not counted.
 ///
-/// The nominal due time of a run is an `Instant`; so is every time shown to people. Nothing that
-/// decides whether somebody is alive may use one: that is ``MonotonicInstant``.
+/// A run's scheduled time is an `Instant`, as is every time shown to users. Liveness decisions must
+/// use ``MonotonicInstant`` instead.
 package struct Instant: Hashable, Comparable, Sendable {
     package let unixMilliseconds: Int64
 

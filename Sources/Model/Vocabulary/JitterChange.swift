@@ -2,13 +2,13 @@
 
 /// An edit of a job's jitter.
 ///
-/// A scheduled time keeps the delay that it had when it came. So an edit neither repeats a run that
-/// has started, nor drops one that is still waiting out its delay.
+/// A scheduled time keeps the delay that applied when it was reached, so an edit neither repeats a
+/// run that has started, nor drops one that is still waiting out its delay.
 package struct JitterChange: Hashable, Sendable {
-    /// The new jitter begins this long after its edit.
+    /// The delay after an edit before the new jitter takes effect.
     ///
-    /// Nodes go on claiming under the former definition between the moment that an edit is dated
-    /// and the moment that it is committed.
+    /// Nodes keep claiming under the previous definition between an edit's timestamp and its
+    /// commit.
     package static let notice = Duration.seconds(60)
 
     /// The era that the edit has ended, which has the former jitter.
@@ -25,13 +25,13 @@ package struct JitterChange: Hashable, Sendable {
 }
 
 extension Job {
-    /// Up to here an era may stand in for forgotten ones; `nil` if none was forgotten.
+    /// The time up to which an era may also cover dropped eras; `nil` if none was dropped.
     package var uncertainThrough: Instant? {
         guard eras.count >= JobSpec.eraLimit else { return nil }
         return (eras.first { !$0.keepsDelay } ?? eras[0]).until
     }
 
-    /// The edits of the jitter that the job remembers, oldest first.
+    /// The jitter edits that are still recorded in the job's eras, oldest first.
     package var jitterChanges: [JitterChange] {
         eras.indices.compactMap { index in
             let next = index + 1 < eras.count ? eras[index + 1].rules : spec.rules

@@ -1,6 +1,6 @@
-// A job: what runs, when, where, and what happens when something is late, long, lost or doubled.
+// A job: what runs, when and where, and its policies for late, long, lost or overlapping runs.
 
-/// A job as the list holds it: what people wrote, and what edits left behind.
+/// A job as stored in the job list: the user's spec, plus the state that edits maintain.
 package struct Job: Hashable, Sendable {
     package var spec: JobSpec
     /// Set while the job is paused.
@@ -9,12 +9,12 @@ package struct Job: Hashable, Sendable {
     package var plannedPauses: [Pause] = []
     /// Schedules and pauses that were in force before the last edits, oldest first.
     ///
-    /// An instant's existence is decided by the era it falls in, so an instant that was due just
-    /// before an edit is neither lost nor run under a schedule that came later. At most
+    /// The era that a time falls in decides whether it is scheduled, so a run that was due just
+    /// before an edit is neither lost nor run under a later schedule. There are at most
     /// ``JobSpec/eraLimit``; the oldest are dropped, except for a pending ``JitterChange``.
     package var eras: [Era]
     package var links = JobLinks()
-    /// The set of manifests that it was applied with, if it has a name.
+    /// The name of the apply set that the job belongs to, if any.
     package var applySet: String?
 
     package init(spec: JobSpec, pause: Pause? = nil, eras: [Era] = []) {
@@ -25,34 +25,34 @@ package struct Job: Hashable, Sendable {
 }
 
 extension Job {
-    /// So many pauses of one job may be planned.
+    /// The maximum number of planned pauses per job.
     package static let plannedPauseLimit = 8
 
-    /// The pause in force at `instant`; one with an end ends by itself, just after `until`.
+    /// Returns the pause in force at `instant`; a pause with an end expires just after `until`.
     ///
-    /// Of several, it is the one that lasts longest.
+    /// If several apply, it returns the one that lasts longest.
     package func pause(at instant: Instant) -> Pause? {
         Pause.inForce(pause, planned: plannedPauses, at: instant)
     }
 
-    /// The end of the last pause that has begun by `instant`, unless an edit has seen it over.
+    /// Returns the end of the last pause begun by `instant`, unless an edit has since cleared it.
     package func pauseEnd(by instant: Instant) -> Instant? {
         ([pause?.until] + plannedPauses.filter { $0.since <= instant }.map(\.begun.until))
             .compactMap(\.self).max()
     }
 }
 
-/// One past stretch of a job's life, up to and including `until`.
+/// One past period of a job's schedule history, up to and including `until`.
 package struct Era: Hashable, Sendable {
-    /// `nil`: nothing was due in this stretch.
+    /// The schedule in force; `nil` if nothing was due in this period.
     package var schedule: String?
     package var timeZone: String
     package var rules: ScheduleRules
     package var isPaused: Bool
     package var until: Instant
-    /// Whether it has ended with an edit of the jitter that leaves its scheduled times their delay.
+    /// Whether the era ended with a jitter edit that preserves the delays of its scheduled times.
     ///
-    /// An edit by a release up to 0.3.0 has moved them.
+    /// Edits by releases up to 0.3.0 changed those delays.
     package var keepsDelay = false
 
     package init(
@@ -70,48 +70,48 @@ package struct Era: Hashable, Sendable {
     }
 }
 
-/// What people write about a job.
+/// The user-written definition of a job.
 package struct JobSpec: Hashable, Sendable {
     package static let eraLimit = 8
 
     package var description = ""
     package var owner = ""
     package var labels: [String] = []
-    /// Who gets what a run prints, as under cron.
+    /// The addresses to which a run's output is mailed, as in cron.
     package var mailTo: [String] = []
-    /// Whether `overlap: forbid` is written out beside timers; it is stored so that its warning
-    /// stays.
+    /// Whether a job with timers explicitly sets `overlap: forbid`; stored so that the warning
+    /// persists.
     package var forbidsOverlapOfTimers = false
     /// Cron text, `@every`, `@at`; `nil`: started by hand or by triggers only.
     package var schedule: String?
-    /// An IANA name.
+    /// The IANA name of the schedule's time zone.
     package var timeZone = "UTC"
     package var rules = ScheduleRules.standard
     package var task: TaskSpec
     /// Where nodes find the secrets that the task is given, by name.
     package var secrets: [String: SecretReference] = [:]
-    /// Whether every text of an environment, a payload or a `param` is a template.
+    /// Whether every string in an environment, a payload or a `param` is a template.
     package var fillsNames = false
-    /// `nil`: the task may take as long as it likes.
+    /// The time limit for the task; `nil` for none.
     package var timeout: Duration?
-    /// Between TERM and KILL.
+    /// The time between TERM and KILL.
     package var killGrace = Duration.seconds(10)
     package var retries = RetryPolicy()
     package var overlap = OverlapPolicy.forbid
     package var misfire = MisfirePolicy.latest
-    /// An instant older than this when a node gets to it is late and counts as missed.
+    /// A scheduled time counts as missed if it is older than this when a node processes it.
     package var startDeadline = Duration.seconds(60)
-    /// Missed instants older than this are never run.
+    /// Missed scheduled times older than this are never run.
     package var catchUpWindow = Duration.seconds(86_400)
     package var nodeLoss = NodeLossPolicy.lost
     package var storeLoss = StoreLossPolicy.hold
     package var selector = NodeSelector()
-    /// Who of those that may run it goes first.
+    /// The policy that decides which eligible node claims first.
     package var route = RoutePolicy.spread
     package var keep = Retention()
     package var flow = FlowSpec()
     package var timers: TimerSpec?
-    /// A job that has one has `timers` too.
+    /// The job's webhook; if it is set, so is `timers`.
     package var hook: HookSpec?
 
     package init(task: TaskSpec, schedule: String? = nil) {
@@ -150,30 +150,30 @@ package enum OverlapPolicy: Hashable, Sendable {
     case forbid
     /// The new run waits for the old one; one may wait, further ones are skipped.
     case queue
-    /// Both run; `nil`: any number.
+    /// Runs may overlap, up to `limit`; `nil` means no limit.
     case allow(limit: Int?)
     /// The old run is killed, then the new one starts.
     case replace
 }
 
-/// What becomes of instants that nobody started in time.
+/// The handling of scheduled times that no node started in time.
 package enum MisfirePolicy: Hashable, Sendable {
-    /// One run for the newest.
+    /// Only the newest missed time is run.
     case latest
     case skip
-    /// Every one, the oldest first, at most `limit`.
+    /// Every missed time is run, oldest first, up to `limit`.
     case all(limit: Int)
 }
 
-/// What becomes of a run whose node died.
+/// The handling of a run whose node died.
 package enum NodeLossPolicy: Hashable, Sendable {
-    /// It stays lost: rather none than two.
+    /// The run stays lost, preferring a missed run to a duplicate.
     case lost
-    /// It is started again elsewhere, at most `limit` times: rather two than none.
+    /// The run restarts elsewhere up to `limit` times, preferring a duplicate to a missed run.
     case retry(limit: Int)
 }
 
-/// What becomes of instants that are due while the store is away.
+/// The handling of scheduled times that are due while the store is unavailable.
 package enum StoreLossPolicy: String, CaseIterable, Hashable, Sendable {
     case hold
     case skip
@@ -183,7 +183,7 @@ package enum StoreLossPolicy: String, CaseIterable, Hashable, Sendable {
 package struct NodeSelector: Hashable, Sendable {
     /// Every one of these must be among the node's tags, with the same value.
     package var tags: [String: String] = [:]
-    /// Empty: any node.
+    /// The names of the allowed nodes; empty allows any.
     package var nodes: [NodeName] = []
 
     package init() {}
@@ -197,7 +197,7 @@ package struct NodeSelector: Hashable, Sendable {
 package struct Retention: Hashable, Sendable {
     package var runs = 100
     package var age = Duration.seconds(30 * 86_400)
-    /// Per run: the head and the tail of the output are kept within this.
+    /// The log size limit per run, within which the head and the tail of the output are kept.
     package var logBytes = 1_048_576
 
     package init() {}

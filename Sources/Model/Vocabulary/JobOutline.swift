@@ -1,10 +1,10 @@
-// What decides when a job is due, apart from what it does.
+// The scheduling settings of a job, separated from its task.
 
-/// The part of a job that schedulers go by; jobs with equal outlines share what is made of it.
+/// The part of a job that schedulers use; jobs with equal outlines share the data derived from it.
 package struct JobOutline: Hashable, Sendable {
-    /// Whose calendars it names, and whose share and quota it counts to.
+    /// The tenant whose calendars the job uses, and whose share and quota it counts against.
     package let tenant: String
-    /// Of what runs, it only says what a node needs for it: workers, podman or a cluster.
+    /// The job, with its task reduced to what it requires of a node: workers, podman or a cluster.
     package let job: Job
 
     package init(of job: Job, in tenant: String) {

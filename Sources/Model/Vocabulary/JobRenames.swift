@@ -1,23 +1,24 @@
-// New names of jobs, and what they mean for the texts that name those jobs.
+// Job renames, and the rewriting of templates that refer to renamed jobs.
 
 /// The jobs that one commit renames.
 package struct JobRenames: Sendable {
-    /// By old name.
+    /// Maps each old name to the new one.
     package let newNames: [String: String]
 
     package init(_ newNames: [String: String]) { self.newNames = newNames }
 
-    /// What `job` is called afterwards.
+    /// The name of `job` after the renames.
     package subscript(job: String) -> String { newNames[job] ?? job }
 
-    /// `values` by the names that their jobs have afterwards.
+    /// Returns `values` keyed by their jobs' new names.
     package func rekeyed<Element>(_ values: [String: Element]) -> [String: Element] {
         var result = values.filter { newNames[$0.key] == nil }
         for (old, value) in values where newNames[old] != nil { result[self[old]] = value }
         return result
     }
 
-    /// What the input `name` is called afterwards; it belongs to the longest of `jobs` that fits.
+    /// Returns the new name of the input `name`, which belongs to the longest matching name in
+    /// `jobs`.
     package func input(_ name: String, among jobs: Set<String>) -> String {
         let owners = jobs.filter { name.hasPrefix(InputName.result("", of: $0)) }
         guard let job = owners.max() else { return name }

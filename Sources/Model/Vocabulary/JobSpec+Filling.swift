@@ -1,4 +1,4 @@
-// What the templates of one run come to together.
+// The limit on the total size of a run's filled templates.
 
 extension JobSpec {
     /// Refuses a run whose templates, filled with `values`, exceed their limit together.
@@ -9,7 +9,7 @@ extension JobSpec {
     /// - Complexity: O(bytes of the templates + the limit) if all have their values.
     package func checkFilledSize(with values: [String: String]) throws(TaskTemplate.ValidationError)
     {
-        // A node holds the payloads of many runs, and sends up to a thousand in one answer.
+        // A node holds the payloads of many runs, and sends up to a thousand in one response.
         let limit = task.app == nil ? TaskTemplate.byteLimit : WorkerTask.filledPayloadBytes
         var budget = ByteBudget(limit)
         for template in taskTemplates {
@@ -26,12 +26,12 @@ extension JobSpec {
 }
 
 extension TaskTemplate {
-    /// The most bytes of one filled template, and of all templates of a run together.
+    /// The size limit in bytes for one filled template, and for all templates of a run together.
     package static let byteLimit = 4 << 20
 }
 
 extension TaskTemplate.ValidationError {
-    /// That filling would make more than `limit` bytes.
+    /// The error for templates that would exceed `limit` bytes when filled.
     package static func exceeding(_ limit: Int) -> Self {
         Self(
             detail: "the filled templates would have more than \(SizeText.format(limit)); "
@@ -41,6 +41,6 @@ extension TaskTemplate.ValidationError {
 }
 
 extension WorkerTask {
-    /// The most bytes of those texts of a payload that are templates, once they are filled.
+    /// The size limit in bytes for a payload's templates after they are filled.
     package static let filledPayloadBytes = 256 << 10
 }

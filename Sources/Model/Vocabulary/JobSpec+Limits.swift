@@ -1,7 +1,7 @@
-// How long the texts of a job may be: the same for those who write specs and who read them.
+// The size limits for a job's strings, shared by the writers and readers of specs.
 
 extension JobSpec {
-    /// Bounds on what people write.
+    /// The size limits for user-written fields.
     package enum Limits {
         package static let descriptionBytes = 4_096
         package static let ownerBytes = 256

@@ -1,29 +1,29 @@
-// Which schedule held when, across the edits and pauses of a job.
+// A job's schedule history, across its edits and pauses.
 
-/// A stretch of a job's life in words: which schedule held, and up to and including when.
+/// A period of a job's history: its unparsed schedule, in force up to and including `through`.
 package struct JobStretch: Equatable, Sendable {
     package let schedule: String?
     package let timeZone: String
     package let rules: ScheduleRules
     package let isPaused: Bool
-    /// Whether an edit has closed it: what the job says now was not in force yet.
+    /// Whether an edit has ended this period, so that it predates the current spec.
     package let isPast: Bool
     package let through: Instant
 }
 
 extension Instant {
-    /// Later than anything a schedule names; only to compare with.
+    /// A sentinel later than any scheduled time, for comparisons only.
     package static let endOfTime = Self(unixMilliseconds: .max)
-    /// Earlier than anything a schedule names; only to compare with.
+    /// A sentinel earlier than any scheduled time, for comparisons only.
     package static let startOfTime = Self(unixMilliseconds: .min)
 }
 
 extension Job {
-    /// The stretches of this job's life, oldest first; the last one has no end.
+    /// The periods of this job's history, oldest first; the last one has no end.
     ///
-    /// Each era holds up to and including its `until`, from then on what the job says now. A pause
-    /// holds in `(since, until]` and ends by itself if it has an `until`. Eras out of order are
-    /// passed over.
+    /// Each era applies up to and including its `until`; the current spec applies after the last. A
+    /// pause applies in `(since, until]` and expires if it has an `until`. Eras that are out of
+    /// order are skipped.
     package var stretches: [JobStretch] {
         var stretches: [JobStretch] = []
         var last = Instant.startOfTime

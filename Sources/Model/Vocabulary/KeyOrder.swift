@@ -1,8 +1,8 @@
-// In which order people like to read the members of a document.
+// The display order of a document's keys.
 
-/// The order of a mapping's keys, and of those of the mappings in it.
+/// The order of the keys in a mapping and in its nested mappings.
 package struct KeyOrder: Sendable, ExpressibleByArrayLiteral {
-    /// Answers the order inside the member `key` of `mapping`; `nil`: the same as outside.
+    /// Returns the order within the member `key` of `mapping`, or `nil` to inherit the outer order.
     package typealias Inner = @Sendable (_ key: String, _ mapping: [String: Value]) -> KeyOrder?
 
     private let ranks: [String: Int]
@@ -14,7 +14,7 @@ package struct KeyOrder: Sendable, ExpressibleByArrayLiteral {
         self.inner = inner
     }
 
-    /// The same `keys` in every mapping.
+    /// Creates an order that puts `keys` first at every nesting level.
     package init(arrayLiteral keys: String...) {
         self.init(keys)
     }

@@ -3,13 +3,13 @@
 /// The bounds of every page.
 package enum PageLimits {
     package static let items = 1_000
-    /// Half of what the command line of release 0.2.0 reads in one answer.
+    /// The size limit: half of what the command line of release 0.2.0 accepts in one response.
     package static let bytes = 2 << 20
 }
 
-/// Takes items until it is full, and then knows where the list goes on.
+/// Collects items until the page is full, and then records the cursor of the next page.
 ///
-/// The first item is taken whatever its size, so that a list always gets to its end.
+/// The first item is accepted whatever its size, so that paging always reaches the end.
 package struct ListPage<Item> {
     package private(set) var items: [Item] = []
     /// For each item, the cursor of what follows it.
@@ -20,13 +20,13 @@ package struct ListPage<Item> {
     private var budget = ByteBudget(PageLimits.bytes)
     private var lastCursor: String?
 
-    /// `next`: Where the list goes on if all that is offered fits.
+    /// Creates an empty page; `next` is the next page's cursor if every offered item fits.
     package init(limit: Int = PageLimits.items, next: String? = nil) {
         self.limit = limit
         self.next = next
     }
 
-    /// Appends `item`, or answers `false` and ends the page before it.
+    /// Appends `item`, or returns `false` and ends the page before it.
     package mutating func add(_ item: Item, bytes: Int, cursor: String) -> Bool {
         guard skip(bytes: bytes, cursor: cursor) else { return false }
         items.append(item)
@@ -34,7 +34,7 @@ package struct ListPage<Item> {
         return true
     }
 
-    /// Counts an item that was read and is not wanted, or answers `false` and ends the page.
+    /// Counts an item that was read but filtered out, or returns `false` and ends the page.
     package mutating func skip(bytes: Int, cursor: String) -> Bool {
         // One more for the comma between items.
         guard items.count < limit, budget.spend(bytes + 1) || lastCursor == nil else {

@@ -2,7 +2,7 @@
 
 /// An instant with its zone, to the second.
 package struct LocalTime: Equatable, Sendable {
-    /// As in `2026-12-02T02:00:00+08:00`.
+    /// The time with its offset, such as `2026-12-02T02:00:00+08:00`.
     package let rfc3339: String
     package let zone: String
 
@@ -19,8 +19,8 @@ package struct LocalTime: Equatable, Sendable {
         self.init(rfc3339: "\(wall.description.dropLast())\(sign)\(offset)", zone: zone)
     }
 
-    /// As in `2026-12-02`.
+    /// The local date, such as `2026-12-02`.
     package var day: String { String(rfc3339.prefix { $0 != "T" }) }
-    /// As in `02:00:00`.
+    /// The local time of day, such as `02:00:00`.
     package var time: String { String(rfc3339.dropFirst(day.count + 1).prefix(8)) }
 }

@@ -1,11 +1,11 @@
-// A task that writes to people.
+// A task that sends messages.
 
 /// Messages through one channel, perhaps filled from the rows of a statement.
 package struct MessageTask: Hashable, Sendable {
     package static let rowPrefix = "row."
-    /// What its texts can name, besides what every template can.
+    /// The variables that message templates can use in addition to the standard ones.
     package static let names = ["rows", rowPrefix]
-    /// The most bytes of all rows of its statement, as JSON.
+    /// The size limit in bytes for all rows of the statement, encoded as JSON.
     package static let rowBytes = 4 << 20
 
     package var channel: String
@@ -14,9 +14,9 @@ package struct MessageTask: Hashable, Sendable {
     package var recipients: [String] = []
     /// The name of the file that the rows are attached as.
     package var attachment: String?
-    /// A recipient gets one message for each text that this comes to, however often the job runs.
+    /// A deduplication key template: a recipient gets one message per value, across all runs.
     package var key: String?
-    /// Whether the log keeps only who was written to.
+    /// Whether the message log records only the recipients.
     package var isPrivate = false
     package var query: SQLTask?
 
@@ -24,12 +24,13 @@ package struct MessageTask: Hashable, Sendable {
         (self.channel, self.template) = (channel, template)
     }
 
-    /// Its own texts with places for values.
+    /// The task's own template strings: its recipients, attachment name and key.
     package var texts: [String] { recipients + [attachment, key].compactMap(\.self) }
 }
 
 extension String {
-    /// Whether it is one address or local user, and no option, file or command to a mailer.
+    /// Whether this is one address or local user that a mailer cannot take for an option, file or
+    /// command.
     package var isMailbox: Bool {
         (1...254).contains(utf8.count) && !hasPrefix("-") && count { $0 == "@" } <= 1
             && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "@.+-_='".contains($0)) }

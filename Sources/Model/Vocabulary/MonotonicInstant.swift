@@ -1,4 +1,4 @@
-// Elapsed time on one machine: what timeouts, probes and trust are measured with.
+// Elapsed time on one machine, used for timeouts, probes and session trust.
 
 /// A reading of the clock that counts suspended time (`CLOCK_BOOTTIME`).
 ///

@@ -1,7 +1,7 @@
-// What somebody may have meant: the nearest known name by edit distance.
+// Suggestions for misspelled names, by edit distance.
 
 extension String {
-    /// The name nearest to this one, at most two edits away, the first of several.
+    /// Returns the nearest name that is at most two edits away, preferring the first in a tie.
     ///
     /// Names no longer than the number of edits are not offered: `ab` is not near `xy`.
     package func nearest(among names: [String]) -> String? {
@@ -16,7 +16,7 @@ extension String {
     /// - SeeAlso: Damerau, "A technique for computer detection and correction of spelling errors",
     ///   1964, in the restricted form called optimal string alignment.
     package func editDistance(to other: String) -> Int {
-        // A long word is compared with many names, and must not be taken apart for each.
+        // A long word is compared with many names, so avoid splitting it into characters each time.
         let longest = Swift.max(utf8.count, other.utf8.count)
         guard longest <= 64 * 4 else { return longest }
         let left = Array(self)

@@ -1,12 +1,12 @@
-// What a container task runs, and what it sees of its host.
+// A container task: its image and command, and its access to the host.
 
 /// An image, run by podman as a user of the node's host.
 package struct ContainerTask: Hashable, ProcessTask {
     package enum Network: String, CaseIterable, Hashable, Sendable {
-        /// It reaches other machines, and not its host's loopback.
+        /// The container can reach other machines, but not the host's loopback.
         case `private`
         case host
-        /// It has only a loopback of its own.
+        /// The container has only its own loopback.
         case unconnected = "none"
     }
 
@@ -17,15 +17,15 @@ package struct ContainerTask: Hashable, ProcessTask {
 
     /// The tag of a node that runs containers.
     package static let nodeTag = "rota.containers"
-    /// The result that names the image of a run by its digest.
+    /// The name of the run result that identifies the image by its digest.
     package static let imageResult = "rota_image"
 
     package var image: ImageName
-    /// In place of the image's `ENTRYPOINT`, and then without its `CMD`; empty: the image's.
+    /// If not empty, overrides the image's `ENTRYPOINT` and drops its `CMD`.
     package var entrypoint: [String] = []
-    /// In place of the image's `CMD`; empty: the image's.
+    /// If not empty, overrides the image's `CMD`.
     package var arguments: [String] = []
-    /// A path in the container; `nil`: the image's.
+    /// The working directory in the container; `nil` to use the image's.
     package var directory: String?
     package var environment: [String: String] = [:]
     package var input: String?
@@ -42,7 +42,7 @@ package struct ContainerTask: Hashable, ProcessTask {
         self.image = image
     }
 
-    /// All that it says of its command.
+    /// The entrypoint followed by the arguments.
     package var words: [String] { entrypoint + arguments }
 }
 

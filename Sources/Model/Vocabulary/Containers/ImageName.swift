@@ -1,4 +1,4 @@
-// The name of an image, and what it stands for.
+// Parsing and normalization of container image names.
 
 /// `[REGISTRY/]PATH[:TAG][@sha256:HEX]`; without a registry it is an image of `docker.io`.
 ///
@@ -9,15 +9,15 @@ package struct ImageName: Hashable, Sendable {
     /// Stands for any image where only the kind of a task matters.
     package static let placeholder = Self(text: "scratch", repository: "docker.io/library/scratch")
 
-    /// As it was written.
+    /// The name as the user wrote it.
     package let text: String
     /// Registry and path, as in `docker.io/library/alpine`.
     package let repository: String
     package private(set) var tag: String?
-    /// With its `sha256:`.
+    /// The digest, including its `sha256:` prefix.
     package private(set) var digest: String?
 
-    /// What a registry is asked for; a digest counts before a tag.
+    /// The reference to pull from the registry; a digest takes precedence over a tag.
     package var reference: String {
         repository + (digest.map { "@" + $0 } ?? ":" + (tag ?? "latest"))
     }
@@ -27,7 +27,7 @@ extension ImageName {
     private static let lowercase = "abcdefghijklmnopqrstuvwxyz0123456789"
     private static let letters = lowercase + lowercase.uppercased()
 
-    /// `nil` for anything else, such as podman's `dir:/path`.
+    /// Parses an image name; returns `nil` for other forms, such as podman's `dir:/path`.
     package init?(_ text: String) {
         let halves = text.parts(between: "@")
         guard text.utf8.count <= 512, halves.count <= 2 else { return nil }

@@ -1,16 +1,17 @@
-// A path of the host that a container sees.
+// A host path that is mounted into a container.
 
-/// As in `/srv/in:/in:ro`.
+/// A bind mount, such as `/srv/in:/in:ro`.
 package struct Mount: Hashable, Sendable, CustomStringConvertible {
-    /// On the host.
+    /// The path on the host.
     package let source: String
-    /// In the container.
+    /// The path in the container.
     package let target: String
     package let isReadOnly: Bool
 
-    /// Reads `SOURCE[:TARGET][:ro]`; without a target it is seen at its own path.
+    /// Parses `SOURCE[:TARGET][:ro]`; the target defaults to the source.
     ///
-    /// `nil` unless both are absolute paths without `.` and `..`, and the target is not `/`.
+    /// Returns `nil` unless both are absolute paths without `.` and `..`, and the target is not
+    /// `/`.
     package init?(_ text: String) {
         var parts = text.parts(between: ":")
         isReadOnly = parts.last == "ro"
@@ -25,7 +26,7 @@ package struct Mount: Hashable, Sendable, CustomStringConvertible {
 
     package var description: String { "\(source):\(target)\(isReadOnly ? ":ro" : "")" }
 
-    /// `text` without slashes that say nothing.
+    /// Returns `text` without redundant slashes, or `nil` if it is not a valid mount path.
     private static func path(_ text: String) -> String? {
         let steps = text.parts(between: "/").filter { !$0.isEmpty }
         guard text.utf8.first == UInt8(ascii: "/"), text.utf8.count <= 1_024, text == text.plain,
@@ -36,7 +37,7 @@ package struct Mount: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension String {
-    /// Splits by bytes, as podman does: an accent behind a separator does not hide it.
+    /// Splits by bytes, as podman does, so a combining accent after a separator does not hide it.
     func parts(between separator: Unicode.Scalar) -> [String] {
         utf8.split(separator: UInt8(ascii: separator), omittingEmptySubsequences: false)
             .map { String(decoding: $0, as: UTF8.self) }

@@ -1,12 +1,12 @@
-// Which Pod a run stands for.
+// The reference from a run to its Pod.
 
-/// What the store keeps of a run's Pod, so that any node finds it whatever becomes of the job.
+/// The stored identity of a run's Pod, by which any node can find it even if the job changes.
 package struct PodReference: Equatable, Sendable {
     package let site: PodSite
     package let name: String
     /// The run that has taken the Pod over from this one.
     package var successor: RunID?
-    /// When its node has left it.
+    /// The time at which the run's node stopped watching the Pod.
     package var leftAt: Instant?
 
     package init(site: PodSite, name: String) {
@@ -14,7 +14,7 @@ package struct PodReference: Equatable, Sendable {
         self.name = name
     }
 
-    /// Of the run that creates it; the name fits a host name.
+    /// Names the Pod that `run` creates; the name is valid as a host name.
     package init(site: PodSite, job: String, run: RunID) {
         let words = job.prefix(36).split { !$0.isLetter && !$0.isNumber }.map(String.init)
         self.init(site: site, name: (words + [run.text.lowercased()]).joined(separator: "-"))
@@ -22,14 +22,14 @@ package struct PodReference: Equatable, Sendable {
 }
 
 extension SessionID {
-    /// Stands in a run that no node has.
+    /// The session ID of a run that no node owns.
     package static let nobody = Self(0)
 }
 
 extension RunRecord {
-    /// Whether its work goes on when its node is lost.
+    /// Whether the run's work continues when its node is lost.
     package var outlivesNode: Bool { state.isOpen && values.pod != nil }
 
-    /// Whether its Pod waits for a node to take it over.
+    /// Whether the run's Pod is waiting for a node to take it over.
     package var isUnwatched: Bool { outlivesNode && session == .nobody }
 }

@@ -1,8 +1,8 @@
 // A task that Kubernetes runs.
 
-/// A namespace of a Kubernetes cluster, by the name that hosts' rules give the cluster.
+/// A Kubernetes namespace and its cluster, which is named as in host rules.
 package struct PodSite: Hashable, Sendable, CustomStringConvertible {
-    /// Of a cluster and of a namespace that nobody has named.
+    /// The default name of both a cluster and a namespace.
     package static let standardName = "default"
 
     package var cluster = standardName
@@ -10,7 +10,7 @@ package struct PodSite: Hashable, Sendable, CustomStringConvertible {
 
     package init() {}
 
-    /// Reads `CLUSTER/NAMESPACE`, or a namespace of the standard cluster.
+    /// Parses `CLUSTER/NAMESPACE`, or a namespace of the default cluster.
     package init?(_ text: String) {
         let parts = text.parts(between: "/")
         guard parts.count <= 2, parts.allSatisfy(Self.isName) else { return nil }
@@ -20,7 +20,7 @@ package struct PodSite: Hashable, Sendable, CustomStringConvertible {
 
     package var description: String { "\(cluster)/\(namespace)" }
 
-    /// Whether it is a label of RFC 1123 in small letters.
+    /// Whether `text` is a lower-case RFC 1123 label.
     package static func isName(_ text: String) -> Bool {
         (1...63).contains(text.utf8.count) && text.first != "-" && text.last != "-"
             && text.utf8.allSatisfy("abcdefghijklmnopqrstuvwxyz0123456789-".utf8.contains)
@@ -29,17 +29,17 @@ package struct PodSite: Hashable, Sendable, CustomStringConvertible {
 
 /// A Pod, which a node creates and watches, and which outlives that node.
 package struct PodTask: Hashable, ProgramTask {
-    /// The tag of a node that reaches clusters: their names, with commas between.
+    /// The node tag that lists the clusters that the node can reach, separated by commas.
     package static let nodeTag = "rota.kubernetes"
-    /// The result that says what a Pod waits for, while it does.
+    /// The name of the run result that gives the reason while a Pod is waiting.
     package static let waitResult = "waits_for"
-    /// The result that names a Pod's machine, while that is late to report the Pod's end.
+    /// The name of the run result that identifies a machine that is late to report its Pod's end.
     package static let stuckResult = "stuck_on"
 
     package var site = PodSite()
-    /// Whose log and end are the run's; `nil`: the first one's.
+    /// The container that supplies the run's log and outcome; `nil` for the first.
     package var container: String?
-    /// How long it may wait while none of its containers is at work.
+    /// How long the Pod may wait while none of its containers is running.
     package var startWithin = Duration.seconds(300)
     /// Kubernetes' `PodSpec`.
     package var spec: Value = [:]
@@ -51,7 +51,7 @@ package struct PodTask: Hashable, ProgramTask {
 
     package init() {}
 
-    /// Stands for any Pod of `cluster`, where none is to be created.
+    /// Creates a placeholder for any Pod of `cluster`, for uses that never create the Pod.
     package init(anyOf cluster: String) {
         site.cluster = cluster
         spec = ["containers": [["name": "any"]]]
@@ -59,7 +59,7 @@ package struct PodTask: Hashable, ProgramTask {
 
     package var containerNames: [String] { spec.items("containers").map { $0.text("name") } }
 
-    /// Between TERM and KILL, if its `spec` says so.
+    /// The time between TERM and KILL, if `spec` sets one.
     package var grace: Duration? {
         spec.count("terminationGracePeriodSeconds").map { .seconds(min(max(0, $0), 1 << 24)) }
     }
