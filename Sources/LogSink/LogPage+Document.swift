@@ -3,12 +3,13 @@
 internal import Documents
 package import Vocabulary
 
-/// Members of release 0.1.0 know no open lines: to them each line has a byte more than its text. So
-/// that they can read all the same, an open line goes without its last byte, which stands beside
-/// it; and where the log ends with an open line, it ends a byte later, and `unended` takes that
-/// back.
+/// The JSON form of a page, compatible with members of release 0.1.0.
+///
+/// They do not support open lines, and count each line as one byte longer than its text. So an open
+/// line is sent with its last byte in a separate field. If the log ends with an open line, its end
+/// is instead reported one byte later, and `unended` lets newer readers subtract that byte.
 extension LogPage {
-    /// The page as a document; text that is no UTF-8 goes as hexadecimal digits.
+    /// The page as a document; text that is not valid UTF-8 is encoded in hexadecimal.
     package var value: Value {
         let lines = lines
         let last = lines.last.flatMap { offset, line in
@@ -30,7 +31,7 @@ extension LogPage {
         return .object(members)
     }
 
-    /// Reads what ``value`` wrote, or `nil` for anything else, and for a page that no log has.
+    /// Parses the output of ``value``; returns `nil` if it is malformed or inconsistent.
     package init?(_ value: Value) {
         guard let items = value["lines"]?.array, let next = value["next"]?.integer,
             let end = value["end"]?.integer, let isComplete = value["complete"]?.bool
@@ -89,7 +90,7 @@ extension LogPage {
                 ?? value["x"]?.string.flatMap(bytes(ofHexadecimal:))
         else { return nil }
         let last = value["z"]?.integer.flatMap { UInt8(exactly: $0) }
-        // A newline within a line would move all that follows.
+        // A newline inside a line would shift everything after it.
         guard !text.contains(LogLine.newline), last != LogLine.newline else { return nil }
         let line = LogLine(
             stream: stream,

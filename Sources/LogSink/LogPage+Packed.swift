@@ -1,10 +1,10 @@
-// A page of a log on the wire, at the cost of a copy rather than of a document for each line.
+// A wire format for log pages that copies the text instead of building a document per line.
 
 internal import Documents
 internal import Platform
 internal import Vocabulary
 
-/// One line of JSON says where the log stands and what each stretch is; all their text follows it.
+/// The packed format: one JSON line that describes the log and each stretch, and then all the text.
 extension LogPage {
     package static let packedType = "application/vnd.rota.log-page"
 
@@ -26,7 +26,7 @@ extension LogPage {
         return bytes
     }
 
-    /// Reads what ``packed`` wrote, or `nil` for anything else, and for a page that no log has.
+    /// Parses the output of ``packed``; returns `nil` if it is malformed or inconsistent.
     package init?(packed bytes: [UInt8]) {
         guard let newline = bytes.firstIndex(of: LogLine.newline, in: bytes.indices),
             let head = JSON.parseIfValid(Array(bytes[..<newline]), limit: newline),

@@ -1,12 +1,11 @@
-// A page of a log as what can be appended to a copy of it.
+// Conversion of a log page into batches that can be appended to a copy of the log.
 
 internal import Vocabulary
 
 extension LogPage {
-    /// Lines that follow one another without a gap, as one batch each, with where it starts.
+    /// The page's contiguous ranges of lines, each as one batch with its start offset.
     ///
-    /// `nil` for a page that no log has: with lines out of order, over one another, or beyond its
-    /// end.
+    /// `nil` for an invalid page, whose lines are out of order, overlap, or lie beyond its end.
     package var pieces: [(start: Int64, batch: LogBatch)]? {
         guard isSound else { return nil }
         var pieces: [(start: Int64, batch: LogBatch)] = []
@@ -26,8 +25,8 @@ extension LogPage {
         return pieces
     }
 
-    /// Whether a log may have such a page: its lines in order and within its end, and every number
-    /// one that can be reckoned with.
+    /// Whether the page is valid: its lines are in order and within its end, and its numbers are in
+    /// safe ranges.
     var isSound: Bool {
         var reached: Int64 = 0
         for stretch in stretches {
@@ -41,8 +40,8 @@ extension LogPage {
         return reached <= next && next <= end && end <= Self.lastOffset
     }
 
-    /// Far beyond every log, and far from where numbers end.
+    /// The highest valid offset: far beyond any real log, and far below integer overflow.
     static let lastOffset: Int64 = 1 << 60
-    /// In milliseconds, the years 1 to 9999.
+    /// The valid timestamps in Unix milliseconds: the years 1 to 9999.
     static let times: ClosedRange<Int64> = -62_135_596_800_000...253_402_300_799_999
 }

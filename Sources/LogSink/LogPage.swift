@@ -1,16 +1,16 @@
-// A part of a log, as readers get it.
+// A page of a log, as returned to readers.
 
 internal import Platform
 package import Vocabulary
 
-/// Consecutive lines of a log, and where the log stands.
+/// Consecutive lines of a log, with the log's current length and state.
 package struct LogPage: Equatable, Sendable {
     /// Lines that came from one stream at one time, as the bytes that were printed.
     package struct Stretch: Equatable, Sendable {
         package let offset: Int64
         package let stream: LogStream
         package let at: Instant
-        /// Only the last line may lack its newline.
+        /// The printed bytes; only the last line may lack its newline.
         package let text: [UInt8]
 
         package var end: Int64 { offset + Int64(text.count) }
@@ -30,7 +30,7 @@ package struct LogPage: Equatable, Sendable {
     }
 
     package let stretches: [Stretch]
-    /// Where to read on.
+    /// The offset at which to continue reading.
     package let next: Int64
     /// The offset after everything printed so far.
     package let end: Int64
@@ -38,9 +38,9 @@ package struct LogPage: Equatable, Sendable {
     /// Bytes in the middle that the limit dropped: `[from, until)`; empty if none.
     package let missing: Range<Int64>
 
-    /// Lines with the offset each starts at.
+    /// The page's lines, each with its start offset.
     ///
-    /// - Complexity: An array for each line, at each call.
+    /// - Complexity: Allocates an array for each line, on every access.
     package var lines: [(offset: Int64, line: LogLine)] { stretches.flatMap(\.lines) }
 
     /// Pages are equal if their lines are, however these are grouped.

@@ -3,7 +3,7 @@
 internal import Platform
 internal import Vocabulary
 
-/// Takes chunks in order until the page is full.
+/// Builds a page from chunks, added in order until the page is full.
 struct LogPageBuilder {
     /// The first offset that may be on the page.
     let start: Int64
@@ -25,7 +25,7 @@ struct LogPageBuilder {
         self.isComplete = isComplete
     }
 
-    /// Takes the lines of `chunk` that are wanted; answers whether there is room for more.
+    /// Adds the requested lines of `chunk`; returns whether there is room for more.
     mutating func add(_ chunk: LogChunk) -> Bool {
         let text = chunk.batch.text
         var place = 0
@@ -63,7 +63,7 @@ struct LogPageBuilder {
     }
 
     var page: LogPage {
-        // Right before what is missing there is nothing to wait for: reading goes on behind it.
+        // The dropped range will never arrive, so the reader continues after it.
         let next = missing.contains(next) ? missing.upperBound : next
         return LogPage(
             stretches: stretches,

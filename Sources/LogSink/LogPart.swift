@@ -1,20 +1,20 @@
-// What a copy of a log grows by.
+// An increment that is appended to a copy of a log.
 
-/// The text of a log between two offsets; what no piece covers was dropped by the log's limit.
+/// The text of a log between two offsets; gaps around pieces were dropped by the log's size limit.
 package struct LogPart: Sendable {
     typealias Piece = (start: Int64, batch: LogBatch)
 
-    /// Where it was read from.
+    /// The offset from which this part was read.
     package let offset: Int64
     let pieces: [Piece]
     /// Where the next part begins.
     package let next: Int64
-    /// Whether the copy is complete with it.
+    /// Whether this part completes the copy.
     package var isLast: Bool
 }
 
 extension LogPart {
-    /// What a page holds that was read from `offset` on; `nil` for a page that no log has.
+    /// Converts a page that was read from `offset`; returns `nil` if the page is invalid.
     package init?(_ page: LogPage, from offset: Int64) {
         guard let pieces = page.pieces else { return nil }
         let isLast = page.isComplete && page.next == page.end

@@ -1,8 +1,8 @@
-// What a back end stores of one log besides its chunks.
+// The metadata that a back end stores for each log besides its chunks.
 
 internal import Vocabulary
 
-/// One row of `log`, whatever the database.
+/// One row of the `log` table, in any database.
 struct LogRow: Equatable, Sendable {
     let number: Int64
     let limit: Int
@@ -28,8 +28,8 @@ struct LogRow: Equatable, Sendable {
         self.isClosed = isClosed
     }
 
-    /// The log as it can be appended to; `tailChunks` are where the chunks from the tail's start
-    /// on begin.
+    /// Returns a buffer for appending to the log; `tailChunks` are the offsets of the tail's
+    /// chunks.
     func buffer(tailChunks: [Int64]) -> LogBuffer {
         LogBuffer(
             number: number,
@@ -53,25 +53,26 @@ struct LogRow: Equatable, Sendable {
         )
     }
 
-    /// How many chunks to fetch at once for a page: it ends long before a log does.
+    /// Returns how many chunks to fetch at once for a page, which is usually much shorter than a
+    /// log.
     static func chunkCount(for limit: Int) -> Int {
         min(max(0, limit) / 8_192 + 1, 8)
     }
 }
 
-/// A log that retention gives up.
+/// A log that retention has selected for removal.
 struct ExpiredLog: Equatable, Sendable {
     let number: Int64
     let run: RunID
 
-    /// How many are looked for at once, since looking costs as much as there are logs.
+    /// The number of logs to select in one query, since each query scans all logs.
     static let batch = 2_000
-    /// How many are removed in one transaction.
+    /// The number of logs removed in one transaction.
     static let step = 100
 }
 
 extension Retention {
-    /// For how long in whole milliseconds, at most a hundred years.
+    /// The retention period in whole milliseconds, capped at a hundred years.
     var ageInMilliseconds: Int64 { min(max(.zero, age), .seconds(3_155_760_000)).milliseconds }
 }
 

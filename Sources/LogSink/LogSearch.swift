@@ -1,12 +1,12 @@
-// Finding lines in a log by what is in them.
+// Substring search in a log.
 
 internal import Documents
 internal import Platform
 package import Vocabulary
 
-/// The bytes that are looked for.
+/// The byte string to search for.
 package struct LogNeedle: Equatable, Sendable {
-    /// Whether `A` is to match `a`: of ASCII letters only.
+    /// The case sensitivity of a search; only ASCII letters are folded.
     package enum Letters: Equatable, Sendable {
         case exact
         case anyCase
@@ -14,10 +14,10 @@ package struct LogNeedle: Equatable, Sendable {
 
     package let bytes: [UInt8]
     package let letters: Letters
-    /// What the first byte may be.
+    /// Both cases of the first byte; empty if only one byte value can start a match.
     private let firsts: [UInt8]
 
-    /// An empty needle is in every line.
+    /// Creates a search string; an empty one matches every line.
     package init(_ bytes: [UInt8], _ letters: Letters = .exact) {
         self.bytes = letters == .anyCase ? bytes.map(Self.lower) : bytes
         self.letters = letters
@@ -26,7 +26,7 @@ package struct LogNeedle: Equatable, Sendable {
         firsts = letters == .anyCase && first != upper ? [first, upper].compactMap { $0 } : []
     }
 
-    /// Whether it is somewhere in `text`.
+    /// Whether `text` contains the search string.
     package func isIn(_ text: [UInt8]) -> Bool {
         guard let first = bytes.first else { return true }
         var place = 0
@@ -60,11 +60,11 @@ package struct LogNeedle: Equatable, Sendable {
 package struct LogHits: Equatable, Sendable {
     /// The first lines that match, with the offset each starts at.
     package fileprivate(set) var lines: [(offset: Int64, line: LogLine)] = []
-    /// How many lines match in all that is kept.
+    /// The number of matching lines in the whole retained log.
     package fileprivate(set) var count = 0
-    /// The log's end when it was searched: what comes later is not in it.
+    /// The log's end at the time of the search; later output was not searched.
     package fileprivate(set) var end: Int64 = 0
-    /// What could not be searched, since the limit had dropped it.
+    /// The range that could not be searched because the size limit had dropped it.
     package fileprivate(set) var missing: Range<Int64> = 0..<0
 
     package static func == (lhs: Self, rhs: Self) -> Bool {
@@ -85,17 +85,18 @@ package struct LogHits: Equatable, Sendable {
     }
 }
 
-/// What has been looked at of lines that were too long to be kept in one piece.
+/// The search state for lines that were too long to be stored in one piece.
 private struct OpenLines {
     private struct Part {
-        /// The end of what has been looked at: a match may begin in it.
+        /// The last bytes searched so far, in which a match may begin.
         var text: [UInt8]
         var isFound: Bool
     }
 
     private var parts: [LogStream: Part] = [:]
 
-    /// Whether `needle` is in `line`, or begins in the pieces before it; once for each whole line.
+    /// Whether a match ends in `line`, even one begun in an earlier piece; true once per whole
+    /// line.
     mutating func isNews(_ needle: LogNeedle, in line: LogLine) -> Bool {
         guard line.isOpen || !parts.isEmpty else { return needle.isIn(line.text) }
         let before = parts.removeValue(forKey: line.stream)
@@ -110,16 +111,16 @@ private struct OpenLines {
 }
 
 extension LogReader {
-    /// Looks for `needle` in every line of the log of `run` that is kept, up to where it ends now.
+    /// Searches every retained line of the log of `run` for `needle`, up to the log's current end.
     ///
-    /// The log is read page by page, between which others get on; memory is bounded by a page and
-    /// `limit` lines. Takes about a second for each 60 MB.
+    /// It reads page by page and yields in between; memory is bounded by a page and `limit` lines.
+    /// Takes about a second for each 60 MB.
     ///
     /// - Parameters:
-    ///   - run: Whose log it is.
-    ///   - needle: What is looked for; lines of Rota's own are searched as well.
-    ///   - limit: How many lines to answer at most; all are counted.
-    /// - Returns: The first lines that match, and how many do.
+    ///   - run: The run whose log is searched.
+    ///   - needle: The search string; Rota's own lines are searched as well.
+    ///   - limit: The maximum number of lines to return; all matches are counted.
+    /// - Returns: The first matching lines, and the number of matches.
     /// - Throws: ``LogError/noSuchLog(_:)``.
     package func search(
         _ run: RunID,

@@ -2,13 +2,13 @@
 
 /// The table of tenants that both stores have, and SQLite's query on it.
 enum LogShares {
-    /// Earlier releases pass this table over, so it needs no new version of the schema.
+    /// Maps jobs to tenants; earlier releases ignore this table, so it needs no new schema version.
     static let table = "log_tenant(job text PRIMARY KEY, tenant text NOT NULL)"
 
-    /// The closed logs that do not fit into `$1` bytes; at most `$2`, the first to go first.
+    /// Selects up to `$2` closed logs that do not fit into `$1` bytes, in order of removal.
     ///
-    /// A log's depth is what its tenant needs to keep it and all its newer logs. The room goes to
-    /// open logs, and then by depth, so a tenant loses nothing while another one has more.
+    /// A log's depth is the space that its tenant needs for it and all newer logs. Space goes to
+    /// open logs first and then by depth, so a tenant loses nothing while another one uses more.
     static let surplus = """
         SELECT id, run FROM (
             SELECT id, run, closed_at, depth, sum(kept) OVER (

@@ -2,71 +2,69 @@
 
 package import Vocabulary
 
-/// Keeps what runs print.
+/// Stores the output of runs.
 ///
 /// Offsets count the bytes a run has printed since its start, both streams together in the order
-/// they arrived, each line with its newline; they never change, so a link to an offset survives
+/// they arrived, each line with its newline. They never change, so a link to an offset survives
 /// truncation.
 ///
-/// A log keeps its head and its tail, half of its limit each, and says what is missing between
-/// them. The tail is dropped in whole stretches of lines, so a little less than the limit may be
-/// kept, never more. What is stored besides the text is at most two bytes a line and a few dozen
-/// a stretch.
+/// A log keeps its head and its tail, half of its limit each, and reports the range missing between
+/// them. The tail is dropped in whole groups of lines, so slightly less than the limit may be kept,
+/// never more. The overhead is at most two bytes per line and a few dozen per group.
 ///
-/// Every call on one run takes effect in the order it was made in by one caller. Nothing is
-/// promised to survive a power cut within the last seconds. A crash of the process loses nothing
-/// that was appended, except of a log that has overrun its limit and is printed to fast: of that,
-/// at most the last 40 ms, most of which its limit would have dropped anyway.
+/// One caller's calls on one run take effect in order. A power failure may lose the last few
+/// seconds. A process crash loses nothing that was appended, unless the log is over its limit and
+/// growing fast: it then loses at most the last 40 ms, most of which the limit would have dropped.
 ///
 /// One process at a time writes a run's log; any number of processes may read it meanwhile.
 package protocol LogSink: LogReader {
-    /// Opens the log of `run`; opening it again changes nothing, also when it is closed.
+    /// Opens the log of `run`; opening it again changes nothing, even if it is closed.
     ///
     /// - Parameters:
-    ///   - run: Whose log it is.
-    ///   - job: The job that retention counts it for.
-    ///   - keep: How many bytes of text are kept, none with 0 or less; and how many logs of the job
-    ///     for how long: what the newest run of a job says goes for all of them.
-    /// - Throws: ``LogError`` if the store cannot take it.
+    ///   - run: The run that the log belongs to.
+    ///   - job: The job whose retention limits the log counts against.
+    ///   - keep: The bytes of text to keep (none if 0 or less), and how many of the job's logs to
+    ///     keep for how long. The count and age given for a job's newest run apply to all its logs.
+    /// - Throws: ``LogError`` if the store cannot create the log.
     func open(_ run: RunID, job: UID, keep: Retention) async throws(LogError)
     /// Appends the lines of `batch` in order.
     ///
-    /// Callers batch: a call costs as much as many thousand lines. A line is kept whole or not at
-    /// all: one longer than half the limit is missing, and said to be.
+    /// Callers should batch, since one call costs as much as many thousand lines. A line is kept
+    /// whole or not at all: one longer than half the limit is dropped and reported as missing.
     ///
     /// - Parameters:
     ///   - batch: The lines; those of one call are kept together.
-    ///   - run: Whose log it is.
-    ///   - offset: Where the batch starts, for a caller who repeats what may have been appended
-    ///     already: what the log has of it is left out. `nil`: where the log ends.
+    ///   - run: The run that the log belongs to.
+    ///   - offset: Where the batch starts, which makes retries safe: bytes that the log already has
+    ///     are skipped. `nil` appends at the log's end.
     /// - Returns: The offset after the last line.
     /// - Throws: ``LogError/noSuchLog(_:)``, ``LogError/closed(_:)``, ``LogError/gap(_:from:to:)``;
-    ///   nothing is appended then. ``LogError/unavailable(_:)`` from a server leaves open whether
-    ///   anything was appended.
+    ///   nothing is appended then. After ``LogError/unavailable(_:)`` from a server, it is unknown
+    ///   whether anything was appended.
     func append(
         _ batch: LogBatch,
         to run: RunID,
         at offset: Int64?
     ) async throws(LogError) -> Int64
-    /// Keeps what `run` has said of itself so far, in place of what was kept before.
+    /// Replaces the stored progress and results of `run`, even if its log is closed.
     ///
-    /// - Throws: ``LogError/noSuchLog(_:)``. A closed log takes it as well.
+    /// - Throws: ``LogError/noSuchLog(_:)``.
     func note(_ facts: RunFacts, of run: RunID) async throws(LogError)
-    /// Marks the log complete: readers that follow are told so. Closing it again changes nothing.
+    /// Marks the log complete and notifies following readers; closing it again changes nothing.
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``.
     func close(_ run: RunID) async throws(LogError)
     /// Opens, writes and closes each of `logs`, in one commit for all that are new.
     ///
-    /// One that is there in part gets its rest, and one that is complete stays as it is.
+    /// A partly stored log is completed, and a complete one is left unchanged.
     ///
     /// - Throws: ``LogError``; some or all may be stored then.
     func add(_ logs: [WholeLog]) async throws(LogError)
     /// Removes closed logs by age, per job by count, and by the sink's size.
     ///
-    /// What a job's newest run was opened with holds for the job, and `policy` for all. Open logs
-    /// are never removed. Long work is done in small steps, between which others get on.
-    /// Of the sinks that share a server, only one removes logs; each should be asked once a minute.
+    /// Each job is limited by the retention of its newest run, and all jobs by `policy`. Open logs
+    /// are never removed. The work is done in small steps, so that other calls can proceed. Of the
+    /// sinks that share a server, only one removes logs; call this on each once a minute.
     func prune(_ policy: LogRetention) async throws(LogError) -> PrunedLogs
 }
 
@@ -84,22 +82,22 @@ extension LogSink {
 
 /// Reads what runs printed, wherever it is kept.
 package protocol LogReader: Sendable {
-    /// Lines from `offset` on, at most `limit` bytes of text, and where the log stands.
+    /// Returns the lines from `offset` on, at most `limit` bytes of text, and the log's state.
     ///
-    /// An offset inside a line answers the whole line, one inside what is missing the first line
-    /// after it, and one beyond the end nothing. A page holds at least one line if there is any,
-    /// so a reader that goes on at ``LogPage/next`` always gets on. Finding the place costs
-    /// O(log n) in the size of the whole sink.
+    /// An offset inside a line returns the whole line, one inside the missing range starts at the
+    /// first line after it, and one beyond the end returns nothing. A page holds at least one line
+    /// if there is any, so a reader that continues at ``LogPage/next`` always makes progress.
+    /// Seeking costs O(log n) in the size of the whole sink.
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``.
     func read(_ run: RunID, from offset: Int64, limit: Int) async throws(LogError) -> LogPage
-    /// What `run` has said of itself, as far as its writer has noted it.
+    /// Returns the progress and results of `run` that its writer has recorded so far.
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``.
     func facts(of run: RunID) async throws(LogError) -> RunFacts
-    /// Where the logs of `runs` stand, those that are there; cheap, since no line is read.
+    /// Returns the length of each existing log of `runs`; cheap, since no line is read.
     func stands(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength]
-    /// The first page of each of the logs of `runs`, those that are there.
+    /// Returns the first page of each existing log of `runs`.
     func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
     /// Waits until the log of `run` grows beyond `offset`, is closed or removed, at most `timeout`.
     ///
@@ -108,7 +106,7 @@ package protocol LogReader: Sendable {
 }
 
 extension LogReader {
-    /// Asks for one log after the other.
+    /// Returns the first page of each existing log, reading the logs one at a time.
     package func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
     {
         var pages: [RunID: LogPage] = [:]
@@ -122,7 +120,7 @@ extension LogReader {
         return pages
     }
 
-    /// Asks for one log after the other.
+    /// Returns the length of each existing log, querying the logs one at a time.
     package func stands(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
         var stands: [RunID: LogLength] = [:]
         for run in runs {
@@ -137,7 +135,7 @@ extension LogReader {
     }
 }
 
-/// How long a log is.
+/// A log's current length, and whether it is complete.
 package struct LogLength: Equatable, Sendable {
     /// The offset after everything printed so far.
     package let end: Int64
@@ -163,8 +161,10 @@ package struct LogLine: Equatable, Sendable {
     package let at: Instant
     /// The bytes as printed; not necessarily UTF-8.
     package let text: [UInt8]
-    /// Whether no newline followed: the stream's next line goes on with this one, which was too
-    /// long to wait for its end, or the task has ended without one.
+    /// Whether the line has no newline.
+    ///
+    /// Either it was too long to buffer and continues in the stream's next line, or the task ended
+    /// without a final newline.
     package let isOpen: Bool
 
     package init(stream: LogStream, at: Instant, text: [UInt8], isOpen: Bool = false) {
@@ -174,20 +174,20 @@ package struct LogLine: Equatable, Sendable {
         self.isOpen = isOpen
     }
 
-    /// The very bytes that were printed, with the newline if there was one.
+    /// The exact bytes that were printed, with the newline if there was one.
     package var printed: [UInt8] { isOpen ? text : text + [Self.newline] }
 }
 
-/// Which logs stay.
+/// The retention limits of a whole log store.
 package struct LogRetention: Equatable, Sendable {
-    /// Logs closed longer ago than this go, also where their job would keep them longer.
+    /// The maximum time since a log was closed, even if its job would keep it longer.
     package var age: Duration
-    /// Per job, the newest this many stay at most, open ones counted.
+    /// The maximum number of logs per job, including open ones; the newest are kept.
     package var runsPerJob: Int
-    /// The whole sink's bytes of text; beyond it, the tenant that has most loses its oldest logs.
+    /// The limit on all text in the sink; above it, the largest tenant loses its oldest logs.
     package var totalBytes: Int64
     package var now: Instant
-    /// The tenants of jobs, which the sink remembers; all other jobs count as one more tenant.
+    /// The tenants of jobs, which the sink stores; all unassigned jobs count as one more tenant.
     package var tenants: [UID: String] = [:]
 
     package init(age: Duration, runsPerJob: Int, totalBytes: Int64, now: Instant) {
@@ -200,15 +200,15 @@ package struct LogRetention: Equatable, Sendable {
 
 /// Why a log could not be written or read.
 package enum LogError: Error, Equatable, Sendable {
-    /// Never there, or removed by retention.
+    /// The log never existed, or retention removed it.
     case noSuchLog(RunID)
-    /// Complete: nothing can be added any more.
+    /// The log is complete, so nothing can be appended.
     case closed(RunID)
     case full(String)
     case unavailable(String)
     /// A batch that starts beyond the log's end: something before it is missing.
     case gap(RunID, from: Int64, to: Int64)
-    /// A `log:` setting that names no log store; with what to write instead.
+    /// The `log:` setting names no log store; the message says what to write instead.
     case misconfigured(String)
 }
 
@@ -229,7 +229,7 @@ extension LogError: CustomStringConvertible {
 /// How many logs a sink has removed.
 package struct PrunedLogs: Equatable, Sendable {
     package var count = 0
-    /// Those of them that their jobs would have kept, if the sink had had room.
+    /// The number of logs removed only because the sink was over its size limit.
     package var overLimit = 0
 
     package init() {}

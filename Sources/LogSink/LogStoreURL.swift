@@ -1,10 +1,10 @@
-// Which log store a `log:` setting names.
+// Parsing of the `log:` setting.
 
 internal import Platform
 internal import Postgres
 internal import Vocabulary
 
-/// A `log:` setting, read.
+/// A parsed `log:` setting.
 package enum LogStoreURL: Equatable, Sendable {
     /// `sqlite:///absolute/path`
     case sqlite(path: String)
@@ -15,18 +15,18 @@ package enum LogStoreURL: Equatable, Sendable {
         Write sqlite:///absolute/path or postgres://user@host/database
         """
 
-    /// A node's own file, for a setting that nobody has written.
+    /// Returns the default log store: a file in the node's data folder.
     package static func local(in dataFolder: String) -> Self {
         .sqlite(path: "\(dataFolder)/logs.db")
     }
 
-    /// Reads `text`.
+    /// Parses `text`.
     ///
-    /// - Throws: ``LogError/misconfigured(_:)`` with what to write instead, and nothing of `text`
-    ///   in it that may be secret.
+    /// - Throws: ``LogError/misconfigured(_:)`` with what to write instead; it quotes no part of
+    ///   `text` that may be secret.
     package init(_ text: String) throws(LogError) {
         guard let colon = text.firstIndex(of: ":"), text[colon...].hasPrefix("://") else {
-            // Not shown: what has no kind may still hold a password.
+            // The text is not echoed, because even without a scheme it may contain a password.
             throw .misconfigured("log: the setting names no kind of log store. \(Self.advice)")
         }
         let rest = String(text[colon...].dropFirst(3))
@@ -49,7 +49,7 @@ package enum LogStoreURL: Equatable, Sendable {
         }
     }
 
-    /// What ``init(_:)`` reads back; it may hold a password.
+    /// The URL in the form that ``init(_:)`` parses; it may contain a password.
     package var text: String {
         switch self {
         case .sqlite(let path): "sqlite://\(path)"
@@ -57,10 +57,10 @@ package enum LogStoreURL: Equatable, Sendable {
         }
     }
 
-    /// Opens the store to write and read logs; makes it if it is not there.
+    /// Opens the store for writing and reading, creating it if necessary.
     ///
-    /// A server is reached at the first call, not here. `reread` returns the present URL, whose
-    /// credentials are used for each new connection.
+    /// A server is first contacted at the first call, not here. `reread` returns the current URL,
+    /// whose credentials are used for each new connection.
     ///
     /// - Throws: ``LogError/unavailable(_:)`` naming a file that cannot be opened.
     package func sink(reread: (@Sendable () -> String?)? = nil) throws(LogError) -> any LogSink {
@@ -70,7 +70,7 @@ package enum LogStoreURL: Equatable, Sendable {
         }
     }
 
-    /// A reader of the store, which another process writes; it need not be there yet.
+    /// Returns a reader for a store that another process writes; the store need not exist yet.
     package func reader(reread: (@Sendable () -> String?)? = nil) throws(LogError) -> any LogReader
     {
         switch self {
@@ -81,7 +81,7 @@ package enum LogStoreURL: Equatable, Sendable {
 }
 
 extension SchemaAddress {
-    /// Reads a `postgres://` setting of a log store.
+    /// Parses the `postgres://` URL of a log store.
     init(log text: String, reread: (@Sendable () -> String?)? = nil) throws(LogError) {
         let application = "rota-log@\(Machine.hostName)/\(Machine.processID)"
         do throws(PostgresError) {

@@ -3,7 +3,7 @@
 internal import Platform
 internal import Vocabulary
 
-/// Who waits for which log; confined to the actor of a back end.
+/// The readers waiting for each log; confined to the actor of a back end.
 struct LogWaiters {
     private struct Waiter {
         let number: UInt64
@@ -15,10 +15,10 @@ struct LogWaiters {
     private var count: UInt64 = 0
 
     var isEmpty: Bool { waiters.isEmpty }
-    /// The logs that somebody waits for.
+    /// The runs whose logs have waiting readers.
     var runs: [RunID] { Array(waiters.keys) }
 
-    /// Adds a reader that waits for more than `offset`; answers its number.
+    /// Adds a reader that waits for output beyond `offset`; returns its number.
     mutating func add(
         _ continuation: CheckedContinuation<Void, Never>,
         for run: RunID,
@@ -31,17 +31,17 @@ struct LogWaiters {
         return count
     }
 
-    /// Lets those go on whose offset `end` lies beyond.
+    /// Resumes the readers of `run` whose offset is less than `end`.
     mutating func grew(_ run: RunID, to end: Int64) {
         release(run) { $0.offset < end }
     }
 
-    /// Lets everybody go on who waits for `run`.
+    /// Resumes all readers waiting for `run`.
     mutating func ended(_ run: RunID) {
         release(run) { _ in true }
     }
 
-    /// Lets one reader go on whose time is up.
+    /// Resumes one reader whose timeout has expired.
     mutating func expire(_ number: UInt64, of run: RunID) {
         release(run) { $0.number == number }
     }

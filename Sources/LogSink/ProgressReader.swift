@@ -1,24 +1,24 @@
-// What a task says of itself between its lines of output: how far it is, and what came of it.
+// Parsing of the progress and result lines in a task's output.
 
 internal import Platform
 package import Vocabulary
 
-/// Something a task has said of itself.
+/// A progress report or a result that a task has printed.
 package enum ProgressLine: Equatable, Sendable {
-    /// `::progress 40 dumping`: so many of a hundred, and in which words.
+    /// `::progress 40 dumping`: a percentage and a description.
     case progress(percent: Int, text: String)
     /// `::set name=value`.
     case result(name: String, value: String)
 
     package static let nameLimit = ResultName.byteLimit
-    /// The most bytes of a value, and of the words beside a percentage.
+    /// The maximum length in bytes of a result's value or a progress description.
     package static let textLimit = 1_024
     package static let resultLimit = 64
 
-    /// Reads one line without its newline, or `nil` for what is plain output.
+    /// Parses one line without its newline; returns `nil` for plain output.
     ///
-    /// A number with a dot is a fraction of one, `0.4`, and one without is of a hundred, `40`; both
-    /// are rounded down, so that 100 means done. A carriage return at the end is left out.
+    /// A number with a dot is a fraction, `0.4`, and one without is a percentage, `40`; both are
+    /// rounded down, so that 100 means done. A trailing carriage return is ignored.
     package init?(_ line: [UInt8]) {
         guard line.starts(with: Self.mark), line.count <= 2 * Self.textLimit else { return nil }
         let text = line.last == 0x0D ? line.dropLast() : line[...]
@@ -61,7 +61,7 @@ package enum ProgressLine: Equatable, Sendable {
         guard parts.count == 2, !parts[1].isEmpty, let whole = Int(Substring(parts[0])) else {
             return nil
         }
-        // By digits: 0.29 of a hundred is 29, which a floating-point product is not.
+        // Uses the digits, because 0.29 * 100 is not 29 in floating point.
         guard whole <= 1 else { return nil }
         guard whole == 0 else { return parts[1].allSatisfy { $0 == 0x30 } ? 100 : nil }
         let two = parts[1].prefix(2).map { Int($0) - 0x30 } + [0]
@@ -69,28 +69,29 @@ package enum ProgressLine: Equatable, Sendable {
     }
 }
 
-/// Finds in a run's output what its task says of itself.
+/// Extracts progress reports and results from a run's output.
 ///
-/// Of 80-byte lines of plain output, a gigabyte takes a few tenths of a second.
+/// Scanning a gigabyte of plain 80-byte lines takes a few tenths of a second.
 package struct ProgressReader: Equatable, Sendable {
-    /// Names that were set; no more than ``ProgressLine/resultLimit`` are.
+    /// The result names set so far, at most ``ProgressLine/resultLimit``.
     private var names: Set<String> = []
     private var reserved: Set<String> = []
 
-    /// The first few results whose last `::set` has not counted.
+    /// The first few results whose latest `::set` was rejected.
     package private(set) var dropped: [String: ResultLoss] = [:]
 
     package init() {}
 
-    /// Has lines that set `name` be plain output; it counts to the limit.
+    /// Treats lines that set `name` as plain output; the name counts toward the limit.
     package mutating func reserve(_ name: String) {
         names.insert(name)
         reserved.insert(name)
     }
 
-    /// What `batch` says, in order: of progress and of each name only the last.
+    /// Returns the last progress report in `batch`, and then the last value of each result, in
+    /// order.
     ///
-    /// Everything stays in the output as well. A name beyond the limit is plain output.
+    /// The lines stay in the output as well. A name beyond the limit is plain output.
     package mutating func read(_ batch: LogBatch) -> [ProgressLine] {
         var progress: ProgressLine?
         var results: [(name: String, line: ProgressLine)] = []
@@ -113,7 +114,7 @@ package struct ProgressReader: Equatable, Sendable {
         return (progress.map { [$0] } ?? []) + results.map(\.line)
     }
 
-    /// Notes a line that was meant to set a result, if it is one.
+    /// Records why `line` was rejected, if it is an invalid `::set`.
     private mutating func noteRefusal(of line: [UInt8]) {
         let start = ProgressLine.mark + "set ".utf8
         guard line.starts(with: start), let sign = line.firstIndex(of: UInt8(ascii: "=")) else {
@@ -128,11 +129,11 @@ package struct ProgressReader: Equatable, Sendable {
 
     private mutating func drop(_ name: String, _ loss: ResultLoss) {
         guard !reserved.contains(name) else { return }
-        // An earlier value must not pass for the last, however many others are dropped.
+        // An earlier value must not be mistaken for the latest, however many others are dropped.
         if dropped.count < ResultLoss.namedLimit || names.contains(name) { dropped[name] = loss }
     }
 
-    /// Calls `body` with each line of a task's that begins with the mark.
+    /// Calls `body` with each line of task output that begins with `::`.
     private static func eachMarked(in batch: LogBatch, _ body: ([UInt8]) -> Void) {
         let text = batch.text
         let colon = ProgressLine.mark[0]
@@ -140,7 +141,7 @@ package struct ProgressReader: Equatable, Sendable {
         for stretch in batch.stretches {
             let end = start + stretch.size
             while start < end, stretch.stream != .note {
-                // Lines without a colon are passed over in one search.
+                // One search skips all lines without a colon.
                 guard let place = text.firstIndex(of: colon, in: start..<end) else { break }
                 let newline = text.firstIndex(of: LogLine.newline, in: place..<end)
                 let isFirst = place == start || text[place - 1] == LogLine.newline

@@ -1,9 +1,9 @@
-// What a run has said of itself so far, put together from its lines.
+// The progress and results that a run has reported so far.
 
 internal import Documents
 package import Vocabulary
 
-/// How far a run is, and what came of it, as its task printed it.
+/// A run's progress and results, as its task printed them.
 package struct RunFacts: Equatable, Sendable {
     package struct Progress: Equatable, Sendable {
         /// From 0 to 100, which means done.
@@ -20,7 +20,7 @@ package struct RunFacts: Equatable, Sendable {
         }
     }
 
-    /// `nil`: it has said nothing of it.
+    /// The latest progress report, or `nil` if there was none.
     package var progress: Progress?
     /// Values by name, at most ``ProgressLine/resultLimit``.
     package var results: [String: String] = [:]
@@ -29,7 +29,7 @@ package struct RunFacts: Equatable, Sendable {
 
     package var isEmpty: Bool { progress == nil && results.isEmpty }
 
-    /// Takes what a ``ProgressReader`` has read.
+    /// Applies the lines that a ``ProgressReader`` has parsed.
     package mutating func update(with lines: [ProgressLine]) {
         for line in lines {
             switch line {
@@ -40,7 +40,7 @@ package struct RunFacts: Equatable, Sendable {
         }
     }
 
-    /// As a document: `progress` and `results`, each only if there is any.
+    /// A document with `progress` and `results`, each omitted if empty.
     package var value: Value {
         var members: [String: Value] = [:]
         if let progress { members["progress"] = progress.value }
@@ -48,7 +48,7 @@ package struct RunFacts: Equatable, Sendable {
         return .object(members)
     }
 
-    /// Reads what ``value`` wrote, or `nil` for anything else.
+    /// Parses the output of ``value``; returns `nil` for anything else.
     package init?(_ value: Value) {
         guard value.object != nil else { return nil }
         if let member = value["progress"] {
@@ -72,10 +72,10 @@ package struct RunFacts: Equatable, Sendable {
 }
 
 extension RunFacts {
-    /// As a back end stores it.
+    /// The JSON string that a back end stores.
     var text: String { String(decoding: JSON.bytes(value), as: UTF8.self) }
 
-    /// What a back end has stored; nothing if it is none of ours.
+    /// Parses the string that a back end stored; a missing or invalid one gives empty facts.
     init(stored text: String?) {
         let value = text.flatMap { JSON.parseIfValid(Array($0.utf8)) }
         self = value.flatMap { Self($0) } ?? Self()

@@ -1,14 +1,15 @@
-// The tables from which upkeep learns what to remove, without reading all logs.
+// The tables that let pruning find the logs to remove without scanning all logs.
 
 /// Statements on the inventory: one entry for each log, with running sums by job and by tenant.
 ///
-/// Upkeep derives the inventory from `log`, so the writers of every release are counted and share
-/// no row. A trigger marks what anybody deletes. Each statement handles one batch.
+/// Pruning derives the inventory from `log`, so the writers of every release are counted and
+/// contend for no row. A trigger marks the entries of deleted logs. Each statement handles one
+/// batch.
 enum PostgresLogInventory {
-    /// So many logs are compared with their entries in one transaction.
+    /// The number of logs compared with their entries in one transaction.
     static let page = 500
 
-    /// Earlier releases ignore these, so they need no new version of the schema.
+    /// Creates the inventory; earlier releases ignore it, so it needs no new schema version.
     static let tables = """
         CREATE TABLE log_entry(
             id bigint PRIMARY KEY, closed_at bigint, kept bigint NOT NULL,
@@ -44,7 +45,8 @@ enum PostgresLogInventory {
         CREATE TRIGGER log_truncated AFTER TRUNCATE ON log EXECUTE FUNCTION mark_removed_logs();
         """
 
-    /// Begins each transaction; statistics lag behind while the inventory is first filled.
+    /// The settings of each transaction; planner statistics lag while the inventory is first
+    /// filled.
     static let settings = """
         SELECT set_config('lock_timeout', '20ms', true), set_config('jit', 'off', true),
             set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)
@@ -59,7 +61,7 @@ enum PostgresLogInventory {
         RETURNING least(settled, (SELECT coalesce(max(id), 0) FROM log)), audited
         """
 
-    /// Keeps the sums right even if two rounds overlap.
+    /// Takes the lock that keeps the sums correct even if two rounds overlap.
     static let lock = "SELECT FROM log_upkeep FOR UPDATE NOWAIT"
 
     // MARK: Finding logs
@@ -75,7 +77,7 @@ enum PostgresLogInventory {
         WHERE closed_at IS NULL AND id > $1 ORDER BY id LIMIT \(page)
         """
 
-    /// Includes logs without an entry, and entries without a log.
+    /// Selects the page of logs after the id `$1`, including those with no entry or only an entry.
     static let allLogs = """
         (SELECT id, job, kept, false FROM log WHERE id > $1 ORDER BY id LIMIT \(page))
         UNION (SELECT id, job, kept, false FROM log_entry WHERE id > $1 ORDER BY id LIMIT \(page))
@@ -157,9 +159,9 @@ enum PostgresLogInventory {
         ON CONFLICT(job) DO UPDATE SET logs = log_job.logs + excluded.logs
         """
 
-    /// Notes when each of the jobs `$1` next loses a log; none keeps more than `$2` for `$3` ms.
+    /// Records when each of the jobs `$1` next loses a log, keeping at most `$2` logs for `$3` ms.
     ///
-    /// If somebody else has removed all logs of a job, its entries are due at once.
+    /// If another client has removed all logs of a job, its entries are due at once.
     static let schedule = """
         WITH keeping AS MATERIALIZED (
             SELECT known.*, least($2, coalesce(newest.keep_runs, 0)) AS runs,

@@ -7,11 +7,11 @@ internal import Vocabulary
 ///
 /// Confine it to one thread: it blocks, for no longer than ``callLimit``.
 final class PostgresLogLink {
-    /// The most time for one call, and for reaching the server.
+    /// The timeouts for one call and for connecting.
     private static let callLimit = Duration.seconds(5)
     private static let connectLimit = Duration.seconds(2)
-    /// How long a server that could not be reached is taken to be away, so that those who wait in
-    /// line for it do not each wait for it in turn.
+    /// How long a connection failure is cached, so that queued calls do not each wait for a
+    /// timeout.
     private static let silence = Duration.milliseconds(250)
 
     let url: SchemaAddress
@@ -28,11 +28,11 @@ final class PostgresLogLink {
         ConnectionPool(limit: url.connections ?? 1, keeping: 0, idleTimeout: .seconds(3))
     }
 
-    /// Sends `steps`, which are done all or not at all, however often they arrive.
+    /// Runs the idempotent `steps` atomically.
     ///
-    /// A connection that turns out to be lost is made again once.
+    /// If the connection is lost, it reconnects and retries once.
     ///
-    /// - Throws: ``LogError/unavailable(_:)`` leaves open whether they were done.
+    /// - Throws: After ``LogError/unavailable(_:)``, it is unknown whether the steps were applied.
     func repeated(_ steps: [Step]) throws(LogError) -> [Rows] {
         do throws(LinkFailure) {
             return try once(steps)
@@ -46,7 +46,7 @@ final class PostgresLogLink {
         }
     }
 
-    /// Sends `steps`, which are done all or not at all, and never again by itself.
+    /// Runs `steps` atomically, without retrying.
     func once(_ steps: [Step]) throws(LinkFailure) -> [Rows] {
         let deadline = ContinuousClock.now.advanced(by: Self.callLimit)
         let entry = try pool.borrow(.normal, until: deadline) { () throws(LinkFailure) in
@@ -61,7 +61,7 @@ final class PostgresLogLink {
             return try connection.run(steps, until: deadline)
         } catch {
             if error.kind == .refused, error.code == .undefinedTable {
-                // Somebody has dropped the schema; it is made again with the next connection.
+                // The schema was dropped; the next connection recreates it.
                 connection.close()
             }
             let said = LogError(error, at: url)
@@ -96,11 +96,11 @@ final class PostgresLogLink {
     }
 }
 
-/// Why what was sent has not been answered.
+/// The reason that a request to the server failed.
 enum LinkFailure: Error {
-    /// It was not done.
+    /// The request was not applied.
     case refused(LogError)
-    /// The connection was lost meanwhile: it may have been done.
+    /// The connection was lost, so the request may have been applied.
     case lost(LogError)
 
     var inLogWords: LogError {
@@ -111,7 +111,7 @@ enum LinkFailure: Error {
 }
 
 extension LogError {
-    /// A failure of the server at `url`, of which nothing secret is shown.
+    /// Converts an error from the server at `url`, leaving out any secrets in the URL.
     init(_ error: PostgresError, at url: SchemaAddress) {
         let said = "\(url.address): \(error.message)\(error.code.map { " (\($0.text))" } ?? "")"
         let user = url.address.user.map { "the user \($0)" } ?? "this user"

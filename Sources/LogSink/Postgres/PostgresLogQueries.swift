@@ -1,9 +1,9 @@
-// What is asked of and written to the tables of the central log store.
+// The SQL statements that read and write the central log store.
 
 internal import Postgres
 internal import Vocabulary
 
-/// Statements, and what their answers mean.
+/// Builds statements and decodes their results.
 enum PostgresLogQueries {
     private static let fields = """
         id, byte_limit, end_offset, head_end, tail_start, is_head_full, closed_at IS NOT NULL
@@ -40,8 +40,9 @@ enum PostgresLogQueries {
         )
     }
 
-    /// The row of `run`, once for each of `count` chunks from the one at `offset` on, behind what
-    /// is missing if it lies in there; or once if there are none.
+    /// Selects the row of `run` joined with up to `count` chunks, from the one at `offset` on.
+    ///
+    /// An offset in the missing range starts at the tail. With no chunks, the row is returned once.
     static func rowAndChunks(of run: RunID, from offset: Int64, count: Int) -> Step {
         Step(
             """
@@ -80,7 +81,7 @@ enum PostgresLogQueries {
         )
     }
 
-    /// Stores `log`, closed, unless its run has a log; answers a row if it did.
+    /// Inserts `log` as closed unless its run has a log; returns a row if it was inserted.
     static func insert(_ log: WholeLog, at now: Instant) -> Step {
         let layout = log.layout
         let chunks = layout.change.writes
@@ -128,8 +129,7 @@ enum PostgresLogQueries {
         )
     }
 
-    /// Stores what is new in `buffer`, if the log is still as the buffer knew it; answers a row
-    /// then.
+    /// Stores the changes in `buffer` and returns a row, unless the log has changed meanwhile.
     static func store(_ buffer: LogBuffer) -> Step {
         let layout = buffer.layout
         let change = layout.change
@@ -168,7 +168,7 @@ enum PostgresLogQueries {
         )
     }
 
-    /// Where the logs end that are not closed.
+    /// Decodes the end offsets of the logs that are still open.
     static func ends(_ answer: Rows) -> [RunID: Int64] {
         var ends: [RunID: Int64] = [:]
         let open = answer.map { row -> (String, Int64)? in
@@ -182,7 +182,7 @@ enum PostgresLogQueries {
     }
 
     static func remember(_ tenants: [UID: String]) -> Step {
-        // In one order, so that two nodes cannot deadlock.
+        // Sorted, so that two nodes cannot deadlock.
         let rows = tenants.sorted { $0.key < $1.key }
         return Step(
             """

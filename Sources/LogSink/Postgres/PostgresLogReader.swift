@@ -4,12 +4,11 @@ internal import Platform
 internal import Postgres
 package import Vocabulary
 
-/// Reads logs from a PostgreSQL server by one connection, on a thread of its own.
+/// Reads logs from a PostgreSQL server over one connection, on a thread of its own.
 ///
-/// The server is reached at the first call. While somebody waits it is asked every 50 ms, once for
-/// all who wait.
+/// It connects at the first call. While readers wait, it polls every 50 ms with one query for all.
 package actor PostgresLogReader: LogReader {
-    /// How often the server is asked while somebody waits.
+    /// The polling interval while any reader waits.
     private static let interval = Duration.milliseconds(50)
 
     private let loop: EventLoop
@@ -23,7 +22,7 @@ package actor PostgresLogReader: LogReader {
 
     /// A reader of `url`: `postgres://user@host:port/database?schema=rota_logs`.
     ///
-    /// - Throws: ``LogError/misconfigured(_:)`` for a URL that makes no sense.
+    /// - Throws: ``LogError/misconfigured(_:)`` for an invalid URL.
     package init(url text: String, reread: (@Sendable () -> String?)? = nil) throws(LogError) {
         let url = try SchemaAddress(log: text, reread: reread)
         self.init(url, pool: PostgresLogLink.pool(for: url))
@@ -49,8 +48,8 @@ package actor PostgresLogReader: LogReader {
         while true {
             for chunk in chunks where !page.add(chunk) { return page.page }
             guard let last = chunks.last, last.end < row.end else { return page.page }
-            // All that follows may be missing; then the last chunk comes again. One that is damaged
-            // ends where it starts, and must not be come back to.
+            // If the rest of the log is missing, the last chunk is returned again. A corrupt chunk
+            // ends where it starts, and must not be read again.
             chunks = try fetch(run, from: max(last.end, last.start + 1), count: count + 1).chunks
                 .filter { $0.start > last.start }
         }
@@ -62,7 +61,7 @@ package actor PostgresLogReader: LogReader {
         return RunFacts(stored: row.text(0))
     }
 
-    /// The row of `run`, and some chunks from the one at `offset` on, of one moment.
+    /// Reads the row of `run` and some chunks from the one at `offset` on, in one snapshot.
     private func fetch(
         _ run: RunID,
         from offset: Int64,
@@ -87,7 +86,7 @@ package actor PostgresLogReader: LogReader {
         }
     }
 
-    /// Has those go on at once who wait for `run`, which now ends at `end`.
+    /// Immediately resumes the readers waiting for the log of `run`, which now ends at `end`.
     func grew(_ run: RunID, to end: Int64) {
         waiters.grew(run, to: end)
     }
@@ -108,7 +107,7 @@ package actor PostgresLogReader: LogReader {
         isLooking = false
         let runs = waiters.runs
         guard !runs.isEmpty else { return }
-        // Without an answer all go on: whoever waits finds out by reading.
+        // If the query fails, all readers resume and get the error from their next read.
         let answer = ifSuccessful { try link.repeated([PostgresLogQueries.ends(of: runs)])[0] }
         let ends = answer.map(PostgresLogQueries.ends) ?? [:]
         for run in runs {

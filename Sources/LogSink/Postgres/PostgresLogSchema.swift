@@ -1,12 +1,12 @@
-// The tables of the central log store, and how a schema comes to hold them.
+// The tables of the central log store, and their creation and migration.
 
 internal import Postgres
 internal import Vocabulary
 
-/// Makes a schema one of this release's, or says why it cannot be.
+/// Creates or migrates the log tables for this release, or reports why that is impossible.
 struct PostgresLogSchema {
     static let version: Int64 = 2
-    /// Our own code for a schema that holds something else, or tables of a newer release.
+    /// Rota's own error code for a schema with unrelated tables, or tables of a newer release.
     static let foreign = SQLState("ROTA1")
 
     private let connection: Connection
@@ -19,23 +19,23 @@ struct PostgresLogSchema {
         self.deadline = deadline
     }
 
-    /// Brings the schema to this release, and has the connection use it.
+    /// Migrates the schema to this release, and configures the connection to use it.
     ///
-    /// After a failure the connection has to be closed, which undoes what was begun.
+    /// After a failure the connection must be closed, which rolls back any partial work.
     func prepare() throws(PostgresError) {
-        // A crash of the server may take the last second, as that of a host would.
+        // A server crash may lose the last second of logs, as a host crash would.
         let settings = [
             "synchronous_commit": "'off'", "idle_in_transaction_session_timeout": "'5s'",
         ]
         try connection.configure(schema: schema, settings: settings, until: deadline)
         if try has(table: "log_upkeep"), try number() == Self.version { return }
-        // Whoever waits here for another's making of the tables makes none then.
+        // A process that waits here while another creates the tables does not create them again.
         let lock = Step.once(
             "SELECT pg_advisory_xact_lock(1383036002, hashtext($1))",
             [.text(schema)]
         )
         _ = try connection.run([.begin, lock], until: deadline)
-        // Even with IF NOT EXISTS this needs a right that the owner of a schema may not have.
+        // Even with IF NOT EXISTS this needs a privilege that the schema's owner may not have.
         if try ask("SELECT 1 FROM pg_namespace WHERE nspname = $1", [.text(schema)]).first == nil {
             try ask("CREATE SCHEMA \(schema)", [])
         }
@@ -81,7 +81,7 @@ struct PostgresLogSchema {
         try connection.execute(Self.tables, until: deadline)
     }
 
-    /// The number of the tables that are there; 0: none.
+    /// Returns the schema version, or 0 if the tables do not exist.
     private func number() throws(PostgresError) -> Int64 {
         guard try has(table: "log_version") else { return 0 }
         return try ask("SELECT max(number) FROM \(schema).log_version", []).first?.integer(0) ?? 0
@@ -107,7 +107,7 @@ struct PostgresLogSchema {
         )
     }
 
-    /// What runs say of themselves.
+    /// The migration to version 2, which adds the column for progress and results.
     private static let second = """
         ALTER TABLE log ADD COLUMN facts text;
         INSERT INTO log_version VALUES(2);

@@ -4,13 +4,12 @@ internal import Platform
 internal import Postgres
 package import Vocabulary
 
-/// Writes logs to a PostgreSQL server by one connection, on a thread of its own.
+/// Writes logs to a PostgreSQL server over one connection, on a thread of its own.
 ///
-/// What a batch changes is one statement, which counts only if the log still ends where this sink
-/// knows it to. So a batch whose answer was lost can be sent again: either the log ends where it
-/// did, or where the batch would have it. Any number of processes may write, each its own runs.
-/// The server is reached at the first call, and each call after a failure tries to reach it again.
-/// Memory: as ``SQLiteLogSink``.
+/// Each batch is one statement, which applies only if the log still ends where this sink expects.
+/// So a batch whose response was lost can be retried: the log ends either where it did before or at
+/// the batch's end. Any number of processes may write, each its own runs. The sink connects at the
+/// first call, and each call after a failure tries to reconnect. Memory: as ``SQLiteLogSink``.
 package actor PostgresLogSink: LogSink {
     private let loop: EventLoop
     private let link: PostgresLogLink
@@ -18,9 +17,9 @@ package actor PostgresLogSink: LogSink {
     private let upkeep: PostgresLogUpkeep
     private let clock: @Sendable () -> Instant
     private var open: [RunID: LogBuffer] = [:]
-    /// Logs as they are if what was sent last was done, of which no answer came.
+    /// For each log whose last write got no response, its state if that write was applied.
     private var doubts: [RunID: LogBuffer] = [:]
-    /// Logs that somebody else has written to since they were looked at.
+    /// The logs that another process has written to since this sink loaded them.
     private var overtaken: Set<RunID> = []
     private var isFlushArmed = false
 
@@ -30,7 +29,7 @@ package actor PostgresLogSink: LogSink {
 
     /// A sink at `url`: `postgres://user@host:port/database?schema=rota_logs`.
     ///
-    /// - Throws: ``LogError/misconfigured(_:)`` for a URL that makes no sense.
+    /// - Throws: ``LogError/misconfigured(_:)`` for an invalid URL.
     package init(
         url text: String,
         reread: (@Sendable () -> String?)? = nil,
@@ -63,7 +62,7 @@ package actor PostgresLogSink: LogSink {
         if doubts[run] == nil, !overtaken.contains(run),
             open[run]?.mayWait(for: offset, at: now) == true
         {
-            // In place, and without a copy of what is there.
+            // Mutates in place to avoid copying the buffer.
             open[run]?.add(batch)
             end = open[run]?.layout.end ?? 0
             armFlush()
@@ -121,10 +120,10 @@ package actor PostgresLogSink: LogSink {
 
     // MARK: Storing
 
-    /// Adds `batch` and stores it with all that waited; answers the log's end.
+    /// Appends `batch` and stores it with all buffered lines; returns the log's end.
     ///
-    /// Tried again on the log as it is by then if somebody else has written it, or an answer was
-    /// lost; in that case the log shows whether the batch came in.
+    /// It reloads the log and retries if another process has written to it or a response was lost.
+    /// After a lost response, the log's end shows whether the batch was stored.
     private func appendAtOnce(
         _ batch: LogBatch,
         to run: RunID,
@@ -137,7 +136,7 @@ package actor PostgresLogSink: LogSink {
             try load(run)
             guard var buffer = open[run] else { throw .noSuchLog(run) }
             if let sentEnd, buffer.layout.storedEnd == sentEnd { return sentEnd }
-            // As the caller knew the log; behind what others have written since it is all new.
+            // Trimmed only once: after another writer's lines, the same bytes are still all new.
             guard let news = chosen ?? buffer.news(in: batch, at: offset) else {
                 throw .gap(run, from: buffer.layout.end, to: offset ?? 0)
             }
@@ -155,14 +154,14 @@ package actor PostgresLogSink: LogSink {
         throw failure
     }
 
-    /// Makes sure that the log of `run` can be appended to, as the server has it.
+    /// Loads the log of `run` from the server, unless the cached state is current.
     private func load(_ run: RunID) throws(LogError) {
         guard open[run] == nil || doubts[run] != nil || overtaken.contains(run) else { return }
         let answers = try link.repeated([
             PostgresLogQueries.row(of: run), PostgresLogQueries.tailChunks(of: run),
         ])
         guard let row = PostgresLogQueries.row(answers[0]), !row.isClosed else {
-            // Nothing that waits can ever be stored.
+            // The buffered lines can never be stored.
             forget(run)
             throw answers[0].first == nil ? .noSuchLog(run) : .closed(run)
         }
@@ -192,7 +191,7 @@ package actor PostgresLogSink: LogSink {
     private func armFlush() {
         guard !isFlushArmed else { return }
         isFlushArmed = true
-        // Holds on to the sink: what waits is stored also if nobody else does.
+        // Captures the sink strongly, so that buffered lines are stored even if it is released.
         loop.call(at: SystemClock.monotonic.advanced(by: LogBuffer.patience)) {
             self.assumeIsolated { $0.flushAll() }
         }
@@ -204,13 +203,13 @@ package actor PostgresLogSink: LogSink {
             do throws(LogError) {
                 try flush(run)
             } catch {
-                // It goes with the next batch, whose caller is told if it fails again.
+                // The next batch retries the write, and its caller gets the error if it fails
+                // again.
             }
         }
     }
 
-    /// Sends what is new in `buffer`, and keeps it as the log of `run` once it is stored; answers
-    /// whether it was, or the log was not as the buffer knew it.
+    /// Stores the changes in `buffer` and caches it; returns `false` if the log changed meanwhile.
     private func store(_ buffer: LogBuffer, _ run: RunID) throws(LinkFailure) -> Bool {
         var stored = buffer
         stored.markStored(at: SystemClock.monotonic)

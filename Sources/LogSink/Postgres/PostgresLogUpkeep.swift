@@ -20,14 +20,14 @@ actor PostgresLogUpkeep {
 
     private struct Round {
         let policy: LogRetention
-        /// The rest is left to the next round, which begins a minute after this one.
+        /// The deadline; remaining work is left to the next round, a minute after this one began.
         let end = ContinuousClock.now.advanced(by: .seconds(50))
 
         var hasTime: Bool { ContinuousClock.now < end && !Task.isCancelled }
         var now: Parameter { .integer(policy.now.unixMilliseconds) }
     }
 
-    /// One transaction removes no further log once it has reached so many bytes.
+    /// The size in bytes at which a transaction stops removing further logs.
     private static let bytesAtOnce: Int64 = 8 << 20
 
     private let loop: EventLoop
@@ -77,9 +77,10 @@ actor PostgresLogUpkeep {
         }
     }
 
-    /// Recent logs are read again in the next round.
+    /// Adds the logs after the id `start` to the inventory.
     ///
-    /// By then lower ids have been committed, and each writer has named the tenants of its jobs.
+    /// Recent logs are read again in the next round. By then lower ids have been committed, and
+    /// each writer has recorded the tenants of its jobs.
     private func countNewLogs(after start: Int64, in round: Round) async throws(LogError) {
         var (last, settled) = (start, start)
         while round.hasTime {
@@ -122,7 +123,7 @@ actor PostgresLogUpkeep {
         return removed
     }
 
-    /// Does `change` and updates the inventory in one transaction; counts the rows of `change`.
+    /// Runs `change` and updates the inventory in one transaction; returns the change's row count.
     @discardableResult
     private func reconcile(
         _ logs: [Log],

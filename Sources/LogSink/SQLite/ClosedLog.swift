@@ -1,4 +1,4 @@
-// What is needed to copy a log whose run has ended.
+// The metadata needed to copy the log of a finished run.
 
 package import Vocabulary
 
@@ -8,7 +8,7 @@ package struct ClosedLog: Equatable, Sendable {
     package struct Reach: Sendable {
         let age: Duration
         let count: Int
-        /// The oldest log that is taken may go beyond it.
+        /// The limit on total size; the oldest selected log may cross it.
         let bytes: Int
 
         package init(age: Duration, count: Int, bytes: Int) {
@@ -20,6 +20,6 @@ package struct ClosedLog: Equatable, Sendable {
 
     package let run: RunID
     package let job: UID
-    /// What it was opened with.
+    /// The retention that the log was opened with.
     package let keep: Retention
 }
