@@ -4,33 +4,34 @@ internal import Manifests
 internal import Platform
 internal import Vocabulary
 
-/// Reads the files beside one manifest.
+/// Reads the files that one manifest attaches to its job.
 ///
-/// Whoever wrote the manifest may not be who applies it, and every reader of the job sees what it
-/// brings. So no path leads out of the manifest's folder, through a link, or to what is hidden.
+/// The manifest's author may not be the user who applies it, and anyone who can read the job sees
+/// its files. Paths therefore must not leave the manifest's folder, follow a symlink, or name a
+/// hidden file.
 struct AttachedFiles {
-    /// What lies below these is the system's, though a manifest may be read through them.
+    /// Top-level folders from which no file is attached, though a manifest may be read from them.
     private static let systemFolders = ["dev", "proc"]
 
     private let manifest: String
     private let files: any CommandFiles
-    /// Those that were read, spelt as the manifest's own path is.
+    /// The paths of the files read, with the same folder prefix as the manifest's path.
     private(set) var paths: Set<String> = []
 
-    /// `manifest`: Its path, or `-`.
+    /// Creates a reader for the manifest at the path `manifest`, or `-` for standard input.
     init(beside manifest: String, in world: World) {
         self.manifest = manifest
         files = world.files
     }
 
-    /// The spec of a job with the texts of the files that it names.
+    /// Returns a job's `spec` with each file reference replaced by the file's contents.
     mutating func filling(_ spec: Value) throws(Failure) -> Value {
         let (filled, failures) = surveying(spec)
         if let first = failures.first { throw first }
         return filled
     }
 
-    /// The same, but reads on after a file that is refused; the spec is then only fit for a check.
+    /// Resolves file references and collects all errors; after any, the spec may only be validated.
     mutating func surveying(_ spec: Value) -> (spec: Value, failures: [Failure]) {
         var room = TaskFile.Limits.bytes
         var failures: [Failure] = []
@@ -49,7 +50,7 @@ struct AttachedFiles {
         return (filled, failures)
     }
 
-    /// The `bytes` of the file at `path` as they are, with their line ends and any mark.
+    /// Decodes a file's `bytes` as UTF-8, preserving line endings and any byte order mark.
     static func text(_ bytes: [UInt8], of path: String) throws(Failure) -> String {
         guard let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0) else {
             throw Failure(

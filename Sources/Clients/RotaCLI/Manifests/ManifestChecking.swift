@@ -1,4 +1,4 @@
-// `rota apply --check`: all that can be said of manifests without a cluster.
+// `rota apply --check`: validates manifests without contacting a cluster.
 
 internal import API
 internal import ClusterAccess
@@ -6,13 +6,13 @@ internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// What a check of files has found.
+/// The result of validating manifest files.
 struct ManifestChecking {
-    /// Something that is wrong, and where.
+    /// A validation error and its location.
     struct Finding {
-        /// `nil`: in no one file.
+        /// The file's path, or `nil` if the error is not specific to one file.
         var file: String?
-        /// Which of the file's manifests, counted from 1.
+        /// The manifest's position in the file, starting at 1.
         var document: Int?
         var title: String?
         var pointer = "#"
@@ -25,9 +25,10 @@ struct ManifestChecking {
             ])
         }
 
-        /// As in `jobs/etl.yaml: job/etl: spec/timeout: this is 1; write …`.
+        /// The error as one line, such as `jobs/etl.yaml: job/etl: spec/timeout: this is 1; write
+        /// …`.
         var line: String {
-            // A refusal of a whole file or document names the file itself.
+            // An error about a whole file or document already names the file.
             let place = title == nil ? [] : [file, title, String(pointer.dropFirst(2))]
             return (place + [detail]).compactMap(\.self)
                 .filter { !$0.isEmpty }.joined(separator: ": ").plain
@@ -38,7 +39,7 @@ struct ManifestChecking {
 
     private let titles: [String]
     private let findings: [Finding]
-    /// What only a cluster can say.
+    /// Descriptions of the checks that were skipped because they need a cluster.
     private var unchecked: [String] = []
 
     static func run(_ session: Session) throws(Failure) -> ExitCode {

@@ -1,4 +1,4 @@
-// Making the list what files say.
+// Applies manifest files to the cluster, or compares them with it.
 
 internal import API
 internal import ClusterAccess
@@ -22,9 +22,9 @@ enum ManifestCommands {
         }
     }
 
-    /// Shows what `items` would change, asks, and changes it.
+    /// Shows what `items` would change, asks for confirmation, and applies them.
     ///
-    /// `more`: Members for the answer that programs get.
+    /// `more` holds extra fields for the machine-readable output.
     static func apply(
         _ items: [Value],
         adding more: [String: Value] = [:],
@@ -75,7 +75,7 @@ enum ManifestCommands {
         }
     }
 
-    /// What the master answers that `items` would change.
+    /// Asks the master what applying `items` would change.
     static func dryRun(
         _ items: [Value],
         pruning query: ApplyQuery = ApplyQuery(),
@@ -92,7 +92,7 @@ enum ManifestCommands {
         } catch {
             throw error.naming(items)
         }
-        // Release 0.1.0 passes over what it does not know, and would prune the jobs of all sets.
+        // Release 0.1.0 ignores unknown parameters, and would prune the jobs of all sets.
         guard plan.content.applySet == query.marking.applySet else {
             throw Failure(
                 .failed,
@@ -103,7 +103,7 @@ enum ManifestCommands {
         return plan
     }
 
-    /// Prints a plan; 0: nothing would change, 1: something would.
+    /// Prints a plan, and returns exit code 1 if anything would change or 0 otherwise.
     private static func show(_ plan: Written<AppliedView>, _ session: Session) -> ExitCode {
         let changed = plan.content.changed
         session.print(
@@ -117,7 +117,7 @@ enum ManifestCommands {
 }
 
 extension ApplyQuery {
-    /// With what the options say of the set, and of what is to be pruned.
+    /// Creates a query from the options for apply sets and pruning.
     init(_ given: Invocation) throws(Failure) {
         self.init()
         prunes = given.flag("prune")
@@ -127,7 +127,8 @@ extension ApplyQuery {
 }
 
 extension Invocation {
-    /// What `--set` names; an empty one, as from a variable that is not set, would mean all.
+    /// Returns the validated `--set`; an empty name, as from an unset variable, would mean all
+    /// sets.
     func applySet() throws(Failure) -> String? {
         guard let name = text("set") else { return nil }
         guard ObjectKey.isValid(name: name) else {
@@ -138,7 +139,7 @@ extension Invocation {
 }
 
 extension AppliedView {
-    /// A warning that several objects share is said once.
+    /// Prints each distinct warning once, with the objects that it applies to.
     func noteWarnings(_ session: Session) {
         let all = results.flatMap { result in
             result.warnings.map { (text: $0, title: result.title) }
@@ -150,7 +151,7 @@ extension AppliedView {
         }
     }
 
-    /// `+ job/a`, `~ job/b  timeout 10m → 20m`, `- job/c`, `= 41 unchanged`.
+    /// Formats the plan as `+ job/a`, `~ job/b  timeout 10m → 20m`, `- job/c`, `= 41 unchanged`.
     fileprivate func text(_ styler: Styler) -> String {
         let width = results.map(\.title.count).max() ?? 0
         var text = ""

@@ -1,4 +1,4 @@
-// A tenant as manifests.
+// Exports a tenant as manifests.
 
 internal import API
 internal import ClusterAccess
@@ -7,10 +7,10 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The command `export`: each kind behind those that it may name, and each in the order of names.
+/// The `export` command, which writes kinds in dependency order and sorts each kind by name.
 struct ManifestExport {
     private let session: Session
-    /// The only set that is exported; `nil`: all, and what is in none.
+    /// The apply set to export; `nil` exports everything, including objects in no set.
     private let applySet: String?
     private var manifests: [Manifest] = []
     /// The tenant's settings, if they are exported.
@@ -24,7 +24,7 @@ struct ManifestExport {
             do throws(Failure) {
                 try await export.add(subject)
             } catch {
-                // The first release has no such lists, and not every token reads them.
+                // The first release lacks these kinds, and not every token may read them.
                 guard named.isEmpty, !subject.isWork, [.notFound, .notAllowed].contains(error.code)
                 else { throw error }
                 session.note("Not exported: the kind \(subject.word). \(error.what)")
@@ -52,11 +52,11 @@ struct ManifestExport {
         return .done
     }
 
-    /// The files' names sort in the order in which they are to be applied.
+    /// Writes each batch to a file in `folder`, with names that sort in apply order.
     private func write(_ parts: [[Value]], into folder: String) throws(Failure) {
         guard !folder.isEmpty else { throw .usage("--split names no folder. Write one like parts") }
         let files = session.world.files
-        // What cannot be looked into may have anything.
+        // Treat an unreadable folder as not empty.
         guard files.names(in: folder)?.allSatisfy({ $0.hasPrefix(".") }) ?? !files.isFolder(folder)
         else {
             throw Failure(
@@ -89,8 +89,7 @@ struct ManifestExport {
         }
     }
 
-    /// Quotas are left out: they are what this cluster grants, and only its admins could apply
-    /// them.
+    /// Adds the tenant's settings except quotas, which are per cluster and only its admins may set.
     private mutating func addSettings() async throws(Failure) {
         var name = session.settings.cluster.tenant
         if name == nil { name = try await session.api.get(Endpoints.whoami()).tenant }
@@ -99,7 +98,7 @@ struct ManifestExport {
         do throws(Failure) {
             tenant = try await session.api.get(Endpoints.tenant(name)).spec
         } catch {
-            // A tenant that is not there has nothing, as its lists say too.
+            // Treat a missing tenant as empty, as the list endpoints do.
             guard error.code == .notFound else { throw error }
             return
         }
@@ -119,13 +118,13 @@ struct ManifestExport {
         let spec = kind == .job ? JobDocument.keepingTimes(of: object.spec) : object.spec
         var manifest = Manifest(.object(kind), name: object.head.name, spec: spec)
         manifest.applySet = object.head.applySet
-        // So that nothing starts elsewhere that was stopped.
+        // Export the pause, so that a paused job does not start on another cluster.
         let status = kind == .job ? JobView(lenient: object.value).status : nil
         manifest.pause = status?.pause?.pause
         if status?.plannedPauses.isEmpty == false {
             session.noteWarnings(["its planned pauses are not exported"], about: manifest.title)
         }
-        // A job that is older than a default would get it when it is made afresh.
+        // A job that predates a tenant default would otherwise acquire it when recreated.
         manifest.takesTenantDefaults = manifest.spec(under: settings, replacing: nil) == spec
         if PingUUID.text(in: spec) == PingUUID.mark {
             session.noteWarnings(
@@ -138,7 +137,7 @@ struct ManifestExport {
 }
 
 extension Manifest.Subject {
-    /// Whether it is what a team has made for its own sake, without which an export is none.
+    /// Whether the kind is part of a tenant's own work, which an export must never skip.
     fileprivate var isWork: Bool {
         guard case .object(let kind) = self else { return false }
         return kind.objectKind.owner == .tenantsWork

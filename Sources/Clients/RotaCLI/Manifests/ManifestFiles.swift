@@ -1,38 +1,40 @@
-// The manifests that the options -f name: files, folders, standard input.
+// Loads the manifests given with -f, from files, folders or standard input.
 
 internal import CommandTable
 internal import Manifests
 internal import Platform
 internal import Vocabulary
 
-/// Reads manifests, and keeps what it left out on the way, so that nothing is left out in silence.
+/// Reads manifests, and records every skipped file so that it can be reported.
 struct ManifestFiles {
     private static let endings = [".yaml", ".yml", ".json"]
-    /// So many names are told one by one.
+    /// The maximum number of paths that a note lists.
     private static let shownNames = 10
 
     private let session: Session
-    /// To be sent only if there are no ``refusals``: texts stand in for files that were refused.
+    /// The manifests read, which may hold placeholders and must not be sent if ``refusals`` has
+    /// any.
     private(set) var manifests: [Value] = []
-    /// For each of ``manifests``: its file, and which of the file's it is, counted from 1.
+    /// The file of each of ``manifests``, and its position in that file, starting at 1.
     private(set) var origins: [(path: String, document: Int)] = []
-    /// What could not be taken as a manifest, with its file.
+    /// The errors from reading manifests, each with its file.
     private(set) var refusals: [(path: String, failure: Failure)] = []
-    /// Files in folders that do not end as manifests do.
+    /// Files in the given folders that lack a manifest extension.
     private var leftOut: [String] = []
-    /// Files that jobs bring.
+    /// The paths of the files attached to jobs.
     private var attached: Set<String> = []
-    /// Where each manifest was met first.
+    /// The file in which each manifest first appeared, keyed by the manifest's title.
     private var sources: [String: String] = [:]
 
-    /// The manifests of all `-f`, each checked for what the API needs to find it.
+    /// Returns the manifests of every `-f`, each checked for the fields that identify it to the
+    /// API.
     static func read(_ session: Session) throws(Failure) -> [Value] {
         let files = try survey(session)
         if let first = files.refusals.first { throw first.failure }
         return files.manifests
     }
 
-    /// The same, but reads on after a file or a manifest that is refused.
+    /// Reads the manifests of every `-f`, collecting errors instead of stopping at the first.
     static func survey(_ session: Session) throws(Failure) -> Self {
         let paths = session.invocation.texts("file")
         guard !paths.isEmpty else {
@@ -64,7 +66,7 @@ struct ManifestFiles {
                 refusals.append((file, error))
             }
         }
-        // What came to nothing on its way here must not read as a wish for an empty list.
+        // Accidentally empty input must not be taken as a request for an empty job list.
         guard manifests.count + refusals.count > before else { throw nothing(in: path) }
     }
 
@@ -119,7 +121,7 @@ struct ManifestFiles {
         origins.append((path, document))
     }
 
-    /// A file that a job brings may look like a manifest, and must not become a job by that.
+    /// Rejects attached files that also parse as manifests, so that none becomes a job by accident.
     private mutating func refuseAttachedManifests() {
         for path in attached.intersection(sources.values).sorted() {
             let failure = Failure(
@@ -131,9 +133,9 @@ struct ManifestFiles {
         }
     }
 
-    /// What a job brings may lie among the manifests and end as they do, without being one.
+    /// Drops the errors for attached files that were read only because of their extension.
     ///
-    /// It may as well be a manifest with a mistake, so it is named. `given`: The paths of `-f`.
+    /// Each is still reported, since it may be a broken manifest. `given` holds the paths of `-f`.
     private mutating func excuseAttached(except given: [String]) {
         let excused = attached.subtracting(sources.values).subtracting(given)
         let unread = excused.intersection(refusals.map(\.path)).sorted()
@@ -144,7 +146,7 @@ struct ManifestFiles {
         session.note("Brought by jobs, and not taken as manifests\(danger): \(Self.list(unread))")
     }
 
-    /// A text that was indented with blanks that are none has all its members on one level.
+    /// Explains an invalid manifest; indenting with lookalike spaces puts all fields on one level.
     private static func whatIsMissing(in manifest: Value) -> String {
         let odd = (manifest.object ?? [:]).keys.sorted().first { name in
             name.unicodeScalars.contains { $0 != " " && $0.isInvisible }
@@ -197,7 +199,7 @@ struct ManifestFiles {
         return found
     }
 
-    /// Names what was not read, and first what looks like a manifest if its jobs may be deleted.
+    /// Reports skipped files, starting with likely manifests whose jobs `--prune` would delete.
     private func tellLeftOut() {
         let alike = leftOut.filter { path in
             let name = path.split(separator: "/").last.map { $0.lowercased() } ?? ""
@@ -217,7 +219,7 @@ struct ManifestFiles {
 }
 
 extension [String] {
-    /// `a, b, c and 7 more`.
+    /// Joins up to `limit` elements, as in `a, b, c and 7 more`.
     func listed(atMost limit: Int) -> String {
         let further = count > limit ? " and \(count - limit) more" : ""
         return prefix(limit).joined(separator: ", ") + further

@@ -1,4 +1,4 @@
-// Ways to reach people.
+// Commands for notification channels.
 
 internal import API
 internal import CommandTable
@@ -29,9 +29,9 @@ extension ChannelSpec: CommandedSpec {
     }
 }
 
-/// Commands that make a way to people.
+/// Commands that set up notification channels and the watchdog job.
 enum Channels {
-    /// The fields that have an option of their own, which is called like them.
+    /// Options that each set the channel field of the same name.
     private static let fieldOptions: [Option] = [
         option(\.type, "TYPE", "What is at the other end"),
         option(\.url, "URL", "Where that is, or secret:NAME, or file:PATH on the nodes"),
@@ -98,7 +98,7 @@ enum Channels {
         return try await ManifestWriter(kind: .channel).making(name, session, by: send)
     }
 
-    /// Says that no policy names the channel, and how to make one.
+    /// Warns if no policy uses the channel, and shows how to add one.
     fileprivate static func warnIfUnused(_ name: String, _ spec: Value, _ session: Session) async {
         guard session.settings.format.isForPeople,
             let use = await ifAvailable({ try await session.api.get(Endpoints.channelUse(name)) }),
@@ -119,7 +119,7 @@ enum Channels {
         )
     }
 
-    /// Names the channels that do not take messages; the list is of use without that.
+    /// Warns about channels that fail to deliver messages, ignoring errors from the lookup.
     fileprivate static func warnOfTroubles(_ session: Session) async {
         guard session.settings.format == .table else { return }
         let incidents =
@@ -131,7 +131,7 @@ enum Channels {
         }
     }
 
-    /// The policy that sends alerts to a new channel, if there is none yet and it is wanted.
+    /// Returns an alert policy for a new channel, if the tenant has none and the user confirms.
     private static func firstPolicy(
         for channel: ChannelSpec,
         _ name: String,
@@ -148,7 +148,7 @@ enum Channels {
         return PolicySpec.offer(for: channel, called: name, kinds: kinds)
     }
 
-    /// The ping is a job, so it stops whenever jobs do, for whatever reason.
+    /// Creates a watchdog ping as an ordinary job, so that it stops whenever jobs stop running.
     static func watchdog(_ session: Session) async throws(Failure) -> ExitCode {
         let every = DurationText.format(session.invocation.duration("every") ?? .seconds(60))
         let spec: Value = [

@@ -1,4 +1,4 @@
-// What is wrong now, and saying that somebody has seen it.
+// Commands that list, show and acknowledge open incidents.
 
 internal import API
 internal import ClusterAccess
@@ -21,7 +21,7 @@ enum Incidents {
         let all = try await session.api.list(Endpoints.incidents()).filter {
             $0.since >= since ?? .epoch
         }
-        // Programs and filters go by single incidents.
+        // Machine-readable output and filters need ungrouped incidents.
         let isFolded =
             session.settings.format == .table && !session.invocation.has(RowFilter.option)
         let ids = Set(isFolded ? all.map(\.id) : [])
@@ -68,7 +68,7 @@ enum Incidents {
         let body = try Silences.quiet(for: term, session)
         let word = session.invocation.word(incident)
         let open = try await incidents(calledBy: word, session)
-        // One that is over, and whose end is still to be told, is in no list.
+        // A resolved incident whose resolution is still to be sent is not listed, so try the id.
         let wanted =
             open.isEmpty ? [(id: word, about: "")] : open.map { ($0.id, " of \($0.subject)") }
         var report = ChangeReport(of: wanted.count, session)

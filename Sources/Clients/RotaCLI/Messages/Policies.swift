@@ -1,4 +1,4 @@
-// Who hears of what.
+// Commands for alert policies, which decide who is notified of which incidents.
 
 internal import API
 internal import CommandTable

@@ -1,4 +1,4 @@
-// The policy that tells of all that keeps work from being done.
+// The suggested default policy, which alerts on everything that keeps work from running.
 
 internal import API
 internal import Fields
@@ -6,16 +6,16 @@ internal import Gossip
 internal import Messages
 internal import Vocabulary
 
-/// What the first channel's policy covers, and the offer of that to those who have an older one.
+/// Chooses what the first channel's policy covers, and suggests updating older policies to match.
 enum PolicyOffer {
-    /// The kinds for a new policy; a master of 0.2.0 knows fewer.
+    /// Returns the incident kinds for a new policy; a master of 0.2.0 supports fewer.
     static func kinds(_ session: Session) async throws(Failure) -> [Incident.Kind] {
         let release = Release(try await session.api.get(Endpoints.release()).version)
         let isOld = release.map { $0 < ClusterFeature.troubleKinds.since } == true
         return isOld ? Incident.Kind.earliest + [.nodeDown, .storeTrouble] : Incident.Kind.standard
     }
 
-    /// Says how to widen a policy as release 0.2.0 has made it, if no other makes up for it.
+    /// Prints how to widen a default policy from release 0.2.0, unless another covers the gap.
     static func offer(among policies: [ObjectNoun.Object], _ session: Session) {
         let specs = policies.map { PolicySpec(lenient: $0.spec) }
         guard let policy = PolicySpec.outdated(among: specs).map({ policies[$0] }) else { return }

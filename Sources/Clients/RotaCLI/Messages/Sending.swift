@@ -108,7 +108,7 @@ enum Sending {
             keeping: session.filter(over: table),
             until: { $0.created < since }
         )
-        // Messages outlast their channel and their job, so only an empty list may be a slip.
+        // Messages outlive their channel and job, so check for a mistyped name only if none match.
         if messages.isEmpty {
             if let name = query.channel { _ = try await session.object(.channel, name) }
             if let name = query.job { _ = try await session.object(.job, name) }
@@ -159,7 +159,7 @@ enum Sending {
 }
 
 extension String {
-    /// Each line behind `mark`, fit for a terminal.
+    /// Returns the string with each line prefixed by `mark` and sanitized for a terminal.
     func lines(behind mark: String) -> String {
         isEmpty
             ? ""

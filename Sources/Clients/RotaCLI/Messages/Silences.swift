@@ -1,4 +1,4 @@
-// Times without alerts.
+// Commands that suppress alerts for a period.
 
 internal import API
 internal import CommandTable
@@ -6,7 +6,7 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// Commands about silences, of which an acknowledgement is one.
+/// Commands for silences, including acknowledgements.
 enum Silences {
     static let id = Argument("SILENCE", "Its id in silence list", from: Noun.silence.source)
     static let subject = Argument(
@@ -49,7 +49,7 @@ enum Silences {
         body.start = try session.start(of: term)
         body.quiet = try quiet(for: term, from: body.start, session)
         let fitsAnything = try await fitsAnything(body.subject, session)
-        // A pattern may be meant for jobs that are still to come.
+        // A pattern may be meant for jobs that do not exist yet.
         guard fitsAnything || body.subject.contains("*") else {
             throw Failure(.notFound, "There is no job or node \(body.subject.quoted)")
         }
@@ -73,7 +73,7 @@ enum Silences {
         return .done
     }
 
-    /// For how long, and why, nothing is to be told.
+    /// Returns the duration and reason of a silence, from the command's options.
     static func quiet(
         for term: TermOptions,
         from start: Instant? = nil,
@@ -87,7 +87,7 @@ enum Silences {
         return quiet
     }
 
-    /// Whether an incident could be of `subject` as things stand.
+    /// Whether `subject` currently matches the store, a job, a node or an incident's subject.
     private static func fitsAnything(
         _ subject: String,
         _ session: Session
@@ -102,7 +102,7 @@ enum Silences {
             keeping: { $0.head.name.fits(subject) }
         )
         guard jobs.isEmpty else { return true }
-        // Not every token sees the nodes, and an incident may outlast what it is of.
+        // Not every token may list nodes, and an incident may outlive its subject.
         let nodes =
             await ifAvailable { try await session.api.list(Endpoints.nodes()).map(\.name.text) }
             ?? []
@@ -110,7 +110,7 @@ enum Silences {
         return (nodes + troubled).contains { $0.fits(subject) }
     }
 
-    /// An acknowledgement knows only the id of its incident, which says what it is of.
+    /// Returns the columns, looking up each acknowledgement's subject by its incident id.
     private static func columns(
         for silences: [Written<SilenceView>],
         _ time: @escaping TimeText.Writing,
@@ -131,6 +131,6 @@ enum Silences {
 }
 
 extension SilenceView {
-    /// As `-o name` prints it.
+    /// The name that `-o name` prints.
     var title: String { "silence/\(id)" }
 }

@@ -1,4 +1,4 @@
-// What messages say.
+// Commands for message templates.
 
 internal import API
 internal import CommandTable

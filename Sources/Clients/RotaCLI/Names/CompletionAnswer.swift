@@ -1,17 +1,17 @@
-// What a shell is told when it asks what may come next.
+// Responds to the shell's completion requests.
 
 internal import CommandTable
 internal import Vocabulary
 
-/// Answers a shell that asks what may come next.
+/// Prints the completion candidates for a partial command line.
 enum CompletionAnswer {
-    /// The kind of names that the table of a tenant's fields knows, without a master.
+    /// The name kind for a tenant's field names, which are completed without contacting a master.
     static let tenantKeys = "tenant key"
 
     private static let limit = 200
 
     static func print(_ words: [String], in world: World) async {
-        // Which kind of names is wanted, if any; only those are asked for.
+        // A first pass finds which kind of name is needed, so that only that kind is fetched.
         var wanted: String?
         _ = RotaTable.table.complete(words) { kind in
             wanted = kind
@@ -36,7 +36,7 @@ enum CompletionAnswer {
             return ([TimeReader.present] + TimeReader.days.map(\.key)).map { CompletionWord($0) }
         }
         if let patch = patch(withKeys: kind) {
-            // Bash parts `KEY=VALUE` at the sign, and what follows that is no key.
+            // Bash splits `KEY=VALUE` at the equals sign, and the word after it is not a key.
             return words.dropLast().last == "=" ? [] : patch.keys
         }
         guard let noun = Noun(.names(of: kind)),
@@ -44,7 +44,7 @@ enum CompletionAnswer {
                 try RotaTable.table.parse(["status"] + place(in: words))
             })
         else { return [] }
-        // Whoever has a context that is wrong, and so no session, needs another one.
+        // Complete contexts without a session, so that the user can switch away from a broken one.
         guard noun != .context else { return try Contexts.names(in: world) }
         return try await noun.names(
             with: words.last ?? "",
@@ -53,9 +53,9 @@ enum CompletionAnswer {
         )
     }
 
-    /// The options among `words` that say whose names are meant, each with its value.
+    /// Returns the `--tenant`, `--context` and `--url` options in `words`, with their values.
     private static func place(in words: [String]) -> [String] {
-        // Bash parts `--tenant=shop` at the sign, and the last word is not whole yet.
+        // Bash splits `--tenant=shop` at the equals sign, and the last word is still incomplete.
         let pieces = words.dropLast().flatMap { (word: String) -> [Substring] in
             word.hasPrefix("--") ? word.split(separator: "=", maxSplits: 1) : [word[...]]
         }
@@ -73,7 +73,7 @@ enum CompletionAnswer {
 }
 
 extension String {
-    /// ``plain``, but for the tab that divides a candidate from its summary.
+    /// The string sanitized by ``plain``, keeping the tab between a candidate and its summary.
     fileprivate var plainButTabs: String {
         split(separator: "\t", maxSplits: 1).map { String($0).plain }.joined(separator: "\t")
     }

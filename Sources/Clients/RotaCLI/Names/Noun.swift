@@ -6,7 +6,7 @@ package import CommandTable
 package import Manifests
 internal import Vocabulary
 
-/// What has names: these are completed, taken as `-o name` prints them, and suggested for a slip.
+/// A resource type whose names are completed, accepted in `-o name` form, and suggested for typos.
 package enum Noun: Hashable, Sendable {
     case object(ManifestKind)
     /// A run by its id, or by the name of its job.
@@ -22,7 +22,7 @@ package enum Noun: Hashable, Sendable {
             .node, .key, .worker, .host, .app, .message, .incident, .silence, .tenant, .user,
             .token, .context, .backfill, .window,
         ]
-    /// How many of the newest are looked at, of what is kept by the thousand.
+    /// The number of recent items fetched for numerous kinds, such as runs and messages.
     private static let recent = 50
 
     /// The noun that has this ``source``.
@@ -31,7 +31,7 @@ package enum Noun: Hashable, Sendable {
         self = noun
     }
 
-    /// As commands and titles have it.
+    /// The noun as spelled in commands and titles.
     package var word: String {
         switch self {
         case .object(let kind): kind.rawValue
@@ -42,13 +42,13 @@ package enum Noun: Hashable, Sendable {
         }
     }
 
-    /// Says in the table that an argument or an option names one.
+    /// The value source that marks an argument or option as a name of this kind.
     package var source: ValueSource {
         guard case .runOrJob(let choice) = self else { return .names(of: word) }
         return .names(of: "\(choice) \(word)")
     }
 
-    /// The words that `-o name` may have put before a name of it.
+    /// The prefixes that `-o name` may print before such a name.
     var prefixes: [String] {
         switch self {
         case .runOrJob: [word, WaitingStarts.word, Self.job.word]
@@ -60,7 +60,7 @@ package enum Noun: Hashable, Sendable {
         }
     }
 
-    /// Whether its names are people's choice, and so may begin like a prefix.
+    /// Whether users choose the names, so that a name may itself begin with one of the prefixes.
     var hasChosenNames: Bool {
         switch self {
         case .object, .node, .app, .tenant, .user, .context: true
@@ -70,7 +70,7 @@ package enum Noun: Hashable, Sendable {
         }
     }
 
-    /// The command that lists them.
+    /// The command that lists the items of this kind.
     var listCommand: String {
         switch self {
         case .key: "rota cluster key list"
@@ -81,12 +81,12 @@ package enum Noun: Hashable, Sendable {
         }
     }
 
-    /// The failure for a `name` that none has.
+    /// Returns the not-found error for `name`.
     func missing(_ name: String) -> Failure {
         Failure(.notFound, "There is no \(word) \(name.quoted)", next: listCommand)
     }
 
-    /// Its names, each with a few words; of jobs only those that have `text` in them.
+    /// Returns the names of this kind with short summaries; jobs must also contain `text`.
     func names(
         with text: String,
         limit: Int = .max,
@@ -152,7 +152,7 @@ package enum Noun: Hashable, Sendable {
 
     private func name(of worker: WorkerView) -> CompletionWord {
         if self == .app { return CompletionWord(worker.app) }
-        // A worker is called HOST/PROCESS/…; an executor has an address, which stands for its host.
+        // A worker's name is HOST/PROCESS/…; an executor's address serves as its host.
         let hasHost = self == .host && worker.kind == .worker
         return CompletionWord(
             hasHost ? String(worker.name.prefix { $0 != "/" }) : worker.name,
@@ -162,6 +162,6 @@ package enum Noun: Hashable, Sendable {
 }
 
 extension NamingWord {
-    /// What it names; `nil` for a field or a time, which are only completed.
+    /// The kind that the word names; `nil` for fields and times, which are only completed.
     var noun: Noun? { Noun(.names(of: kind)) }
 }

@@ -1,24 +1,24 @@
-// Which run a job's name stands for.
+// Resolves a job's name to one of its runs.
 
 internal import API
 internal import Vocabulary
 
-/// The run that a command takes where it is given a job.
+/// The rule by which a command picks a run when it is given a job's name.
 package enum RunChoice: CaseIterable, Sendable {
     case newest
-    /// The newest one; but if that has gone well, the failure of a later instant that stands.
+    /// The newest run or, if that succeeded, an unresolved failure for a later scheduled time.
     case retried
-    /// The newest one that is under way, if there is any: those after it may have been skipped.
+    /// The newest open run if there is one, because newer runs may have been skipped.
     case underWay
-    /// The only one that is open; nobody is to answer for a run that they did not mean.
+    /// The only open run; several are an error, so that nobody approves the wrong run.
     case waiting
 
-    /// So many runs are searched for a failure that a backfill has covered.
+    /// The number of runs to search for a failure that newer backfill runs hide.
     private static let searched = 1_000
 
-    /// The id of the run that `given` stands for; an id stands for itself.
+    /// Resolves `given`, a run id or a job name, to a run id.
     ///
-    /// Only an id loses `run/` or `start/`, and what is left behind `job/` is never one.
+    /// `run/` and `start/` are stripped only from ids, and the text after `job/` is never an id.
     func id(for given: String, _ session: Session) async throws(Failure) -> String {
         let prefixes = ["", Noun.run.word + "/", WaitingStarts.word + "/"].filter(given.hasPrefix)
         let rest = String(given.dropFirst(prefixes.last?.count ?? 0))
@@ -52,11 +52,11 @@ package enum RunChoice: CaseIterable, Sendable {
             let ids = runs.map(\.id.text).joined(separator: ", ")
             throw .usage("several runs of job/\(word.plain) wait. Name one, such as \(ids)")
         }
-        // Of parts, people mean the one that has failed.
+        // For a sharded run, the user means the shard that failed.
         return (run.state == .open ? run.id : run.parts?.failedRun ?? run.id).text
     }
 
-    /// Asks for those that come into question, the newest first.
+    /// Returns the request for the candidate runs, newest first.
     func runs(of job: String?) -> Question<RunListing> {
         var query = RunsQuery()
         query.job = job
@@ -76,18 +76,18 @@ package enum RunChoice: CaseIterable, Sendable {
         let limit = limit ?? (self == .waiting ? 5 : 1)
         do throws(Failure) { return try await session.api.list(runs(of: job), limit: limit) } catch
         {
-            // A token for one app may ask only below its jobs, where deleted ones are not found.
+            // An app's token may use only the per-job endpoint, which does not find deleted jobs.
             guard error.code == .notAllowed else { throw error }
             return try await session.api.list(Endpoints.runsOfJob(job, query: filter), limit: limit)
         }
     }
 
-    /// The last run of the job's latest instant, if that has failed and `newest` has not.
+    /// Returns the last run of the job's latest scheduled time, if it failed and `newest` did not.
     private func failure(
         behind newest: RunView,
         _ session: Session
     ) async throws(Failure) -> Written<RunView>? {
-        // With these, a success may well be what is meant.
+        // With these options, the user may well mean a successful run.
         guard ![Repairs.again, Running.graph].contains(where: session.invocation.has),
             newest.wentWell, newest.parts?.failedRun == nil
         else { return nil }
@@ -100,9 +100,9 @@ package enum RunChoice: CaseIterable, Sendable {
     }
 
     private func isID(_ word: String) -> Bool {
-        // A kill also takes the number of a start.
+        // A kill also accepts the id of a pending start.
         if self == .underWay, WaitingStarts.isID(word) { return true }
-        // An id may be typed in small letters. It begins with its time, and so with a digit.
+        // An id may be typed in lowercase. It begins with a timestamp, and so with a digit.
         let isShapedLikeOne =
             word.utf8.count == 26 && word.first?.isNumber == true
             && word.allSatisfy { $0.isLetter || $0.isNumber }

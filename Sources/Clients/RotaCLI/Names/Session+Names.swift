@@ -1,4 +1,4 @@
-// What the names mean that a command is given, and what a wrong one may have meant.
+// Resolves the names given to a command, and suggests corrections for unknown ones.
 
 internal import API
 internal import CommandTable
@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension Session {
-    /// The session with names as commands read them: ``plain(_:of:)``, and runs by their ids.
+    /// Returns the session with names normalized by ``plain(_:of:)``, and runs resolved to ids.
     func understandingNames() async throws(Failure) -> Self {
         var meanings: [NamingWord: String] = [:]
         for (given, noun) in namingWords {
@@ -18,16 +18,16 @@ extension Session {
         return with(invocation.mappingNames(in: RotaTable.table) { meanings[$0] ?? $0.word })
     }
 
-    /// `word` without the kind that `-o name` puts before it, as in `job/etl/orders`.
+    /// Returns `word` without the kind prefix that `-o name` adds, as in `job/etl/orders`.
     ///
-    /// Something that is really called so keeps its name, and so does a pattern that fits it.
+    /// The prefix stays if an object has that full name, or matches it as a pattern.
     ///
-    /// - Throws: That it cannot be told whether there is such a thing.
+    /// - Throws: If the lookup of such an object fails.
     func plain(_ word: String, of noun: Noun) async throws(Failure) -> String {
         guard let name = Self.withoutPrefix(word, of: noun) else { return word }
         guard noun.hasChosenNames else { return name }
-        // Once the group `pool/` is empty, `pool/db*` must not turn into other pools.
-        // Only the verbs of jobs have always taken it so.
+        // `pool/db*` must not start matching other pools once no name begins with `pool/`. Only job
+        // commands strip a pattern's prefix, for compatibility.
         let isOfJobs = invocation.path.first == Noun.job.word
         if NamePattern(name) != nil, !isOfJobs { return word }
         do throws(Failure) { return try await isTaken(word, noun) ? word : name } catch {
@@ -49,7 +49,7 @@ extension Session {
         return true
     }
 
-    /// `failure` with the nearest name that there is, if it says that one is not there.
+    /// Adds the closest existing name to `failure` as a suggestion, if it is a not-found error.
     func suggesting(on failure: Failure) async -> Failure {
         guard failure.code == .notFound, !failure.next.hasPrefix(Self.question) else {
             return failure
@@ -74,10 +74,10 @@ extension Session {
         return failure
     }
 
-    /// As masters begin a suggestion, too.
+    /// The opening words of a suggestion, which masters use too.
     private static let question = "Did you mean"
 
-    /// In an order that is always the same.
+    /// The object names on the command line with their kinds, in a deterministic order.
     private var namingWords: [(given: NamingWord, noun: Noun)] {
         invocation.namingWords(in: RotaTable.table).sorted {
             ($0.kind, $0.word) < ($1.kind, $1.word)

@@ -1,22 +1,22 @@
-// What the command line takes from the tables of fields.
+// Derives option help, choices and ranges from the field tables.
 
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
 extension Document {
-    /// What the table says of the field that the property at `path` holds.
+    /// Returns the description of the field stored in the property at `path`.
     static func field(_ path: PartialKeyPath<Self>) -> FieldDescription? {
         let name = name(of: path)
         return table.descriptions.first { $0.name == name }
     }
 
-    /// The words that a field takes, with `allow(N)` as `allow:N`, which no shell takes apart.
+    /// Returns a field's allowed values, writing `allow(N)` as the shell-safe `allow:N`.
     static func words(of path: PartialKeyPath<Self>) -> [String] {
         (field(path)?.shape.forms ?? []).map { $0.replacing(Shape.numberMark, with: ":N") }
     }
 
-    /// The same for a line of help.
+    /// Returns a field's allowed values as a comma-separated list for help.
     static func listedWords(of path: PartialKeyPath<Self>) -> String {
         words(of: path).joined(separator: ", ")
     }
@@ -26,7 +26,7 @@ extension Document {
         "\(field(path)?.standard?.scalarText ?? "none") if not given"
     }
 
-    /// The numbers that a field takes.
+    /// Returns the allowed range of an integer field.
     static func range(of path: PartialKeyPath<Self>) -> ClosedRange<Int> {
         guard case .integer(let range)? = field(path)?.shape else { return .min ... .max }
         return range
@@ -36,7 +36,7 @@ extension Document {
 extension Shape {
     fileprivate static let numberMark = "(N)"
 
-    /// Its words, and the forms of its phrases.
+    /// The allowed keywords and phrase forms.
     fileprivate var forms: [String] {
         choices.flatMap { choice -> [String] in
             if case .word(let words) = choice { return words }
@@ -45,9 +45,9 @@ extension Shape {
         }
     }
 
-    /// The word that `text` is, as manifests spell it; `nil` if it is none.
+    /// Returns the manifest spelling of `text`, or `nil` if it is not an allowed value.
     ///
-    /// `allow:3` and `allow=3` are `allow(3)`.
+    /// `allow:3` and `allow=3` become `allow(3)`.
     func word(typedAs text: String) -> String? {
         if forms.contains(text), !text.hasSuffix(Self.numberMark) { return text }
         var parts = text.split(omittingEmptySubsequences: false) { ":=(".contains($0) }
@@ -58,7 +58,7 @@ extension Shape {
     }
 }
 
-/// The mapping of an `Owner`, whose members are named by their properties.
+/// Builds the document mapping for an `Owner`, addressing its fields by key path.
 struct WrittenFields<Owner: Document> {
     var members: [String: Value] = [:]
 
@@ -67,6 +67,6 @@ struct WrittenFields<Owner: Document> {
         set { members[Owner.name(of: path)] = newValue }
     }
 
-    /// `nil` if it has no member.
+    /// The mapping, or `nil` if it is empty.
     var value: Value? { members.isEmpty ? nil : .object(members) }
 }

@@ -1,30 +1,30 @@
-// Which objects a command is about: by their names, by patterns such as 'web1/*', by options.
+// Selects a command's objects by name, by patterns such as 'web1/*', or by options.
 
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// A name in which `*` stands for any text and `?` for one character; slashes are like others.
+/// A glob in which `*` matches any string and `?` any one character, including slashes.
 struct NamePattern: Equatable, Sendable {
     private let characters: [UInt8]
 
-    /// `nil` if the text has neither, and so is a name.
+    /// Returns `nil` if `text` has no wildcard, and so is a plain name.
     init?(_ text: String) {
-        // No name has one of them.
+        // Valid names never contain these characters.
         guard text.utf8.contains(where: { "*?".utf8.contains($0) }) else { return nil }
         characters = Array(text.utf8)
     }
 
-    /// The longest text that every match has in it; masters look for it.
+    /// The longest literal substring of the pattern, which masters use to narrow the search.
     var literal: String {
         let parts = characters.split { "*?".utf8.contains($0) }
         let longest = parts.max { $0.count < $1.count } ?? []
         return String(decoding: longest, as: UTF8.self)
     }
 
-    /// Whether `name` fits.
+    /// Whether `name` matches the pattern.
     ///
-    /// - Complexity: O(name · pattern): of several stars only the last is ever tried again.
+    /// - Complexity: O(name · pattern), because it backtracks only to the last star.
     func matches(_ name: String) -> Bool {
         let name = Array(name.utf8)
         var (place, letter) = (0, 0)
@@ -52,14 +52,14 @@ struct NamePattern: Equatable, Sendable {
 /// An option that chooses objects, such as the jobs with a label.
 struct ObjectSelector: Sendable {
     let option: Option
-    /// The names that the option's values choose; each value has to choose one at least.
+    /// Returns the names that the option's values select; each value must match at least one.
     let names: @Sendable ([String], Session) async throws(Failure) -> [String]
 }
 
 extension ObjectNoun {
-    /// The names that ``names`` and the ``selectors`` choose.
+    /// Returns the names that ``names`` and the ``selectors`` select.
     ///
-    /// - Throws: If one of several is not there, so that a command does all or nothing.
+    /// - Throws: If any of several objects does not exist, so that a command does all or nothing.
     func chosenNames(_ session: Session) async throws(Failure) -> [String] {
         let words = session.invocation.words(names)
         let chosen = try await chosenNames(by: words, session)
@@ -70,7 +70,7 @@ extension ObjectNoun {
         return chosen
     }
 
-    /// The objects that `words` and the ``selectors`` choose; all are there, or none is answered.
+    /// Fetches the objects that `words` and the ``selectors`` select, and throws if any is missing.
     func objects(
         calledBy words: [String],
         _ session: Session
@@ -82,15 +82,15 @@ extension ObjectNoun {
         return found
     }
 
-    /// `job/a, job/b and 38 more`, for questions.
+    /// Formats `names` for a confirmation prompt, as in `job/a, job/b and 38 more`.
     func titles(_ names: [String]) -> String { names.map(title).listed(atMost: 20) }
 
-    /// The failure of a choice that has found nothing.
+    /// Returns the error for a selection that matched nothing.
     func nothing(_ what: String) -> Failure { Failure(.notFound, what, next: "rota \(word) list") }
 
-    /// Each once, in the order of the `words`.
+    /// Returns the selected names without duplicates, in the order of `words`.
     ///
-    /// - Throws: If nothing is named, or a pattern or a selector fits no object.
+    /// - Throws: If nothing is named, or a pattern or selector matches no object.
     func chosenNames(
         by words: [String],
         _ session: Session

@@ -1,4 +1,4 @@
-// An object's text on its way through the editor, kept with what it was made from.
+// The draft of an object that is being edited, saved with the spec it is based on.
 
 internal import API
 internal import ClusterAccess
@@ -6,11 +6,11 @@ internal import Manifests
 internal import Vocabulary
 internal import Platform
 
-/// The text of one object, and the spec it was made from, in two files beside one another.
+/// An object's editable draft and its base spec, stored in two adjacent files.
 ///
-/// The second is what keeps a text that waited from taking back what others changed meanwhile.
+/// The base keeps an old draft from reverting changes that others have made since.
 struct ObjectDraft {
-    /// Begins a line about a member that two people changed; whoever decides deletes it.
+    /// The prefix of a conflict marker line, which the user deletes after resolving the conflict.
     fileprivate static let mark = "# CONFLICT "
 
     let path: String
@@ -19,7 +19,7 @@ struct ObjectDraft {
     private let session: Session
     private var base: Value
 
-    /// A new text of `object`, in place of one that was kept.
+    /// Creates a new draft of `object`, replacing any saved draft.
     init(
         of object: AnyObjectView,
         _ kind: ManifestKind,
@@ -27,14 +27,14 @@ struct ObjectDraft {
         _ session: Session
     ) throws(Failure) {
         self.init(kind, name, base: object.spec, session)
-        // An old text must never stand beside a new base: it would seem to take back all between.
+        // Remove the old draft first: with a new base, it would revert all changes in between.
         try Failure.reading { [path] () throws(SystemError) in try session.world.files.remove(path)
         }
         try writeBase()
         try session.write(lead(object) + Wire.yaml(["spec": base]), to: path)
     }
 
-    /// The text that was kept when it could not be saved.
+    /// Loads the draft that was kept after a failed save.
     init(keptFor name: String, of kind: ManifestKind, _ session: Session) throws(Failure) {
         self.init(kind, name, base: .null, session)
         guard session.world.files.mode(of: path) != nil,
@@ -61,19 +61,19 @@ struct ObjectDraft {
         self.session = session
         var hash = StableHash()
         hash.add(session.settings.cluster.key)
-        // Earlier releases have kept the texts of jobs without their kind.
+        // Omit the kind for jobs, to match the draft file names of earlier releases.
         if kind != .job { hash.add(kind.rawValue) }
-        // No name has a plus, so no two names make one.
+        // Names never contain a plus, so two names cannot map to the same file.
         let file = "edit-\(name.replacing("/", with: "+"))-\(String(hash.value, radix: 16)).yaml"
         path = "\(session.world.folders.state)/\(file)"
     }
 
-    /// The command that goes on with the text.
+    /// The command that resumes editing the draft.
     var resumption: String { "rota \(kind.rawValue) edit \(name) --from-saved" }
 
     private var basePath: String { path + ".base" }
 
-    /// What the text says the object is to be.
+    /// Parses the draft and returns its spec.
     func spec() throws(Failure) -> Value {
         let manifests: [Value]
         do throws(Failure) {
@@ -89,11 +89,11 @@ struct ObjectDraft {
         return spec
     }
 
-    /// Takes over what others have changed in `object` since the text was made.
+    /// Merges into the draft the changes that others have made to `object` since its base.
     ///
-    /// Members that only one side changed are as that side has them. Of those that both changed
-    /// the text keeps its own value, under a line that tells of the other and that stops
-    /// ``checkDecided()``. A text that cannot be read is left for the editor.
+    /// A field that only one side changed takes that side's value. On a conflict the draft keeps
+    /// its own value, and gets a marker line that shows the other and makes ``checkDecided()``
+    /// throw. A draft that cannot be parsed is left for the user to fix.
     mutating func takeOver(_ object: AnyObjectView) throws(Failure) {
         let theirs = object.spec
         guard theirs != base, let mine = ifSuccessful({ try spec() }) else { return }
@@ -108,13 +108,13 @@ struct ObjectDraft {
         for conflict in merge.conflicts {
             text += "\(Self.mark)\(conflict.words(author)) Decide, then delete this line.\n"
         }
-        // In this order: with its old base the new text only means the same once more.
+        // Write the draft first: if the base is not updated, the same merge is simply repeated.
         try session.write(text + Wire.yaml(["spec": merged]), to: path)
         base = theirs
         try writeBase()
     }
 
-    /// Refuses a text in which nobody has decided yet whose change is to stay.
+    /// Throws if the draft still has conflict markers.
     func checkDecided() throws(Failure) {
         let undecided = try undecided()
         guard let first = undecided.first else { return }
@@ -133,7 +133,7 @@ struct ObjectDraft {
 
     private func undecided() throws(Failure) -> [String] {
         let bytes = try session.world.input(path)
-        // What is no text has been refused by `spec()` before anybody asks.
+        // `spec()` has already rejected a file that is not valid text.
         let lines = ifValid { try SavedText.lines(of: bytes) } ?? []
         // An indented line below the opening comments is part of a script.
         let opening = lines.prefix { $0.trimmed.isEmpty || $0.trimmed.hasPrefix("#") }
@@ -153,18 +153,18 @@ struct ObjectDraft {
     }
 }
 
-/// A three-way merge of mappings, member by member.
+/// A three-way merge of mappings, field by field.
 struct SpecMerge {
-    /// A member that both sides changed, each to something else.
+    /// A field that both sides changed to different values.
     struct Conflict {
         let path: String
         let mine: Value?
         let theirs: Value?
 
-        /// Whether the line is an earlier one on the same member.
+        /// Whether `line` is an earlier conflict marker for the same field.
         func isOld(in line: String) -> Bool { line.hasPrefix("\(ObjectDraft.mark)\(path.plain): ") }
 
-        /// Says who made what of it.
+        /// Describes the field's value on each side.
         func words(_ author: String) -> String {
             let other = theirs.map { "made it \(Wire.json($0))" } ?? "took it away"
             let own = mine.map { "here it is \(Wire.json($0))" } ?? "here it is gone"
@@ -174,9 +174,9 @@ struct SpecMerge {
 
     private(set) var conflicts: [Conflict] = []
 
-    /// Applies both sides' changes to `base`; where they conflict, mine.
+    /// Applies both sides' changes to `base`; `mine` wins on a conflict.
     ///
-    /// `nil` stands for a member that is not there.
+    /// `nil` represents an absent field.
     mutating func merge(
         base: Value?,
         mine: Value?,
