@@ -1,27 +1,27 @@
-// How many starts people may leave waiting.
+// The limit on pending starts that users can queue.
 
 internal import LockLease
 internal import Vocabulary
 
-/// The limit of the starts that wait for one job.
+/// Limits on the pending starts of one job.
 package enum WaitingStarts {
-    /// The largest backfill fits.
+    /// The maximum number of pending starts, which fits the largest backfill.
     package static let limit = BackfillOptions.most
-    /// For how long one batch of them is taken back; far less than a client waits for an answer.
+    /// The time budget for cancelling one batch of starts, well below a client's timeout.
     package static let cancellingTime = Duration.seconds(2)
 }
 
 extension Operations {
-    /// Refuses starts by hand or of a backfill that would take `job` over ``WaitingStarts/limit``.
+    /// Rejects manual or backfill starts that would take `job` over ``WaitingStarts/limit``.
     ///
-    /// Requests at the same moment do not see one another.
+    /// Concurrent requests are not counted against each other.
     ///
     /// - Parameters:
-    ///   - job: Whose starts they are.
-    ///   - most: How many are asked for.
-    ///   - count: How many of these would wait; it is asked only if not all would fit.
-    /// - Throws: That there is no room.
-    /// - Complexity: One read of the store, O(starts that wait for the job).
+    ///   - job: The job to start.
+    ///   - most: The number of starts requested.
+    ///   - count: Returns how many of them would be queued. It is called only if not all would fit.
+    /// - Throws: If the limit would be exceeded.
+    /// - Complexity: One read of the store, O(pending starts of the job).
     func demandRoomToWait(
         of job: ObjectRecord,
         for most: Int = 1,

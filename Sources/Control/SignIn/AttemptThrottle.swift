@@ -1,12 +1,12 @@
-// Slows down whoever guesses passwords.
+// Throttles password guessing.
 
 internal import Vocabulary
 
-/// Makes each failed attempt wait twice as long as the one before, up to a bound; pure.
+/// Exponential backoff for failed sign-in attempts, up to a bound; pure.
 ///
 /// One address that tries one name waits five minutes at most. A name that is tried from many
-/// addresses, or an address that tries many names, waits ten seconds at most, since honest people
-/// share these with the attacker.
+/// addresses, or an address that tries many names, waits ten seconds at most, because legitimate
+/// users share these with the attacker.
 struct AttemptThrottle {
     private struct Key: Hashable {
         var name: String?
@@ -27,7 +27,8 @@ struct AttemptThrottle {
         return [Key(name: name, address: address), Key(name: name), Key(address: address)]
     }
 
-    /// How long this attempt has to wait; if not at all, it counts as failed until it succeeds.
+    /// Returns the time to wait, or `nil` to admit the attempt, which counts as failed until
+    /// `succeed`.
     mutating func attempt(
         _ name: String,
         from address: String,

@@ -1,22 +1,22 @@
-// Why somebody whom the provider knows is not let in: for them, and for an admin.
+// Explains a refused single sign-on, both to the user and to an admin.
 
 internal import Vocabulary
 
 extension Claims {
-    /// How many groups a page names.
+    /// The maximum number of groups shown on an error page.
     private static let groupsOnPage = 20
-    /// With ``groupLength``, a line stays within what the audit log keeps of one.
+    /// Groups per line; with ``groupLength``, this keeps a line within the audit log's limit.
     private static let groupsInLine = 5
     private static let groupLength = 90
-    /// As many as Entra ID sends at most.
+    /// The maximum number of groups logged, which is the most that Entra ID sends.
     private static let groupsInLogs = 200
 
-    /// The refusal of somebody whose groups the provider has left out.
+    /// The error for a user whose groups the provider omitted.
     var tooManyGroups: Problem {
         Refusals.signIn.tooManyGroups(userName)
     }
 
-    /// The refusal of somebody whom no `oidc-role` names.
+    /// The error for a user who matches no `oidc-role`.
     var noRole: Problem {
         let sent =
             if groupsClaim == "email", verifiedAddress == nil {
@@ -29,7 +29,7 @@ extension Claims {
         return Refusals.signIn.noGroupHasRole(userName, sent)
     }
 
-    /// Lines that tell an admin who it was and what came; of other claims only the names.
+    /// Diagnostic lines for an admin: the subject, the groups, and only the names of other claims.
     var details: [String] {
         let shown = Self.quoted(groups ?? [], limit: Self.groupsInLogs)
         let lines = stride(from: 0, to: shown.count, by: Self.groupsInLine).map {

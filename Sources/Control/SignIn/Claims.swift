@@ -1,4 +1,4 @@
-// What a provider says of a person, in the shapes that providers give it.
+// A user's OpenID claims, in the various formats that providers use.
 
 internal import Manifests
 internal import Sealing
@@ -8,10 +8,10 @@ internal import Vocabulary
 ///
 /// - SeeAlso: OpenID Connect Core 1.0, section 5.
 struct Claims {
-    /// An address, and what the same document says of it.
+    /// A mail address, with the verification status from the same document.
     private struct Address {
         let text: String
-        /// `nil`: the provider does not say.
+        /// Whether the address is verified, or `nil` if the provider does not say.
         let isVerified: Bool?
 
         init?(in document: Value) {
@@ -33,7 +33,7 @@ struct Claims {
         self.groupsClaim = groupsClaim
     }
 
-    /// Adds what the ID token has left open, unless `userInfo` is about somebody else (5.3.2).
+    /// Fills in claims that the ID token lacks, unless `userInfo` has another subject (5.3.2).
     mutating func add(userInfo: Value) {
         guard userInfo["sub"] == members["sub"] else { return }
         members = userInfo.with(members.object ?? [:])
@@ -43,7 +43,7 @@ struct Claims {
     /// Issuer and subject, as accounts store them.
     var subject: String { "\(members.text("iss")) \(members.text("sub"))" }
 
-    /// The names of all claims that came.
+    /// The names of all claims received.
     var names: [String] { (members.object ?? [:]).keys.sorted() }
 
     // MARK: The address and the name
@@ -55,7 +55,7 @@ struct Claims {
         address?.isVerified == false ? address?.text.lowercased() : nil
     }
 
-    /// Whether an address came without a word on whether it is verified.
+    /// Whether there is an address whose verification status is unknown.
     var hasAddressInDoubt: Bool { address != nil && address?.isVerified == nil }
 
     /// A valid name for a new account.
@@ -63,7 +63,7 @@ struct Claims {
         let offered = [
             members.text("preferred_username"), verifiedAddress ?? "", members.text("sub"),
         ]
-        // Beyond ASCII, lower case would make one name of two: the Kelvin sign becomes a k.
+        // Lowercasing non-ASCII names could merge two of them: the Kelvin sign becomes a k.
         let names = offered.filter { $0.unicodeScalars.allSatisfy(\.isASCII) }.map {
             $0.lowercased()
         }
@@ -74,7 +74,7 @@ struct Claims {
 
     // MARK: Groups
 
-    /// The person's groups; `nil` if the claim has not come.
+    /// The user's groups, or `nil` if the claim is missing.
     ///
     /// An address counts as a group only if it is verified.
     var groups: [String]? {
@@ -96,7 +96,8 @@ struct Claims {
                 || groupsClaim == "groups" && members["hasgroups"] == true)
     }
 
-    /// What stands at a path such as `realm_access.roles`; a name may itself have dots, as URLs do.
+    /// The claim at a path such as `realm_access.roles`; a name may itself contain dots, as URLs
+    /// do.
     private static func claim(at path: Substring, in document: Value) -> Value? {
         if let whole = document[String(path)] { return whole }
         for dot in path.indices where path[dot] == "." {
@@ -108,7 +109,7 @@ struct Claims {
 }
 
 extension Value {
-    /// The claim `name` as true or false, also where it is sent as text, as by Cognito and Apple.
+    /// The claim `name` as a Boolean, even if it is sent as a string, as Cognito and Apple do.
     fileprivate func flag(_ name: String) -> Bool? {
         self[name]?.bool ?? Bool(text(name).lowercased())
     }

@@ -1,6 +1,6 @@
-// Markup in which text stays text.
+// HTML with automatic escaping.
 
-/// HTML from a literal; whatever is put into it is escaped, unless it is HTML itself.
+/// An HTML literal that escapes interpolated values, unless they are HTML themselves.
 struct HTML: Sendable, ExpressibleByStringInterpolation, StringInterpolationProtocol {
     typealias StringInterpolation = Self
 

@@ -1,4 +1,4 @@
-// What browsers and reverse proxies add to a request.
+// Reads the headers, cookies and forms that browsers and reverse proxies send.
 
 package import HTTPService
 internal import Vocabulary
@@ -22,7 +22,7 @@ extension HTTPRequest {
             .map { String($0.dropFirst(name.count + 1)) }
     }
 
-    /// The fields of an HTML form; of a body beyond 8 KiB none.
+    /// The fields of an HTML form, or none if the body exceeds 8 KiB.
     var form: [String: String] {
         guard body.count <= 8_192 else { return [:] }
         let pairs = String(decoding: body, as: UTF8.self).split(separator: "&").map { pair in
@@ -34,10 +34,10 @@ extension HTTPRequest {
         }
     }
 
-    /// Refuses a request that another site's page has made the browser send.
+    /// Rejects cross-site requests.
     ///
-    /// Every browser sends one of the two headers with a change, and no page can forge them. A
-    /// request without both is a program's: it may sign in, but a cookie does not speak for it.
+    /// Every browser sends `Sec-Fetch-Site` or `Origin` with a write, and no page can forge them. A
+    /// request with neither comes from a program, which may sign in but not authenticate by cookie.
     ///
     /// - SeeAlso: W3C, Fetch Metadata Request Headers; RFC 6454, 7.
     func demandOwnOrigin(orNone isNoneEnough: Bool) throws(Problem) {
@@ -52,7 +52,7 @@ extension HTTPRequest {
 }
 
 extension String {
-    /// Whether nobody on the network can read what is sent to this URL: HTTPS, or this machine.
+    /// Whether traffic to this URL is safe from eavesdropping: HTTPS or loopback.
     var isPrivateURL: Bool {
         hasPrefix("https://")
             || wholeMatch(of: /http:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?(\/.*)?/) != nil
@@ -64,7 +64,7 @@ extension HTTPResponse {
         Self(status: 303, headers: [("Location", url)])
     }
 
-    /// The same with a cookie that scripts cannot read; a lifetime of zero removes it.
+    /// Returns the response with an `HttpOnly` cookie; a lifetime of zero removes the cookie.
     func setting(
         _ name: String,
         to value: String,

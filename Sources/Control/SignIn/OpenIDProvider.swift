@@ -11,7 +11,7 @@ internal import Platform
 internal import Sealing
 internal import Vocabulary
 
-/// One sign-in under way; all of it follows from a secret in the browser, so any master ends it.
+/// A sign-in in progress, derived from a secret in the browser so that any master can complete it.
 struct OpenIDFlow {
     var secret = Base64.urlText(SecureRandom.bytes(32))
     let callback: String
@@ -24,11 +24,11 @@ struct OpenIDFlow {
     static func hash(_ text: String) -> String { Base64.urlText(Hashing.sha256(Array(text.utf8))) }
 }
 
-/// A provider, and what its groups may do here.
+/// An OpenID provider, with the roles granted to its groups.
 ///
 /// - SeeAlso: OpenID Connect Core 1.0, 3.1; Discovery 1.0, 4.
 package struct OpenIDProvider: Sendable {
-    /// What the provider has given for the code of one sign-in; nothing of it is checked yet.
+    /// The tokens that the provider returned for one authorization code, not yet validated.
     struct Tokens {
         let flow: OpenIDFlow
         let idToken: String
@@ -77,7 +77,7 @@ package struct OpenIDProvider: Sendable {
         }
     }
 
-    /// Where the browser is sent.
+    /// The provider URL that the browser is redirected to.
     func authorizationURL(for flow: OpenIDFlow) async throws(Problem) -> String {
         let endpoint = try await discover().text("authorization_endpoint")
         let query = Self.form([
@@ -88,7 +88,7 @@ package struct OpenIDProvider: Sendable {
         return endpoint + (endpoint.contains("?") ? "&" : "?") + query
     }
 
-    /// Exchanges the `code` that the browser has come back with.
+    /// Exchanges an authorization `code` for tokens.
     func redeem(_ code: String, _ flow: OpenIDFlow) async throws(Problem) -> Tokens {
         let endpoints = try await discover()
         var call = HTTPCall(method: "POST", url: endpoints.text("token_endpoint"))
@@ -119,7 +119,7 @@ package struct OpenIDProvider: Sendable {
         )
     }
 
-    /// What the provider says of the person; it is asked again if the ID token leaves things open.
+    /// The user's claims from the ID token, completed from the UserInfo endpoint if necessary.
     func claims(by tokens: Tokens, at now: Instant) async throws(Problem) -> Claims {
         let idToken = try payload(of: tokens.idToken, tokens.flow, at: now)
         var claims = Claims(idToken, groupsClaim: groupsClaim)
@@ -130,15 +130,15 @@ package struct OpenIDProvider: Sendable {
         do throws(Problem) {
             claims.add(userInfo: try await ask(call))
         } catch {
-            // One can do without an address, but missing groups would cost the user their roles.
+            // The address is optional, but missing groups would cost the user their roles.
             if claims.groups == nil, !claims.hasTooManyGroups { throw error }
         }
         return claims
     }
 
-    /// What an ID token says, if it is for this sign-in.
+    /// Parses an ID token and checks that it belongs to this sign-in.
     ///
-    /// It has come straight from the provider over TLS, which stands for its signature (3.1.3.7).
+    /// It came directly from the provider over TLS, which replaces the signature check (3.1.3.7).
     func payload(of token: String, _ flow: OpenIDFlow, at now: Instant) throws(Problem) -> Value {
         let bytes = token.split(separator: ".").dropFirst().first.flatMap {
             Base64.bytes(urlText: $0)
@@ -146,7 +146,7 @@ package struct OpenIDProvider: Sendable {
         let claims = JSON.parseIfValid(bytes ?? []) ?? [:]
         let audiences = Set(claims.texts("aud"))
         let parties = claims.texts("azp")
-        // Further audiences are trusted only in a token that says that it was issued to us.
+        // Additional audiences are accepted only if `azp` says that the token was issued to us.
         let isForUs = audiences == [clientID] || audiences.contains(clientID) && !parties.isEmpty
         let checks: KeyValuePairs = [
             "iss": claims.text("iss") == issuer, "aud": isForUs,

@@ -32,7 +32,7 @@ struct Page {
         """
 
     let request: HTTPRequest
-    /// What went wrong with what was sent.
+    /// The error in the submitted request, if any.
     var problem: Problem?
 
     private var isChinese: Bool { request.header("accept-language")?.hasPrefix("zh") == true }
@@ -41,7 +41,7 @@ struct Page {
         isChinese ? chinese : english
     }
 
-    /// The forms have no action: so the view that somebody wanted stays in the address.
+    /// The sign-in page, whose forms have no action so that the requested view stays in the URL.
     func signIn(hasProvider: Bool) -> HTTPResponse {
         let title = say("Sign in", "登录")
         let provider: HTML = """
@@ -69,7 +69,9 @@ struct Page {
         )
     }
 
-    /// Only the form uses the link up, so that a mail scanner which opens it does no harm.
+    /// The landing page of a sign-in link.
+    ///
+    /// Only submitting the form consumes the link, so a mail scanner that opens it does no harm.
     func welcome(_ name: String, code: String, needsPassword: Bool) -> HTTPResponse {
         let password: HTML = """
             <label>\(say("Name", "用户名"))
@@ -88,7 +90,7 @@ struct Page {
         )
     }
 
-    /// After a redirect from another site the browser would hold a strict cookie back.
+    /// An intermediate page, because browsers withhold strict cookies after a cross-site redirect.
     func onward() -> HTTPResponse {
         var page = page(
             say("Signed in", "已登录"),

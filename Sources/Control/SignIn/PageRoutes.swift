@@ -1,4 +1,4 @@
-// The way of a browser from a form, a link or a provider to its session.
+// The browser routes that turn a form, a link or a single sign-on into a session.
 
 internal import API
 internal import Fields
@@ -23,7 +23,7 @@ struct PageRoutes: Sendable {
         ]
     }
 
-    /// A route that tries the form it is sent, and shows a page if there is none or it fails.
+    /// A route that signs in with the posted form, and shows a page if there is none or it fails.
     private func page(
         _ method: String,
         _ path: String,
@@ -75,7 +75,7 @@ struct PageRoutes: Sendable {
         do throws(Problem) {
             tokens = try await redeem(page, at: provider)
         } catch {
-            // Anybody can come this far, and must not be able to fill the audit log.
+            // Unauthenticated clients can get this far, and must not be able to fill the audit log.
             sessions.logRefusal(error, page.request)
             throw error
         }
@@ -83,7 +83,7 @@ struct PageRoutes: Sendable {
         return page.onward().holding(secret).setting(Self.flowCookie, to: "", for: .zero)
     }
 
-    /// The tokens for the code that the browser has come back with.
+    /// Exchanges the authorization code in the callback request for tokens.
     private func redeem(
         _ page: Page,
         at provider: OpenIDProvider

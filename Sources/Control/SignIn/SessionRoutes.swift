@@ -1,4 +1,4 @@
-// The API of sessions, and of one's own account.
+// The API for sessions and the caller's own account.
 
 internal import API
 internal import Fields
@@ -34,7 +34,7 @@ struct SessionRoutes: Sendable {
         ]
     }
 
-    /// Anybody can call it, so its body is measured before it is read.
+    /// The sign-in route, which is unauthenticated and so checks the body's size before parsing.
     private var signInRoute: Route {
         var route = Route(Endpoints.signIn, .open, replying: signIn)
         route.answer = { [answer = route.answer] call async throws(Problem) in
@@ -64,7 +64,7 @@ struct SessionRoutes: Sendable {
         return Listing(all: login.sessions.map(\.view))
     }
 
-    /// `id`: `nil` for all of the caller's sessions.
+    /// Ends the caller's session `id`, or all their sessions if `id` is `nil`.
     private func signOut(_ id: String?, _ call: Call) async throws(Problem) -> Reply<Nothing> {
         try await sessions.accounts.signOut(
             try account(call),
@@ -75,7 +75,9 @@ struct SessionRoutes: Sendable {
         return .other(id == nil || id == call.principal.session ? done.holding(nil) : done)
     }
 
-    /// Not for sessions: by a link a stolen one could outlast its end, or set a password.
+    /// Creates a sign-in link for the caller's token.
+    ///
+    /// Sessions are refused: a stolen one could use a link to outlive its expiry or set a password.
     private func link(
         _ request: APIRequest<Nothing, Nothing, Nothing>
     ) async throws(Problem) -> LinkView {
@@ -131,7 +133,7 @@ struct SessionRoutes: Sendable {
         return .user(try user(call).name)
     }
 
-    /// A token may be called like a user, and is none.
+    /// The caller, who must be a user; a token is rejected even if it has a user's name.
     private func user(_ call: Call) throws(Problem) -> Caller {
         guard call.principal.token == nil, !call.principal.isMember else {
             throw Refusals.signIn.tokenIsNoUser(call.principal.name)

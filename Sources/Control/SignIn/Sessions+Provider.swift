@@ -1,4 +1,4 @@
-// From the provider's tokens to a session, or to a refusal that an admin can look into.
+// Turns a provider's tokens into a session, or into a refusal that an admin can investigate.
 
 internal import HTTPService
 internal import LockLease
@@ -8,7 +8,7 @@ internal import Synchronization
 internal import Vocabulary
 
 extension Sessions {
-    /// Opens a session for whom `tokens` are about; a refusal is logged and audited.
+    /// Opens a session for the user that `tokens` identify; a refusal is logged and audited.
     func open(
         by tokens: OpenIDProvider.Tokens,
         of provider: OpenIDProvider,
@@ -20,7 +20,7 @@ extension Sessions {
             let claims = try await provider.claims(by: tokens, at: SystemClock.wall)
             source.name = claims.userName
             details = claims.details
-            // Nothing is known of their roles then, so those that they have stay.
+            // Without groups the user's roles are unknown, so leave the stored ones unchanged.
             if claims.hasTooManyGroups { throw claims.tooManyGroups }
             let secret = try await accounts.signIn(
                 source,
@@ -35,7 +35,7 @@ extension Sessions {
                 $0.attempt(source.name, from: request.peer, at: SystemClock.monotonic)
             }
             guard wait == nil else { throw error }
-            // If the store is away, the line in the log has to do.
+            // If the store is unavailable, the log line is enough.
             await bestEffort {
                 try await accounts.recordRefusal(
                     of: source,
@@ -46,7 +46,7 @@ extension Sessions {
         }
     }
 
-    /// Says in the master's log why a single sign-on has failed.
+    /// Logs why a single sign-on failed.
     func logRefusal(
         _ problem: Problem,
         of name: String = Sessions.stranger,
@@ -62,6 +62,6 @@ extension Sessions {
         )
     }
 
-    /// Stands for the name of somebody of whom the provider has said nothing that counts.
+    /// The placeholder name for a user without valid claims.
     static let stranger = "(unknown)"
 }

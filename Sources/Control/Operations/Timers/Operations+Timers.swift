@@ -1,4 +1,4 @@
-// Timers: set, cancelled, retried and read, at any member.
+// Setting, cancelling, retrying and reading timers, on any member.
 
 package import API
 internal import Gossip
@@ -9,19 +9,20 @@ internal import Sealing
 package import Vocabulary
 
 extension Operations {
-    /// So many timers are read from the store at once; each may have 64 KiB.
+    /// The number of timers read from the store per page; each may hold 64 KiB.
     private static let timerPage = 200
 
-    /// Makes `items` of the job `name`, in one commit; if one is wrong, none is made.
+    /// Applies `items` to the timers of the job `name` in one commit; one invalid item rejects all.
     ///
     /// - Parameters:
     ///   - name: The job.
-    ///   - items: What is wanted of each timer, in order.
-    ///   - caller: Who wants it; retries and several cancels at once are in the audit log.
-    ///   - stamp: Names the request, if it is to change nothing when it is sent again.
-    ///   - link: The request in its trace, to which the spans of the timers will link.
-    /// - Returns: One answer for each item.
-    /// - Throws: That there is no such job or that it takes no timers; a fault below `#/items/N`.
+    ///   - items: The requested timer changes, in order.
+    ///   - caller: The requester. Retries and batch cancellations are audited.
+    ///   - stamp: The idempotency key, if repeating the request must change nothing.
+    ///   - link: The request's trace context, which the timers' spans will link to.
+    /// - Returns: One result for each item.
+    /// - Throws: If the job does not exist or takes no timers; a validation error below
+    ///   `#/items/N`.
     /// - Complexity: One commit, which other callers share.
     package func changeTimers(
         of name: String,
@@ -40,7 +41,7 @@ extension Operations {
             throw Refusals.edits.releaseLacksFeature(name, feature, outdated, "read")
         }
         var writes = audit(.retry, among: items, from: 1, of: name, by: caller)
-        // Applications cancel all day long; what people cancel by the batch is rare, and grave.
+        // Applications cancel constantly, but a batch cancellation by a person is rare and serious.
         if caller.app == nil {
             writes += audit(.cancel, among: items, from: 2, of: name, by: caller)
         }
@@ -63,7 +64,7 @@ extension Operations {
         }
     }
 
-    /// One entry for the `items` that want `operation`, if there are `least` of them.
+    /// One audit entry for the `items` with `operation`, if there are `least` or more of them.
     private func audit(
         _ operation: TimerItem.Operation,
         among items: [TimerItem],
@@ -78,14 +79,18 @@ extension Operations {
         return audit("timer.\(operation.word)", job, by: caller, diff: diff)
     }
 
-    /// - Throws: That there is no such job, or that it is beyond the token of an app.
+    /// The UID of the job `name`, for accessing its timers.
+    ///
+    /// - Throws: If the job does not exist, or is outside the scope of the caller's app token.
     package func jobOfTimers(_ name: String, as caller: Caller) async throws(Problem) -> UID {
         try await reach(caller.job(name), as: caller) { key async throws(Problem) in
             try await editor.record(key)
         }.uid
     }
 
-    /// - Throws: That there is no such job, or no such timer.
+    /// Reads the timer `key` of the job `name`.
+    ///
+    /// - Throws: If the job or the timer does not exist.
     package func timer(
         _ key: String,
         of name: String,
@@ -97,10 +102,9 @@ extension Operations {
         return timer
     }
 
-    /// Hands the timers of a job in `state` to `take`, in the order of their times, until it
-    /// answers `false`.
+    /// Passes a job's timers in `state` to `take` in time order, until it returns `false`.
     ///
-    /// - Returns: Whether it has had all.
+    /// - Returns: Whether `take` accepted all timers.
     package func readTimers(
         of job: UID,
         _ state: TimerState,
@@ -119,10 +123,10 @@ extension Operations {
         }
     }
 
-    /// Makes the `changes` that fit the job as it is in the store at the commit.
+    /// Commits `changes`, computed from the job version that is current at the commit.
     ///
-    /// This member's copy of the list is tried first, and so a refusal counts only once it is
-    /// fresh. Without a `caller` anybody may be asking, and the store is spared most such looks.
+    /// The replica is tried first, so an error is final only after a refresh. Without a `caller`
+    /// the request is unauthenticated, and those refreshes are rate-limited to protect the store.
     func changeTimers(
         of key: ObjectKey,
         as caller: Caller? = nil,
@@ -160,9 +164,10 @@ extension Operations {
         throw Refusals.timers.timerJobChanging(key.name)
     }
 
-    /// A token of an app reaches the app's jobs, and that of its code those which it carries out.
+    /// Reads the job `key` if the caller's token covers it.
     ///
-    /// Of other names it does not learn whether they are jobs.
+    /// An app's token covers the app's jobs, and its worker token the jobs that the app executes.
+    /// For other names, the error does not reveal whether the job exists.
     private func reach(
         _ key: ObjectKey,
         as caller: Caller?,
@@ -179,7 +184,9 @@ extension Operations {
         throw Refusals.timers.timersNotOfApp(app, key.name.plain)
     }
 
-    /// Only a webhook hears its refusal; for all others the store is asked next.
+    /// Reads a job from the replica.
+    ///
+    /// Only a webhook ever sees the error; other callers fall back to the store.
     private func knownRecord(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
         do throws(ReplicaError) {
             if let record = try await editor.replica.record(key), !record.isDeleted {

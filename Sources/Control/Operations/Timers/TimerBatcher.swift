@@ -1,4 +1,4 @@
-// The way from many callers to the store's timers, in few commits.
+// Batches timer changes from many callers into few commits.
 
 internal import JobList
 internal import LockLease
@@ -7,7 +7,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Sends one commit of a job at a time, and puts what comes meanwhile together in the next.
+/// Keeps one commit per job in flight, and batches requests that arrive meanwhile into the next.
 final class TimerBatcher: Sendable {
     private typealias Result = Swift.Result<[TimerAnswer], Problem>
 
@@ -24,13 +24,13 @@ final class TimerBatcher: Sendable {
 
     private static let batchLimit = 1_000
     private static let batchBytes = 4 << 20
-    /// For so long a tenant's quota and its use are not read again.
+    /// How long a tenant's quota and usage are cached.
     private static let roomMemory = Duration.seconds(1)
     private static let jobLimit = 256
     private static let lookInterval = Duration.milliseconds(100)
 
     private let editor: Editor
-    /// A line is here for as long as it is being sent.
+    /// The queued requests; a key is present as long as its commits are being sent.
     private let lines = Mutex<[Line: [Request]]>([:])
     private let rooms = Mutex<[String: (count: Int, until: MonotonicInstant)]>([:])
     private let jobs = Mutex<[Digest: Job]>([:])
@@ -38,7 +38,7 @@ final class TimerBatcher: Sendable {
 
     init(_ editor: Editor) { self.editor = editor }
 
-    /// The job of `record`, which is decoded once for all its callers.
+    /// Decodes the job in `record`, caching the result for all callers.
     func job(of record: ObjectRecord) throws(Problem) -> Job {
         if let known = jobs.withLock({ $0[record.digest] }) { return known }
         let job = try Editor.decode(record)
@@ -49,7 +49,7 @@ final class TimerBatcher: Sendable {
         return job
     }
 
-    /// Whether a request that has proved nothing may have the store asked for a newer list.
+    /// Whether the rate limit lets an unauthenticated request refresh the job list from the store.
     func admitsLook(at now: MonotonicInstant = SystemClock.monotonic) -> Bool {
         lastLook.withLock { last in
             if let last, last.duration(to: now) < Self.lookInterval { return false }
@@ -58,7 +58,9 @@ final class TimerBatcher: Sendable {
         }
     }
 
-    /// Answers for the first changes only, or for none, if `job` has been edited or deleted since.
+    /// Commits `changes` and returns their results.
+    ///
+    /// If `job` has since been edited or deleted, the results cover only a prefix, possibly empty.
     func send(
         _ changes: [TimerChange],
         of job: ObjectRecord,
@@ -71,7 +73,8 @@ final class TimerBatcher: Sendable {
                 defer { lines[line, default: []].append(Request(changes: changes, answer: answer)) }
                 return lines[line] == nil
             }
-            // A task of its own: a caller who leaves must not take the others' commit along.
+            // Use a separate task, so that one caller's cancellation cannot abort the shared
+            // commit.
             if isFirst { Task { await sendAll(line) } }
         }
         return try result.get()
@@ -131,7 +134,7 @@ final class TimerBatcher: Sendable {
         return outcome.answers
     }
 
-    /// How many more timers `tenant` may have; what others add is seen a second later.
+    /// The remaining timer quota of `tenant`; other members' additions show up a second later.
     private func room(of tenant: String) async throws(Problem) -> Int {
         let now = SystemClock.monotonic
         if let known = rooms.withLock({ $0[tenant] }), now < known.until { return known.count }

@@ -1,11 +1,11 @@
-// How many timers each tenant may have, and who has used them up.
+// Per-tenant timer quotas, and finding the tenants that have exhausted them.
 
 package import LockLease
 internal import Manifests
 package import Vocabulary
 
 extension LeaseStore {
-    /// The tenant's own quota `timers`, or else the store's; `nil`: any number.
+    /// The tenant's `timers` quota, or else the store's limit; `nil` means unlimited.
     func timerQuota(of tenant: String) async throws(Problem) -> Int? {
         try await Ledger(self).tenant(tenant).spec.quotas[.timers] ?? timerLimit
     }
@@ -31,7 +31,7 @@ extension LeaseStore {
                 else { continue }
                 full[job] = quota
             } catch  where error.kind != .unavailable {
-                // A tenant that cannot be read must not hide the troubles of all the others.
+                // One unreadable tenant must not hide the problems of all the others.
             }
         }
         return full

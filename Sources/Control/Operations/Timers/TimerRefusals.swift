@@ -1,4 +1,4 @@
-// Why a timer is not set, cancelled or retried, and why a webhook starts nothing.
+// Error messages for timers and webhooks.
 
 package import Vocabulary
 

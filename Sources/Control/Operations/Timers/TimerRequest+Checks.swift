@@ -1,4 +1,4 @@
-// From what a caller says of a timer to what the store is asked.
+// Validates timer requests and converts them to store changes.
 
 package import API
 internal import Documents
@@ -25,14 +25,15 @@ extension TimerRequest {
         }
     }
 
-    /// The setting that it asks for of the job `name`; faults point into the request.
+    /// Validates the request against the job `name` and converts it; errors point into the request.
     func setting(
         of name: String,
         _ spec: JobSpec,
         stamp: UInt64,
         at now: Instant
     ) throws(Problem) -> TimerSetting {
-        // Times before 1970 are as past as any, and the earliest would not fit into a backup.
+        // Clamp to 1970: earlier times are equally overdue, and the earliest would not fit in a
+        // backup.
         let time: TimerSetting.Time
         switch (at, delay) {
         case (let instant?, nil) where now.duration(to: instant) <= Self.farthest:
@@ -97,7 +98,7 @@ extension TimerItem {
                 throw .field(field, Refusals.timers.timerFieldOfSet())
             }
             var change = TimerChange(operation.known == .cancel ? .cancel : .retry, key)
-            // Both have an empty body, so one key would give them the same stamp.
+            // Cancel and retry both have an empty body, so one key would give them the same stamp.
             if isKeyed { change.stamp = change.options == .retry ? stamp.byteSwapped : stamp }
             return change
         }

@@ -1,4 +1,4 @@
-// A time in which some jobs do not start, as the ledger keeps it; pure.
+// A maintenance window, during which some jobs do not start, as stored in the ledger; pure.
 
 package import API
 internal import CronEval
@@ -9,14 +9,17 @@ internal import Manifests
 internal import Messages
 package import Vocabulary
 
-/// Ties together the planned pauses and silences that were made at once.
+/// Groups the planned pauses and silences that were created together.
 ///
-/// The scheduler knows only the pauses, so a window holds with every master down.
+/// The scheduler uses only the pauses, so a window works even with every master down.
 package struct MaintenanceWindow: Equatable, Sendable {
-    /// A chain remembers its last 100 instants, and goes on while the cut ones wait.
+    /// The maximum number of times that a window with catch-up may stop a chain midway.
+    ///
+    /// A chain retains its last 100 scheduled times, and keeps running while the stopped ones wait.
     static let cutLimit = 50
     static let nameLimit = 50
-    /// A backfill needs the record of a skip, which the store keeps for 30 days.
+    /// The maximum length in days; a backfill needs skip records, which the store keeps for 30
+    /// days.
     static let dayLimit = 28
 
     package var id = ""
@@ -33,12 +36,12 @@ package struct MaintenanceWindow: Equatable, Sendable {
 
     var key: String { Self.prefix(of: tenant) + id }
     var write: LedgerWrite { .put(key, JSON.bytes(written)) }
-    /// What is due in here is taken out.
+    /// The range in which scheduled times are skipped.
     package var span: Range<Instant> { min(plan.from ?? plan.until, plan.until)..<plan.until }
 
     var owner: Pause.Owner { Pause.Owner(.window, name: id) }
 
-    /// The pause that each of its jobs gets.
+    /// The pause applied to each of the window's jobs.
     package var pause: Pause {
         let part = Pause.Part.ofWindow(
             id,
@@ -56,7 +59,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
         return plan.catchesUp ? .catchingUp : .over
     }
 
-    /// How many starts it takes out that no other pause does.
+    /// The number of starts that the window skips and no other pause does.
     func countStarts(in timeline: JobTimeline) -> Int {
         let tick = Duration.milliseconds(1)
         return timeline.spans.reduce(0) { sum, part in
@@ -67,12 +70,12 @@ package struct MaintenanceWindow: Equatable, Sendable {
         }
     }
 
-    /// The job without the window's pause; `nil` if it does not have that.
+    /// Returns `job` without the window's pause, or `nil` if it does not have that pause.
     func releasing(_ job: Job, at moment: Instant) -> Job? {
         job.isHeld(by: owner) ? job.released(by: owner, at: moment) : nil
     }
 
-    /// As the API has it.
+    /// The window's API representation.
     package func view(at now: Instant) -> WindowView {
         var view = WindowView()
         view.id = id
@@ -90,7 +93,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
 extension MaintenanceWindow: Document {
     package static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// The format stored in the ledger.
     package static let table = FieldTable<Self>([
         Field("id", \.id, .anyText, help: "By which it is taken back.").demanded,
         Field("tenant", \.tenant, .anyText, help: "Whose it is.").demanded,

@@ -1,4 +1,4 @@
-// After a window, what it has taken out runs after all.
+// Catching up on the runs that a maintenance window skipped.
 
 internal import API
 internal import Fields
@@ -8,10 +8,10 @@ internal import Platform
 package import Vocabulary
 
 extension Operations {
-    /// Takes each window that has ended one step on, and forgets those that are done.
+    /// Advances the catch-up of each ended window by one step, and deletes completed windows.
     ///
-    /// Any number of members may call this at once, and die anywhere in it: a backfill starts only
-    /// what has never run, and each has the same request id every time.
+    /// Any number of members may call this concurrently and crash at any point: a backfill starts
+    /// only what has never run, and always uses the same request id.
     ///
     /// - Complexity: One read of the store while no window has ended.
     package func catchUpWindows() async throws(Problem) {
@@ -21,7 +21,7 @@ extension Operations {
             stored async throws(Problem) in
             let window = MaintenanceWindow(lenient: stored)
             guard window.plan.until <= clock.now else { return }
-            // A restore brings the windows before their jobs.
+            // A restore writes windows before their jobs.
             guard try await unfinishedRestore() == nil else { return }
             let rest = window.plan.catchesUp ? try await catchUp(window) : nil
             guard rest != window else { return }
@@ -34,8 +34,8 @@ extension Operations {
         }
     }
 
-    /// The windows whose catch-up waits neither for a pause nor for its turn, with a job that is
-    /// behind.
+    /// The windows whose catch-up is blocked by more than a pause or a busy chain, each with a job
+    /// that is behind.
     package func stuckCatchUps() async throws(Problem) -> [(
         window: String, job: ObjectKey, obstacle: Reason?
     )] {
@@ -58,7 +58,7 @@ extension Operations {
         ].contains(obstacle.code)
     }
 
-    /// The id of the window that will catch up what a pause takes out of `job` at `instant`.
+    /// The id of the window that will catch up the paused run of `job` at `instant`.
     package func window(
         catchingUp instant: Instant,
         of job: ObjectRecord
@@ -85,7 +85,7 @@ extension Operations {
         return history
     }
 
-    /// A pass through many jobs takes a while, in which somebody may give the window up.
+    /// Throws if the window has been abandoned, which can happen during a long pass over its jobs.
     private func demandKept(_ window: MaintenanceWindow) async throws(Problem) {
         let kept = try await ask { store async throws(StoreError) in
             try await store.ledger(window.key)
@@ -93,7 +93,7 @@ extension Operations {
         if kept == nil { throw .overtaken }
     }
 
-    /// Answers the window with the jobs that are still behind; `nil` if none is.
+    /// Runs one catch-up pass and returns the window with its remaining jobs, or `nil` if done.
     private func catchUp(_ window: MaintenanceWindow) async throws(Problem) -> MaintenanceWindow? {
         let names = if let behind = window.behind { behind } else { try await jobNames(of: window) }
         var caller = Caller(name: window.author, tenant: window.tenant, role: .operator)
@@ -102,7 +102,7 @@ extension Operations {
         var behind = all
         var rest = window
         rest.obstacle = nil
-        // Cut instants go first: in a serial chain a backfill would overtake them.
+        // Resume stopped chains first: in a serial chain a backfill would overtake them.
         for wantsFollowers in [true, false] {
             for name in names where behind.contains(name) {
                 do throws(Problem) {
@@ -123,7 +123,7 @@ extension Operations {
                     }
                     behind.remove(name)
                 } catch {
-                    // One that takes a person must not be hidden by one that passes.
+                    // A transient obstacle must not hide one that needs manual action.
                     if rest.obstacle.map(Self.isMereWait) != false { rest.obstacle = error.reason }
                 }
             }
@@ -148,7 +148,7 @@ extension Operations {
                 do throws(Problem) {
                     _ = try await retryChain(from: record.key.name, at: instant, as: caller)
                 } catch {
-                    // That takes a person, but a later instant may still have its data.
+                    // This needs manual action, but a later scheduled time may still have its data.
                     guard error.reason.code == SteeredView.overtakenCode else { throw error }
                     overtaken = overtaken ?? instant
                 }
@@ -165,7 +165,7 @@ extension Operations {
         }
     }
 
-    /// Refuses while the job is paused, or a pause that will end would cut its chain.
+    /// Throws while the job is paused, or a temporary pause would stop its chain.
     private func demandUnpaused(_ record: ObjectRecord, _ job: Job) async throws(Problem) {
         if job.isPaused(at: clock.now) { throw Refusals.windows.awaitsPause(record.key.name) }
         guard !job.links.followers.isEmpty else { return }
@@ -175,7 +175,8 @@ extension Operations {
         }
     }
 
-    /// Whether all jobs before it have been through the window's instants, by which it is judged.
+    /// Whether all upstream jobs have finished the window's scheduled times, on which the job
+    /// depends.
     private func isFree(
         _ record: ObjectRecord,
         _ job: Job,
@@ -198,7 +199,8 @@ extension Operations {
             filter.job = job
             filter.states = [.open]
             filter.through = end
-            // Between two reads a start may become a run, and a run the start of its retry.
+            // Read triggers twice: between reads a trigger can become a run, and a run a retry
+            // trigger.
             var keys = try await store.waitingTriggers(of: job).map(\.key)
             keys += try await store.runs(filter).map(\.key)
             keys += try await store.waitingTriggers(of: job).map(\.key)
@@ -206,7 +208,9 @@ extension Operations {
         }
     }
 
-    /// Answers false while jobs before it are `behind`, or no node has recorded its skips.
+    /// Backfills the times that `window` skipped for a job.
+    ///
+    /// Returns `false` while upstream jobs are `behind`, or no node has recorded the skips yet.
     private func backfill(
         _ record: ObjectRecord,
         _ job: Job,
@@ -230,7 +234,7 @@ extension Operations {
             guard trial.next == nil else {
                 throw Refusals.windows.outgrown(name, options.from, options.to)
             }
-            // The cluster of a backup may have caught up after it was made.
+            // After a restore, the original cluster may have caught up since the backup was taken.
             let mayBeDone =
                 try await acceptedAt() >= window.plan.until && verdicts.contains(.starts)
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
@@ -251,6 +255,6 @@ extension Operations {
 }
 
 extension Job {
-    /// Its schedule says when pings are due, and starts nothing.
+    /// Whether the job's schedule only says when pings are due, and starts nothing.
     var isPing: Bool { if case .ping = spec.task { true } else { false } }
 }

@@ -1,11 +1,11 @@
-// What a window would do beyond its own jobs, and what could not be caught up after it.
+// Checks a window's effects on other jobs, and whether its catch-up is possible.
 
 internal import API
 internal import Manifests
 internal import Vocabulary
 
 extension Operations {
-    /// Refuses a catch-up of so many `starts` of `job` that would be refused when its time comes.
+    /// Throws now if catching up `starts` runs of `job` would be rejected later.
     func demandCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws(Problem)
     {
         guard starts <= BackfillOptions.unasked else {
@@ -14,9 +14,9 @@ extension Operations {
         if starts > 0 { try await demandApprover(before: [job], caller) }
     }
 
-    /// Warnings of a chain that reaches into `window` or out of it at `job`.
+    /// Warnings about a chain that crosses the boundary of `window` at `job`.
     ///
-    /// - Throws: That the chain could not go on afterwards, if it is to.
+    /// - Throws: If the window catches up, but the chain could not be resumed afterwards.
     func effects(
         of window: MaintenanceWindow,
         onChainOf record: ObjectRecord,
@@ -37,7 +37,7 @@ extension Operations {
         let cuts = window.countStarts(in: try await timeline(of: head.record, head.job))
         if window.plan.catchesUp {
             try await demandApprover(before: [record], caller)
-            // In a serial chain each instant takes the data of the one before.
+            // In a serial chain, each scheduled time overwrites the data of the previous one.
             let limit = head.job.spec.flow.isSerial ? 1 : MaintenanceWindow.cutLimit
             guard cuts <= limit else {
                 throw Refusals.windows.tooManyCuts(name, cuts, limit, first)

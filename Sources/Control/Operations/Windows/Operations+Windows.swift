@@ -1,4 +1,4 @@
-// Maintenance windows: planned, listed and taken back.
+// Planning, listing and cancelling maintenance windows.
 
 package import API
 internal import Fields
@@ -10,7 +10,7 @@ internal import Sealing
 package import Vocabulary
 
 extension Operations {
-    /// Those of `tenant` that are not over, the earliest first.
+    /// The windows of `tenant` that are not over, earliest first.
     package func windows(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {
         try await Ledger(store).values(under: MaintenanceWindow.prefix(of: tenant))
             .map { MaintenanceWindow(lenient: $0.value) }
@@ -18,10 +18,11 @@ extension Operations {
             .sorted { ($0.span.lowerBound, $0.id) < ($1.span.lowerBound, $1.id) }
     }
 
-    /// Plans the pauses and silences of a window in one commit; a repetition answers the same one.
+    /// Plans a window's pauses and silences in one commit; a repeated request returns the same
+    /// window.
     ///
-    /// - Throws: What is wrong with the request, that a name fits no job, or that the jobs are more
-    ///   than one commit holds.
+    /// - Throws: If the request is invalid, a name matches no job, or the jobs do not fit in one
+    ///   commit.
     /// - Complexity: O(jobs of the tenant).
     package func addWindow(
         _ request: WindowRequest,
@@ -55,8 +56,8 @@ extension Operations {
 
     /// Ends the pauses and silences of a window, and no others.
     ///
-    /// One that has begun still catches up, if it was to, unless the caller is `givingUp`. It stays
-    /// listed until all is done, so after a failure a second call does the rest.
+    /// A window that has begun still does its planned catch-up, unless `givingUp` is set. It stays
+    /// listed until everything is done, so after a failure a second call finishes the work.
     package func endWindow(
         _ id: String,
         givingUp: Bool = false,
@@ -81,7 +82,7 @@ extension Operations {
         return window.view(at: now)
     }
 
-    /// The jobs that fit the names of `window` now.
+    /// The jobs that currently match the name patterns of `window`.
     func jobNames(of window: MaintenanceWindow) async throws(Problem) -> [String] {
         try await editor.catchUp()
         var names: [String] = []
@@ -144,7 +145,7 @@ extension Operations {
         return start
     }
 
-    /// No more are held in memory than one commit could replace.
+    /// Loads the jobs that `window` matches, holding at most one commit's worth in memory.
     private func jobs(toPauseBy window: MaintenanceWindow) async throws(Problem) -> [ObjectRecord] {
         guard (1...MaintenanceWindow.nameLimit).contains(window.plan.jobs.count) else {
             throw .field("jobs", Refusals.windows.namesWrong(MaintenanceWindow.nameLimit))
@@ -182,7 +183,7 @@ extension Operations {
         }
     }
 
-    /// In one commit; in halves, if the jobs have outgrown that.
+    /// Removes the window's pause from the jobs in one commit, splitting it in half if too large.
     private func release(
         _ names: ArraySlice<String>,
         from window: MaintenanceWindow,

@@ -1,4 +1,4 @@
-// Which pauses have held a job when, by its versions; pure.
+// A job's pause history, reconstructed from its versions; pure.
 
 internal import API
 internal import Fields
@@ -15,7 +15,9 @@ struct PauseHistory {
 
     private var holds: [Hold] = []
     private var lastNumber: Int64 = 0
-    /// Before this, versions are missing: only the last are kept, and none of a very large edit.
+    /// The time from which the version history is complete.
+    ///
+    /// Only the latest versions are retained, and none from a very large edit.
     private var wholeSince = Instant.startOfTime
 
     /// Adds the next version, as ``EditTrail/version(of:)`` writes it.
@@ -39,21 +41,21 @@ struct PauseHistory {
         }
     }
 
-    /// The times of the pauses that nothing catches up, by their beginnings.
+    /// The ranges of the pauses without catch-up, ordered by start.
     var skippedSpans: [Range<Instant>] {
         holds.filter { $0.from < $0.until && !$0.part.catchesUp }
             .map { $0.from..<$0.until }
             .sorted { $0.lowerBound < $1.lowerBound }
     }
 
-    /// The time of `window` of which it cannot tell; mostly empty.
+    /// The part of `window` for which the history is missing; usually empty.
     func gap(in window: MaintenanceWindow) -> Range<Instant> {
         (Instant.startOfTime..<wholeSince).clamped(to: window.span)
     }
 
-    /// The times of `window` in which no pause that skips has held the job too, in order.
+    /// The ranges of `window` not also covered by a pause without catch-up, in order.
     ///
-    /// None if the job has never been in it.
+    /// The result is empty if the window never paused the job.
     func spans(owedBy window: MaintenanceWindow) -> [Range<Instant>] {
         guard holds.contains(where: { $0.part.owner == window.owner }) else { return [] }
         let end = window.span.upperBound
@@ -68,7 +70,8 @@ struct PauseHistory {
 }
 
 extension JobTimeline {
-    /// What runs the instants that pauses have taken out of `span`; `nil` if there were none.
+    /// The backfill for the scheduled times that pauses skipped in `span`, or `nil` if there are
+    /// none.
     func backfill(ofPausedIn span: Range<Instant>) -> BackfillOptions? {
         let due = instants(
             from: span.lowerBound,
@@ -77,7 +80,8 @@ extension JobTimeline {
         )
         let taken = due.filter { span.contains($0) && self.span(at: $0)?.stretch.isPaused == true }
         guard let first = taken.first, let last = taken.last else { return nil }
-        // With all of it, so that the backfill says that it leaves some out.
+        // If truncated, cover the whole span, so that the backfill reports that it omits some
+        // times.
         let isCut = due.count > BackfillOptions.most && due.last == last
         let end = isCut ? span.upperBound.advanced(by: .milliseconds(-1)) : last
         return BackfillOptions(from: first, to: end, limit: BackfillOptions.most)

@@ -1,4 +1,4 @@
-// Why a window is not planned or caught up, and what it does to other jobs.
+// Error messages and warnings for maintenance windows.
 
 package import Vocabulary
 
