@@ -10,7 +10,7 @@ package enum MessageLanguage: String, CaseIterable, Sendable {
 }
 
 extension Format<String> {
-    /// A name, or a remark of some lines.
+    /// A short string, such as a name or a few lines of description.
     package static var shortText: Self { .text(bytes: 1_000) }
 
     /// An absolute path on the node.
@@ -22,17 +22,17 @@ extension Format<String> {
 }
 
 extension Format<[String]> {
-    /// One name or address, or a list of some.
+    /// A single name or address, or a list of them.
     package static func names(count: Int = Mailing.recipientLimit) -> Self {
         .oneOrMore(count: count, bytes: 300)
     }
 }
 
 extension Format<[String: String]> {
-    /// A few short texts by name.
+    /// A small map from names to short strings.
     static var labelledTexts: Self {
         .map(of: .looseText(bytes: 500), count: 20).inspected { value, place in
-            // These are stored as they are written, where a number would stay one.
+            // Values are stored as written, so an unquoted number would not become a string.
             for (name, text) in (value.object ?? [:]).sorted(by: { $0.key < $1.key })
             where text.integer != nil || text.bool != nil {
                 place[name].fault(Reasons.messages.quotesNeeded())
@@ -42,7 +42,7 @@ extension Format<[String: String]> {
 }
 
 extension Format {
-    /// The same, where every text is a template that `parse` reads, and shows no job's secret.
+    /// This format, checking that each string is a template for `parse` that uses no job secret.
     package func templates(
         _ parse: @escaping @Sendable (String) throws(TaskTemplate.ValidationError) -> TaskTemplate =
             MessageTemplate.parse

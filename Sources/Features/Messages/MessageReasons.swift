@@ -1,4 +1,4 @@
-// What is wrong with a field of a channel or a template.
+// Validation errors for the fields of channels and templates.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let messages = MessageReasons()
 }
 
-/// The faults of the specs of messages.
+/// The catalogue of validation errors in channel and template specs.
 package final class MessageReasons: Catalogue {
     package let userWithoutSecret = PlainSentence(
         "user-without-secret",

@@ -1,21 +1,21 @@
-// The channels, templates and policies of the list.
+// The channels, templates and policies in the job list.
 
 internal import Documents
 internal import Fields
 package import Sealing
 package import Vocabulary
 
-/// All that people have said about messages.
+/// The complete user-defined configuration for messages and alerts.
 package struct MessageRules: Sendable {
     package private(set) var channels: [ObjectKey: Channel] = [:]
-    /// By tenant.
+    /// The alert policies, by tenant.
     package private(set) var policies: [String: [Policy]] = [:]
     private var templates: [ObjectKey: TemplateSpec] = [:]
     private var sealed: [ObjectKey: String] = [:]
 
     package init() {}
 
-    /// Takes in an object by its stored body.
+    /// Adds a channel, policy or template from its stored body.
     package mutating func add(_ key: ObjectKey, body: Value, created: Instant = .epoch) {
         guard let spec = body["spec"] else { return }
         switch key.kind {
@@ -34,7 +34,7 @@ package struct MessageRules: Sendable {
         channels[ObjectKey(tenant: tenant, kind: .channel, name: name)]
     }
 
-    /// The same with the policy `draft`, and only those others of its tenant that are `kept`.
+    /// Returns a copy with the policy `draft` added, and the tenant's others filtered by `kept`.
     package func with(
         _ draft: PolicySpec,
         in tenant: String,
@@ -47,35 +47,35 @@ package struct MessageRules: Sendable {
         return rules
     }
 
-    /// The same as if its policies had always been there.
+    /// A copy in which every policy is treated as having always existed.
     var sinceEver: Self {
         var rules = self
         rules.policies = policies.mapValues { $0.map { Policy($0.name, $0.spec, created: .epoch) } }
         return rules
     }
 
-    /// Whether a policy of `tenant` asks to hear of every end of a run.
+    /// Whether any policy of `tenant` subscribes to every finished run.
     package func wantsEnds(of tenant: String) -> Bool {
         policies[tenant]?.contains { !$0.kinds.allSatisfy(\.isTrouble) } == true
     }
 
-    /// The tenants that have only a policy as the first channel got it in 0.2.0.
+    /// The tenants that still rely on the default policy created by 0.2.0.
     package var outdatedTenants: [String] {
         policies.filter { PolicySpec.outdated(among: $1.map(\.spec)) != nil }.keys.sorted()
     }
 
-    /// Whether a policy of its tenant takes `incident` for one by now.
+    /// Whether any policy of the incident's tenant matches `incident` at `now`.
     package func want(_ incident: Incident, at now: Instant) -> Bool {
         policies[incident.topic.tenant]?.contains { $0.wants(incident, at: now) } == true
     }
 
-    /// The channel that sends what jobs print: the first for mail that has not lost its secrets.
+    /// The channel for mailing job output: the first mail channel that has not lost its secrets.
     package var mailChannel: (key: ObjectKey, value: Channel)? {
         channels.filter { $1.type == .mail && sealed[$0] != Channel.lostSeal }
             .min { $0.key < $1.key }
     }
 
-    /// The template that `use` names, or is.
+    /// Resolves `use`, which is a template's name or an inline template.
     package func template(
         _ use: Value,
         in tenant: String,
@@ -88,7 +88,7 @@ package struct MessageRules: Sendable {
         return spec.map { MessageTemplate($0, language: language) }
     }
 
-    /// A channel with its sealed values in their places; `nil` if `vault` cannot open them.
+    /// Returns the channel with its secrets decrypted, or `nil` if `vault` cannot decrypt them.
     package func opened(_ key: ObjectKey, by vault: Vault) -> Channel? {
         guard var channel = channels[key], let text = sealed[key] else { return channels[key] }
         guard let bytes = vault.open(text, for: key.description),

@@ -2,7 +2,7 @@
 
 internal import Messages
 
-/// Counts alerts and other messages apart, so that a mailing leaves room for a tenant's alerts.
+/// Counts queued bytes of alerts and other messages separately, so mailings cannot block alerts.
 package struct Backlog {
     private struct Account: Hashable {
         let tenant: String
@@ -14,7 +14,7 @@ package struct Backlog {
         }
     }
 
-    /// Once so many bytes of a tenant's messages wait, further ones are refused; alerts alike.
+    /// The limit on a tenant's queued bytes, applied separately to alerts and other messages.
     package static let tenantBytes = 64 << 20
 
     private let limit: Int

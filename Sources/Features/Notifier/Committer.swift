@@ -1,25 +1,25 @@
-// Commits what the notifier has decided, in portions that the store takes.
+// Commits the notifier's decisions in batches small enough for the store.
 
 internal import Documents
 package import LockLease
 internal import Operations
 internal import Vocabulary
 
-/// What has come of a commit of the notifier.
+/// The result of a notifier's commit.
 package enum CommitResult: Sendable {
     case done
-    /// The record was not the expected one; this is what it is.
+    /// The stored record was not the expected one; carries its actual value.
     case changed(to: [UInt8]?)
     case failed(StoreError)
 }
 
-/// Every commit replaces the notifier's record by compare-and-set; pure.
+/// A pure state machine whose commits each replace the notifier's record by compare-and-set.
 ///
-/// So a notifier that was taken for dead changes nothing any more.
+/// This fences off a notifier that was presumed dead.
 struct Committer {
-    /// How it goes on after a commit.
+    /// The next step after a commit.
     enum Progress: Equatable {
-        /// All that was pending is stored.
+        /// All pending changes are stored.
         case done
         /// Another commit follows at once.
         case more
@@ -29,7 +29,7 @@ struct Committer {
         case relieved
     }
 
-    /// A commit that the store has not decided yet.
+    /// A commit whose outcome is not known yet.
     private struct Commit {
         let changes: ArraySlice<LedgerChange>
         let place: NotifierRecord.Place
@@ -38,27 +38,27 @@ struct Committer {
         var size: Int { changes.reduce(0) { $0 + $1.size } }
     }
 
-    /// A store that refuses so few bytes takes nothing; leaving them out would not help.
+    /// The size up to which a rejection means the store accepts nothing, so dropping is useless.
     private static let smallChange = 8 << 10
 
     var pending = PendingChanges()
-    /// What the next commit stores; its place moves with the changes.
+    /// The record for the next commit; its event position advances with the committed changes.
     var record: NotifierRecord
     var notes: [NotifierLogEvent] = []
-    /// It is halved whenever the store finds a commit too large.
+    /// The commit size limit, halved whenever the store rejects a commit as too large.
     private(set) var limit = CommitLimit()
     private var stored: [UInt8]?
     private var open: Commit?
 
-    /// Goes on from the record that is `stored`.
+    /// Resumes from the `stored` record.
     init(after stored: [UInt8]?) {
         record = NotifierRecord(stored)
         self.stored = stored
     }
 
-    /// The next commit, which stores the record in any case; the same until the store has decided.
+    /// Returns the next commit, which always writes the record and is repeated until decided.
     ///
-    /// `turn`: Tells it from every other commit of any notifier.
+    /// `turn` distinguishes it from every other commit of any notifier.
     mutating func writes(turn: String) -> [LedgerWrite] {
         let commit = open ?? prepare(turn: turn)
         open = commit
@@ -74,15 +74,15 @@ struct Committer {
         return Commit(changes: changes, place: next.place, record: next.bytes(turn: turn))
     }
 
-    /// Takes in the store's answer to ``writes(turn:)``.
+    /// Handles the store's response to ``writes(turn:)``.
     ///
-    /// It never gives up: what providers have answered meanwhile is known only here. A change that
-    /// is too large by itself is set aside, and its tenant is told.
+    /// Retries never stop, because recent provider responses are recorded nowhere else. A change
+    /// that is too large by itself is set aside, and this is reported to its tenant.
     mutating func hear(_ result: CommitResult, at now: Instant) -> Progress {
         guard let commit = open else { return .done }
         switch result {
         case .done: break
-        // It may be this very commit, whose answer was lost.
+        // The record may be from this very commit, if its response was lost.
         case .changed(let record): if record != commit.record { return .relieved }
         case .failed(let error):
             guard case .tooLarge = error, commit.size > Self.smallChange else {
@@ -103,7 +103,7 @@ struct Committer {
         return pending.changes.isEmpty ? .done : .more
     }
 
-    /// Has `changes` stored together with the `place` of the events that have caused them.
+    /// Queues `changes` to be stored together with the position of the events that caused them.
     mutating func move(to place: NotifierRecord.Place, with changes: [LedgerChange]) {
         if pending.hasWrites || !changes.isEmpty {
             pending.add(together: changes + [LedgerChange(tenant: "", writes: [], place: place)])
@@ -123,7 +123,9 @@ struct Committer {
         pending.setFirstAside()
     }
 
-    /// The slowest channels, whose providers mind most; a successor starts the others afresh.
+    /// Keeps the smallest rate limiter states that fit in `limit`; a successor resets the rest.
+    ///
+    /// These belong to the slowest channels, whose providers are the strictest.
     private static func smallest(of paces: [String: Value], within limit: Int) -> [String: Value] {
         var room = limit
         var kept: [String: Value] = [:]

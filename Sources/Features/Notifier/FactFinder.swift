@@ -1,4 +1,4 @@
-// Looks up what the meaning of an event depends on.
+// Looks up the context needed to interpret run events.
 
 internal import CronEval
 package import JobList
@@ -12,7 +12,7 @@ package import Vocabulary
 package struct FactFinder: Sendable {
     private typealias Known = [UID: (record: ObjectRecord, job: Job)?]
 
-    /// So many jobs are asked about at once.
+    /// The number of jobs per store query.
     private static let page = 500
 
     private let store: any LeaseStore
@@ -25,7 +25,7 @@ package struct FactFinder: Sendable {
         self.schedules = schedules
     }
 
-    /// Only those jobs are read from the list that are in trouble, `watched`, or told of.
+    /// Converts events to facts, only for jobs that have problems, are `watched` or subscribed to.
     func batches(
         of events: [RunEventBatch],
         watching watched: Set<ObjectKey>,
@@ -62,7 +62,7 @@ package struct FactFinder: Sendable {
         return batches
     }
 
-    /// The newest run that has ended of each of these jobs.
+    /// Returns the latest finished run of each of `jobs`.
     package func lastEnds(of jobs: Set<ObjectKey>) async throws(StoreError) -> [RunRecord] {
         var uids: [UID] = []
         for key in jobs.sorted() {
@@ -72,15 +72,15 @@ package struct FactFinder: Sendable {
         return try await lastEnds(of: uids)
     }
 
-    /// The same by their uids.
+    /// Returns the latest finished run of each job in `uids`.
     package func lastEnds(of uids: [UID]) async throws(StoreError) -> [RunRecord] {
         let recent = try await recentRuns(of: uids)
         return uids.compactMap { recent[$0]?.first { !$0.state.isOpen } }
     }
 
-    /// What follows each of `runs`, whose events are not at hand, by what waits and runs now.
+    /// Infers the consequences of `runs` from waiting and current runs, without their events.
     package func ends(_ runs: [RunRecord]) async throws(StoreError) -> [RunEnd] {
-        // In this order, or an attempt that is claimed in between would be in neither.
+        // Read triggers before runs, or an attempt claimed in between would appear in neither.
         var following: [RunKey] = []
         for tenant in Set(runs.filter { !$0.state.wentWell }.map(\.name.tenant)) {
             following += try await store.waitingTriggers(in: tenant, limit: .max).map(\.key)
@@ -128,7 +128,7 @@ package struct FactFinder: Sendable {
         return end
     }
 
-    /// A drain kills in the name of whoever has set it.
+    /// Whether a drain killed `run`; such a kill is attributed to the drain's author.
     private func isDrained(_ run: RunRecord) async throws -> Bool {
         guard run.state == .killed, let kill = run.kill,
             let drain = try await replica.record(NodeDocument.key(of: run.node)),
@@ -150,7 +150,9 @@ package struct FactFinder: Sendable {
         return found
     }
 
-    /// A job that could not be read must not count as deleted, or its failure would raise no alert.
+    /// Turns a replica read error into a store error.
+    ///
+    /// An unreadable job must not count as deleted, or its failure would raise no alert.
     private func reading<Answer>(
         _ read: () async throws -> Answer
     ) async throws(StoreError) -> Answer {
@@ -182,7 +184,7 @@ extension RunKey {
 }
 
 extension RunEvent {
-    /// Whether it may open an incident.
+    /// Whether the event may open an incident.
     var isTrouble: Bool {
         switch self {
         case .claimed: false
@@ -191,7 +193,7 @@ extension RunEvent {
         }
     }
 
-    /// The instant that a chain has passed over.
+    /// The scheduled time that a chain skipped, if that is what this event reports.
     fileprivate var passedStep: RunKey? {
         guard case .skipped(let job, _, let range) = self, range.reason == .after else {
             return nil

@@ -3,9 +3,9 @@
 package import Fields
 internal import Vocabulary
 
-/// What people write about a channel.
+/// The user-defined configuration of a channel.
 package struct ChannelSpec: Equatable, Sendable {
-    /// How a channel of type `http` sends.
+    /// The request method of an `http` channel.
     enum Method: String, CaseIterable, Sendable {
         case post = "POST"
         case put = "PUT"
@@ -17,24 +17,24 @@ package struct ChannelSpec: Equatable, Sendable {
         case form, json, text, xml
     }
 
-    /// `nil`: of none that this release knows.
+    /// The channel's type, or `nil` if this release does not support it.
     package var type: ChannelType?
     var description = ""
-    /// `nil`: the type's own.
+    /// The destination URL, or `nil` for the type's default.
     package var url: String?
     package var secret: String?
     package var user: String?
     package var sender = ""
     package var recipients: [String] = []
-    /// Requests a minute; `nil`: the type's own.
+    /// The rate limit in requests per minute, or `nil` for the type's default.
     var rate: Int?
     package var language = MessageLanguage.english
     var keep = Duration.seconds(30 * 86_400)
-    /// The file of the authorities whose servers are trusted; `nil`: the system's.
+    /// The file of trusted certificate authorities, or `nil` for the system's.
     package var authorities: String?
-    /// `nil`: demanded where there is a user or an authority, else tried.
+    /// Whether STARTTLS is required; if `nil`, it is with `user` or `authorities`, and else tried.
     var startsTLS: Bool?
-    /// The addresses of further servers that are told the same.
+    /// The URLs of additional servers that receive the same requests.
     var replicas: [String] = []
     var templateCode = ""
     var variables: [String: String] = [:]
@@ -42,12 +42,12 @@ package struct ChannelSpec: Equatable, Sendable {
     var headers: [String: String] = [:]
     var body = ""
     var encoding = Encoding.json
-    /// What an answer has at each path if the message is taken, or is to be tried again.
+    /// The response values, by path, that indicate success or call for a retry, respectively.
     var success: [String: String]?
     var later: [String: String]?
-    /// Where an answer has the provider's id of the message.
+    /// The path of the provider's message id in a response.
     var idPath: String?
-    /// A master's address.
+    /// The URL of the master that receives delivery receipts.
     var receipts: String?
 }
 
@@ -57,7 +57,7 @@ extension ChannelSpec: Document {
     /// The fields of all types.
     package static let table = FieldTable<Self>(ofEveryType, ofSomeTypes, ofHTTP).checked(check)
 
-    /// Only the fields of its type; those of every type, if it has none.
+    /// A format that accepts the fields of the spec's type, or only the common ones without a type.
     package static let format: Format<Self> = {
         let key = name(of: \.type)
         let formats = Dictionary(
@@ -279,7 +279,7 @@ extension ChannelSpec: Document {
 }
 
 extension ChannelSpec {
-    /// The fields that it sets although its chat's webhook has one sender and one room.
+    /// The fields that are set but ignored, because a chat webhook has a fixed sender and room.
     package var ignoredFields: [String] {
         guard let type, [.slack, .teams, .dingtalk, .wecom, .feishu].contains(type) else {
             return []
@@ -293,7 +293,7 @@ extension ChannelSpec {
 }
 
 extension ChannelType {
-    /// The fields that it has beyond those of every type.
+    /// The fields that this type supports in addition to the common ones.
     fileprivate var ownFields: [PartialKeyPath<ChannelSpec>] {
         switch self {
         case .sendmail: []
@@ -310,7 +310,7 @@ extension ChannelType {
         }
     }
 
-    /// The fields that its spec has to have.
+    /// The fields that this type requires.
     fileprivate var neededFields: [PartialKeyPath<ChannelSpec>] {
         switch self {
         case .sendmail: []

@@ -1,6 +1,6 @@
-// The services that Rota can write to, and their limits.
+// The services that Rota can send messages to, and their limits.
 
-/// What is at the other end of a channel.
+/// The service that a channel sends to.
 package enum ChannelType: String, CaseIterable, Sendable {
     case mail, sendmail, webhook, dingtalk, wecom, feishu, slack, teams, telegram, pagerduty,
         alertmanager, http
@@ -9,10 +9,10 @@ package enum ChannelType: String, CaseIterable, Sendable {
     case twilioSMS = "twilio-sms"
     case twilioCall = "twilio-call"
 
-    /// How its messages reach people.
+    /// The way a channel's messages reach people.
     package enum Medium: Sendable {
         case mail, chat, sms, call
-        /// Takes each message by itself, and knows a repetition by its key.
+        /// A program, which receives each message individually and deduplicates by key.
         case program
     }
 
@@ -26,7 +26,7 @@ package enum ChannelType: String, CaseIterable, Sendable {
         }
     }
 
-    /// Whether whoever knows its address can write to it.
+    /// Whether the URL alone is enough to post to the channel, which makes it a secret.
     package var hasSecretURL: Bool { medium == .chat || self == .webhook }
 
     package var needsRecipient: Bool { [.mail, .sms, .call].contains(medium) || self == .telegram }
@@ -42,7 +42,7 @@ package enum ChannelType: String, CaseIterable, Sendable {
         }
     }
 
-    /// How many requests it takes in a minute.
+    /// The default rate limit, in requests per minute.
     var standardRate: Int {
         switch medium {
         case .chat: 20
@@ -52,7 +52,7 @@ package enum ChannelType: String, CaseIterable, Sendable {
         }
     }
 
-    /// The bytes of text in one request, which leaves room for mentions and for JSON's escapes.
+    /// The text limit per request in bytes, which leaves room for mentions and JSON escapes.
     var textLimit: Int {
         switch self {
         case .mail, .sendmail: 100_000
@@ -63,7 +63,7 @@ package enum ChannelType: String, CaseIterable, Sendable {
         }
     }
 
-    /// When a message that could not be sent is given up: an old alarm misleads.
+    /// The age at which an unsent message expires, since a stale alert is misleading.
     var staleAfter: Duration {
         switch medium {
         case .call: .seconds(900)

@@ -1,16 +1,16 @@
-// A message as a mail.
+// Encodes a message as an email.
 
 internal import Sealing
 internal import Vocabulary
 
-/// Text and HTML side by side, and perhaps a file.
+/// A MIME mail with text and HTML alternatives and an optional attachment.
 ///
-/// Whatever people wrote is encoded, so it can begin no header and end no part.
+/// All user input is encoded, so it cannot inject a header or end a MIME part.
 ///
 /// - SeeAlso: RFC 5322; RFC 2045, 2046, 2047 and 2231.
 struct MailText {
     let message: Message
-    /// `nil`: the mailer says it.
+    /// The sender, or `nil` to let the mailer choose.
     let sender: Mailbox?
     let now: Instant
     let sheet: [UInt8]?
@@ -75,7 +75,7 @@ struct MailText {
             }
     }
 
-    /// Neither encoding ever writes `=_`, so no text is a boundary.
+    /// Joins `parts` with a boundary containing `=_`, which neither transfer encoding can produce.
     private static func multipart(_ kind: String, _ parts: [[String]]) -> [String] {
         var lines = ["Content-Type: multipart/\(kind); boundary=\"=_\(kind)\"", ""]
         for part in parts {

@@ -4,12 +4,12 @@ internal import Vocabulary
 
 /// One address that is safe in a header, in SMTP and as an argument of sendmail.
 package struct Mailbox: Equatable, Sendable {
-    /// What readers show in the place of the address; it may be empty.
+    /// The display name, which may be empty.
     private(set) var name = ""
-    /// In ASCII, however its domain was written.
+    /// The address in ASCII, with an internationalized domain converted to Punycode.
     package let address: String
 
-    /// Reads `ada@example.com`, `ada@bücher.example`, or the name of a local user.
+    /// Parses `ada@example.com`, `ada@bücher.example`, or the name of a local user.
     package init?(address text: String) {
         var parts = text.split(separator: "@", omittingEmptySubsequences: false).map(String.init)
         if parts.count == 2 {
@@ -22,7 +22,7 @@ package struct Mailbox: Equatable, Sendable {
         guard address.isMailbox else { return nil }
     }
 
-    /// Reads an address, or `Name <address>` with or without quotes around the name.
+    /// Parses an address, or `Name <address>` with or without quotes around the name.
     init?(sender text: String) {
         guard text.hasSuffix(">"), let bracket = text.lastIndex(of: "<") else {
             self.init(address: text)
@@ -36,6 +36,6 @@ package struct Mailbox: Equatable, Sendable {
         name = String(isQuoted ? written.dropFirst().dropLast() : written)
     }
 
-    /// `nil`: it is a local user's.
+    /// The domain, or `nil` for a local user.
     var domain: Substring? { address.split(separator: "@").dropFirst().first }
 }

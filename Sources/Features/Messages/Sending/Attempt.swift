@@ -1,34 +1,34 @@
-// One try to send a message.
+// A single attempt to send a message.
 
 package import Fields
 package import Vocabulary
 
-/// How a try has ended.
+/// The result of a delivery attempt.
 package struct Attempt: Equatable, Sendable {
     package enum Outcome: String, CaseIterable, Sendable {
-        /// The provider has taken it.
+        /// The provider accepted the message.
         case sent
-        /// It has not, and may later.
+        /// The provider did not accept the message, but may on a retry.
         case later
-        /// It will not.
+        /// The provider rejected the message.
         case refused
-        /// The request may have arrived, and no answer did.
+        /// The request may have arrived, but no response was received.
         case unknown
     }
 
     package private(set) var outcome: Outcome
-    /// What the provider said, or why it said nothing.
+    /// The provider's response, or the reason there was none.
     package private(set) var answer: String
-    /// For how long the provider wants to be left alone.
+    /// The delay that the provider requested before the next request.
     package var pause: Duration?
-    /// Whether the fault lies with the node that has tried, so that another might get it sent.
+    /// Whether the sending node caused the failure, so that another node might succeed.
     package var isHostFault = false
-    /// Whether a node or its runner was too slow, which says nothing of the channel.
+    /// Whether a node or its runner was too slow, which is not the channel's fault.
     package var isHeldUp = false
-    /// Whether the provider has said that the address is gone for good.
+    /// Whether the provider reported that the address is permanently gone.
     package var isFinal = false
     package var providerID = ""
-    /// The request without its secrets; only of a test.
+    /// The request with its secrets masked; set only for test messages.
     package var request = ""
 
     package init(_ outcome: Outcome, _ answer: String) {
@@ -36,21 +36,21 @@ package struct Attempt: Equatable, Sendable {
         self.answer = Self.abridged(answer)
     }
 
-    /// A try that has failed for a fault of the node that made it.
+    /// Returns an attempt that failed because of a fault on the sending node.
     package static func hostFault(_ outcome: Outcome, _ answer: String) -> Self {
         var attempt = Self(outcome, answer)
         attempt.isHostFault = true
         return attempt
     }
 
-    /// The same as one that was held up.
+    /// A copy of the attempt with `isHeldUp` set.
     package var heldUp: Self {
         var attempt = self
         attempt.isHeldUp = true
         return attempt
     }
 
-    /// The same with `remark` before its answer.
+    /// Returns a copy with `remark` prepended to `answer`.
     package func noting(_ remark: String) -> Self {
         var attempt = self
         attempt.answer = Self.abridged("\(remark): \(answer)")
@@ -63,7 +63,7 @@ package struct Attempt: Equatable, Sendable {
 extension Attempt: Document {
     package static let blank = Self(.unknown, "")
 
-    /// As a runner tells it.
+    /// The fields of an attempt as a runner reports it.
     package static let table = FieldTable<Self>([
         Field("outcome", \.outcome, .word, help: "How it has ended.").alwaysWritten,
         Field("answer", \.answer, answerFormat, help: "What the provider said."),
@@ -78,7 +78,7 @@ extension Attempt: Document {
     private static let answerFormat = Format.anyText.mapped(abridged, back: \.self)
     private static let pauseFormat = Format.duration(in: .zero ... .seconds(Int32.max))
 
-    /// Reads what ``value`` wrote; what cannot be read has its default.
+    /// Decodes ``value``, using defaults for unreadable fields.
     package init(_ value: Value) { self.init(lenient: value) }
 
     package var value: Value { written }

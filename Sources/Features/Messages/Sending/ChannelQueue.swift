@@ -1,46 +1,46 @@
-// What waits for one channel: which is next, what goes together, when to try again.
+// A channel's outgoing queue: ordering, grouping and retries.
 
 package import Vocabulary
 
 /// The unsent messages of one channel, oldest first.
 ///
-/// One request is under way at a time.
+/// At most one request is in flight at a time.
 package struct ChannelQueue: Sendable {
-    /// The most that wait.
+    /// The maximum number of queued messages.
     package static let limit = 10_000
-    /// No back-off, pause or policy's `group` is longer; a time further ahead is a wrong clock's.
+    /// The longest back-off, pause or policy `group`; a later due time implies a wrong clock.
     static let longestWait = Duration.seconds(3_600)
     private static let digestLimit = 250
     /// The bytes that a digest needs for its title, its fields and its link.
     private static let digestFrame = 600
     private static let backoff = [5, 30, 120, 600, 1_800, 3_600]
-    /// No alert waits longer for its next try, unless the provider asks for that.
+    /// The longest retry delay for an alert, unless the provider requests a longer one.
     private static let alertBackoff = Duration.seconds(300)
-    /// For so long after a call or SMS, further alerts for that telephone are gathered.
+    /// The time after a call or SMS during which further alerts for that phone are batched.
     private static let ringPause = Duration.seconds(180)
-    /// A provider's minute begins when a request arrives, which is a little later than ours.
+    /// The rate limit window, padded because the provider's starts only when the request arrives.
     private static let minute = Duration.seconds(62)
 
     package var messages: [Message] = []
     private var starts: [Instant]
     private var restsUntil: Instant
-    /// When each telephone was last rung by an alert.
+    /// When each phone number last received an alert.
     private var rung: [String: Instant]
-    /// When those that had failed were last made due by another's success.
+    /// When a successful delivery last made the failed messages due again.
     private var revived = Instant.epoch
-    /// Withdrawn while their request was under way.
+    /// The ids of messages withdrawn while their request was in flight.
     private var unwanted: Set<String> = []
-    /// Refused ends that have let news of their subjects go first; they are sent if that is not.
+    /// Rejected closing messages requeued behind newer ones, and dropped if those are sent.
     private var overtaken: Set<String> = []
 
-    /// Goes on at the ``pace`` of an earlier one.
+    /// Creates a queue that resumes from the ``pace`` of an earlier one.
     package init(pace: Value = .null) {
         starts = pace.items("starts").compactMap(\.integer).map(Instant.init(unixMilliseconds:))
         restsUntil = pace["rests_until"]?.instant ?? .epoch
         rung = pace["rung"]?.object?.compactMapValues(\.instant) ?? [:]
     }
 
-    /// What the channel's rate is counted by.
+    /// The serialized state of the channel's rate limiter.
     package var pace: Value {
         let pace: Value = [
             "starts": .array(starts.map { .integer($0.unixMilliseconds) }),
@@ -49,7 +49,7 @@ package struct ChannelQueue: Sendable {
         return rung.isEmpty ? pace : pace.with(["rung": .object(rung.mapValues { .of($0) })])
     }
 
-    /// Whether its pace holds nothing back any more.
+    /// Whether the rate limiter's state has expired, so that it delays no message.
     package func isRested(at now: Instant) -> Bool {
         !Self.holds(until: restsUntil, at: now) && !starts.contains { Self.counts($0, at: now) }
             && !rung.values.contains { Self.holds(until: $0.advanced(by: Self.ringPause), at: now) }
@@ -64,15 +64,15 @@ package struct ChannelQueue: Sendable {
         now < start.advanced(by: minute) && start <= now.advanced(by: minute)
     }
 
-    /// The messages of the request that is under way.
+    /// The messages in the request that is in flight.
     package var sending: [Message] { messages.filter { $0.state == .sending } }
 
-    /// Whether one of its messages has been tried in vain, and waits for the next try.
+    /// Whether any message has failed and is waiting for a retry.
     package var hasFailures: Bool { messages.contains { $0.tries > 0 } }
 
-    /// Queues `message`; answers the earlier ones that it has replaced or made due.
+    /// Queues `message`, and returns the earlier messages that it replaced or made due.
     ///
-    /// What is said of one subject keeps its order, so nothing may wait long before news of it.
+    /// Messages about one subject stay in order, so an earlier one must not delay a new one long.
     package mutating func add(_ message: Message) -> [Message] {
         defer { messages.append(message) }
         guard message.isOfIncident, !message.isRefresh, hasFailures else { return [] }
@@ -86,7 +86,7 @@ package struct ChannelQueue: Sendable {
         }
     }
 
-    /// When ``start(_:at:)`` may next find something; `nil` if only an answer can change that.
+    /// When ``start(_:at:)`` may next have work; `nil` if empty or waiting for a response.
     package func nextStart(_ channel: Channel, after now: Instant) -> Instant? {
         guard !messages.contains(where: { $0.state == .sending }),
             let due = heads.map({ dueTime(of: messages[$0], at: now) }).min()
@@ -100,9 +100,9 @@ package struct ChannelQueue: Sendable {
         channel.type.medium == .chat && channel.rate <= 60
     }
 
-    /// Begins the next request, if one is due and the channel's rate allows it.
+    /// Starts the next request, if one is due and the channel's rate limit allows it.
     ///
-    /// An alert takes along the others for its recipient, also those that are not due yet.
+    /// An alert is merged with the other alerts for its recipient, even those not yet due.
     package mutating func start(_ channel: Channel, at now: Instant) -> Delivery? {
         starts.removeAll { !Self.counts($0, at: now) }
         if !Self.holds(until: restsUntil, at: now) { restsUntil = .epoch }
@@ -124,7 +124,7 @@ package struct ChannelQueue: Sendable {
         )
     }
 
-    /// The places of the messages that nothing has to go before.
+    /// The indices of the messages that are not blocked by an earlier one.
     private var heads: [Int] {
         var lines: Set<Message.Line> = []
         return messages.indices.filter {
@@ -133,14 +133,14 @@ package struct ChannelQueue: Sendable {
     }
 
     private func dueTime(of message: Message, at now: Instant) -> Instant {
-        // Until the first try, `due` is only the time on its poster's clock.
+        // Before the first attempt, `due` is just the time on the submitter's clock.
         guard message.isOfIncident || message.tries > 0 else { return now }
         let quiet = message.isOfIncident ? rung[message.address.recipient] : nil
         let ends = [message.due, quiet?.advanced(by: Self.ringPause)].compactMap(\.self)
         return ends.filter { Self.holds(until: $0, at: now) }.max() ?? now
     }
 
-    /// New alerts go first, then alerts that have failed, then all else.
+    /// The index of the next due message: new alerts first, then failed alerts, then the rest.
     private func firstDue(at now: Instant) -> Int? {
         func rank(_ message: Message) -> Int {
             !message.isOfIncident ? 3 : message.isRefresh ? 2 : min(1, message.tries)
@@ -149,7 +149,7 @@ package struct ChannelQueue: Sendable {
             .min { rank(messages[$0]) < rank(messages[$1]) }
     }
 
-    /// As many alerts for `address` as can all be named; a telephone only hears how many they are.
+    /// Selects as many alerts for `address` as one digest can name; phones get only a count.
     private func digest(for address: MessageAddress, _ channel: Channel) -> [Int] {
         var room = channel.type.medium.rings ? Int.max : channel.type.textLimit - Self.digestFrame
         var last: Message.Alert?
@@ -172,7 +172,7 @@ package struct ChannelQueue: Sendable {
         )
     }
 
-    /// Ends the request under way; answers its messages, and the ends that they have outdated.
+    /// Completes the request in flight; returns its messages and superseded closing messages.
     package mutating func finish(
         _ attempt: Attempt,
         of type: ChannelType?,
@@ -195,14 +195,14 @@ package struct ChannelQueue: Sendable {
         messages =
             messages.filter { !inTheWay.contains($0.id) }
             + messages.filter { inTheWay.contains($0.id) }
-        // A tool that keeps incidents apart needs every end, and takes it in any order.
+        // A tool that tracks incidents separately needs every closing message, in any order.
         if type?.keepsIncidents != true { overtaken.formUnion(inTheWay) }
         let outdated = [.sent, .unknown].contains(attempt.outcome) ? dropEnds(behind: ended) : []
         if attempt.outcome == .sent { revive(at: now) }
         return ended + outdated
     }
 
-    /// Gives up the ends that `news` has overtaken; answers them.
+    /// Drops and returns the closing messages that `news` has superseded.
     private mutating func dropEnds(behind news: [Message]) -> [Message] {
         guard !overtaken.isEmpty else { return [] }
         let lines = Set(news.map(\.line))
@@ -214,7 +214,7 @@ package struct ChannelQueue: Sendable {
         return dropped
     }
 
-    /// The ids of the ends under way behind which news of their subjects waits.
+    /// The ids of in-flight closing messages that block newer messages about their subjects.
     private var sendingEndsBeforeNews: Set<String> {
         let news = Set(messages.filter { $0.state == .waiting && $0.isOfIncident }.map(\.line))
         return Set(
@@ -227,26 +227,25 @@ package struct ChannelQueue: Sendable {
         return message.isOfIncident || attempt.isHostFault ? min(wait, alertBackoff) : wait
     }
 
-    /// The channel takes messages again, so those that have failed are due.
+    /// Makes the failed messages due, now that the channel accepts messages again.
     ///
-    /// Once a minute at most: an address that is always refused must not take every other turn.
+    /// Acts at most once a minute, so an address that always fails cannot use every other request.
     private mutating func revive(at now: Instant) {
         guard hasFailures, !Self.counts(revived, at: now) else { return }
         revived = now
         hurry(at: now)
     }
 
-    /// Makes due those that have failed.
+    /// Makes all failed messages due immediately.
     package mutating func hurry(at now: Instant) {
         for index in messages.indices where messages[index].tries > 0 {
             messages[index].due = min(now, messages[index].due)
         }
     }
 
-    /// Gives up the alerts that need not arrive any more; answers them.
+    /// Drops and returns the alerts that no longer need to be delivered.
     ///
-    /// `closed`: Incidents whose alerts are not offered again where they were refused.
-    /// `settled`: Incidents for which no telephone has to be called.
+    /// Rejected alerts of `closed` incidents are not retried, and `settled` ones need no call.
     package mutating func drop(
         closed: Set<String>,
         settled: Set<String>,
@@ -259,7 +258,7 @@ package struct ChannelQueue: Sendable {
         }) { $0.state = $0.wasRefused ? .refused : .withdrawn }
     }
 
-    /// Gives up what is no news any more, or has no channel; answers that.
+    /// Drops and returns the messages that are stale or whose channel does not exist.
     package mutating func expire(_ type: ChannelType?, at now: Instant) -> [Message] {
         let oldest = type.map { now.advanced(by: .zero - $0.staleAfter) }
         return change(where: { message in
@@ -270,7 +269,7 @@ package struct ChannelQueue: Sendable {
         }
     }
 
-    /// Takes back those of `ids` that wait; answers them.
+    /// Withdraws and returns the waiting messages among `ids`.
     package mutating func withdraw(_ ids: Set<String>) -> [Message] {
         unwanted.formUnion(ids.intersection(sending.map(\.id)))
         return change(where: { $0.state == .waiting && ids.contains($0.id) }) {
@@ -278,7 +277,7 @@ package struct ChannelQueue: Sendable {
         }
     }
 
-    /// No more at once than fit into one commit.
+    /// Updates and returns the matching messages, up to as many as fit in one commit.
     private mutating func change(
         where isMeant: (Message) -> Bool,
         _ change: (inout Message) -> Void
@@ -292,7 +291,7 @@ package struct ChannelQueue: Sendable {
 }
 
 extension Message {
-    /// All that one recipient is told of one kind of trouble of one subject.
+    /// The key of an ordered stream of messages: one recipient, incident kind and subject.
     fileprivate struct Line: Hashable {
         let kind: Incident.Kind?
         let subject: String?
@@ -303,7 +302,7 @@ extension Message {
         Line(kind: alert?.kind, subject: alert?.subject, recipient: address.recipient)
     }
 
-    /// Notes how a try has ended; `rings`: whether each try may ring a telephone, and is paid for.
+    /// Records an attempt's result; `rings` means each attempt may ring a phone and costs money.
     fileprivate mutating func take(_ attempt: Attempt, rings: Bool) {
         tries += 1
         answer = attempt.answer
@@ -314,7 +313,7 @@ extension Message {
         case .refused: state = alert != nil && !isOnce && !attempt.isFinal ? .waiting : .refused
         case .later: state = isOnce ? .expired : .waiting
         case .unknown:
-            // A second alert is better than none; a second greeting is only paid twice.
+            // A duplicate alert is better than none, but other duplicates only cost money.
             let isLast = isOnce || rings && !isOfIncident
             let isWornOut = tries > 3 && mayBeSent && (rings || !isOfIncident)
             state = isLast || isWornOut ? .unknown : .waiting

@@ -3,18 +3,18 @@
 internal import Documents
 package import Vocabulary
 
-/// Turns a ``MessageTask`` and the rows of its statement into messages.
+/// Turns a ``MessageTask`` and the rows of its SQL statement into messages.
 ///
-/// Rows that agree in every column that the task names make one message, and are its table. So a
-/// task that names no column sends one table, and `to: "{{row.mail}}"` sends everybody their own
-/// rows.
+/// Rows are grouped by the columns that the task references, and each group is one message's table.
+/// So a task that references no column sends one table, and `to: "{{row.mail}}"` sends each
+/// recipient their own rows.
 package struct Mailing {
-    /// Of one document as JSON; etcd takes no more than a few of these in one commit.
+    /// The size limit for one document as JSON; etcd accepts only a few this large per commit.
     package static let byteLimit = 1 << 20
-    /// Of all messages of one run, and of one request: each recipient has a copy of their own.
+    /// The total size limits per run and per request, counting each recipient's copy.
     package static let runBytes = 16 << 20
     package static let requestBytes = 4 << 20
-    /// The most entries of one `to`.
+    /// The maximum number of entries in one `to` field.
     package static let recipientLimit = 50
 
     static let tooLong = TaskTemplate.ValidationError(
@@ -26,7 +26,7 @@ package struct Mailing {
     private let template: MessageTemplate
     package let channel: Channel
 
-    /// - Throws: What `task` names and `rules` lack.
+    /// - Throws: If `task` names a channel or template that is not in `rules`.
     package init(
         _ task: MessageTask,
         in tenant: String,
@@ -51,10 +51,10 @@ package struct Mailing {
         (self.task, self.tenant, self.channel, self.template) = (task, tenant, channel, template)
     }
 
-    /// The messages for `table`, which is a header and rows, or empty.
+    /// Builds the messages for `table`, which is a header followed by rows, or empty.
     ///
-    /// They are the same ones whenever `source` and `occasion` are; the task's `key` replaces the
-    /// occasion. Together they have at most `limit` bytes, or none is made.
+    /// The same `source` and `occasion` yield the same message ids; the task's `key` overrides
+    /// `occasion`. If the total would exceed `limit` bytes, no message is created.
     package func messages(
         from source: String,
         on occasion: String,
@@ -88,7 +88,7 @@ package struct Mailing {
             guard size <= Self.byteLimit else { throw Self.tooLong }
             let key = try task.key.map(fill).map { [$0] } ?? [occasion] + cells
             let recipients = channel.recipients(try task.recipients.map(fill))
-            // The key is not stored, but it is read for the id of each message.
+            // The key is not stored, but counts because it is hashed for each message's id.
             let keyBytes = key.reduce(0) { $0 + $1.utf8.count }
             try filler.spend((size + keyBytes) * recipients.count)
             for recipient in recipients {
@@ -114,7 +114,7 @@ package struct Mailing {
         return try Self.distinct(messages)
     }
 
-    /// The places in `header` of the columns that the task names.
+    /// The indices in `header` of the columns that the task references.
     private func namedColumns(of header: [String]) throws(TaskTemplate.ValidationError) -> [Int] {
         let names = header.map { MessageTask.rowPrefix + $0 }
         let named = Set(

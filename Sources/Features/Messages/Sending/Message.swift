@@ -1,11 +1,11 @@
-// One text for one recipient, and how far it has come.
+// A message for one recipient, and its delivery state.
 
 internal import Documents
 package import Fields
 internal import Sealing
 package import Vocabulary
 
-/// A channel by its name, and one recipient there.
+/// A channel name and one recipient on that channel.
 package struct MessageAddress: Hashable, Sendable {
     package private(set) var channel: String
     package private(set) var recipient: String
@@ -21,42 +21,42 @@ package struct MessageAddress: Hashable, Sendable {
 extension MessageAddress: Document {
     package static let blank = Self(channel: "", recipient: "")
 
-    /// They stand among the fields of what has the address.
+    /// The address's fields, which are stored inline in the enclosing document.
     package static let table = FieldTable<Self>([
         Field("channel", \.channel, .anyText, help: "By which it is reached."),
         Field("to", \.recipient, .anyText.mapped(abridged, back: \.self), help: "Who it is there."),
     ])
 }
 
-/// A message has one recipient, so that a refusal by one never repeats it for the others.
+/// A message for a single recipient, so that retrying for one never duplicates it for others.
 package struct Message: Equatable, Sendable {
     package enum State: String, CaseIterable, Sendable {
         case waiting, sending, sent, refused
-        /// It could not be sent while it was still news.
+        /// The message became stale before it could be sent.
         case expired
-        /// It may have been sent, and costs too much to be sent again.
+        /// The message may have been sent, and is too costly to send again.
         case unknown
-        /// Its run was ended first.
+        /// The message's run was ended before it was sent.
         case withdrawn
 
         package var isFinal: Bool { self != .waiting && self != .sending }
     }
 
-    /// What it tells of an incident.
+    /// The details of the incident that a message reports.
     package struct Alert: Equatable, Sendable {
-        /// Empty for the end of a run that opens none.
+        /// The incident's id, or empty for a finished run that opens no incident.
         package private(set) var incident: String
         package private(set) var kind: Incident.Kind
         package private(set) var subject: String
-        /// Whether it tells of the incident's end, whatever its ``ending``.
+        /// Whether this is the incident's closing message, regardless of its ``ending``.
         package private(set) var isRecovery: Bool
         package internal(set) var ending: Incident.Ending?
-        /// Of an end: what else is still wrong with its job.
+        /// In a closing message, another problem that the job still has.
         package internal(set) var remaining: Incident.Kind?
         package internal(set) var isUnstable = false
-        /// Whether it only tells that somebody has taken the incident on.
+        /// Whether the message only reports that the incident was acknowledged.
         package internal(set) var isAcknowledgement = false
-        /// Whether no work is lost yet.
+        /// Whether the incident is only a warning, meaning that no work has been lost yet.
         package internal(set) var isWarning = false
         /// When the incident began.
         package internal(set) var since: Instant?
@@ -64,7 +64,7 @@ package struct Message: Equatable, Sendable {
         package internal(set) var cluster = ""
         package internal(set) var owner = ""
         package internal(set) var labels: [String] = []
-        /// The page of the console with all troubles of its tenant; empty if none is known.
+        /// The URL of the console page with all of the tenant's problems; empty if unknown.
         package internal(set) var overview = ""
     }
 
@@ -73,32 +73,32 @@ package struct Message: Equatable, Sendable {
     package private(set) var address: MessageAddress
     package private(set) var created: Instant
     package var document: MessageDocument
-    /// What has written it: `policy/NAME`, `job/NAME`, or somebody's name.
+    /// The message's origin: `policy/NAME`, `job/NAME`, or a user's name.
     package var source = ""
     package var job = ""
     package var run = ""
     package var alert: Alert?
-    /// Whether the end of its run's log is added when it is sent.
+    /// Whether the tail of the run's log is appended at send time.
     package var showsOutput = false
-    /// Whether the log forgets its document once it is sent or given up.
+    /// Whether the document is removed from the log once the message is sent or abandoned.
     package var isPrivate = false
-    /// A test is tried once, and shows its request.
+    /// Whether this is a test message, which is attempted once and shows its request.
     package var isTest = false
     package var state = State.waiting
     package var due: Instant
     package var tries = 0
-    /// Whether an earlier try may have arrived.
+    /// Whether an earlier attempt may have been delivered.
     package var mayBeSent = false
-    /// Whether the last try was refused; an alert is tried again all the same.
+    /// Whether the last attempt was rejected; alerts are retried regardless.
     package var wasRefused = false
-    /// Whether it only keeps an alert from lapsing; it is tried once, and never stored.
+    /// Whether this only keeps an alert from expiring; if so, it is tried once and never stored.
     package var isRefresh = false
-    /// The answer to the last try.
+    /// The response to the last attempt.
     package var answer = ""
-    /// Where the provider can tell of its delivery; it is never stored.
+    /// The callback URL for the provider's delivery receipt; never stored.
     package var receiptURL = ""
 
-    /// Messages with the same `key` for the same address are one message.
+    /// Creates a message; the same `key` and address always yield the same id.
     package init(
         key: [String],
         tenant: String,
@@ -122,19 +122,19 @@ package struct Message: Equatable, Sendable {
         ObjectKey(tenant: tenant, kind: .channel, name: address.channel)
     }
 
-    /// About as many bytes as it takes, in a commit or while it waits.
+    /// The approximate size in bytes, in a commit or in the queue.
     package var size: Int { 1_000 + JSON.bytes(document.value).count }
 
-    /// The same with no more of its document than the headline.
+    /// A copy whose document is reduced to the headline.
     package var abridged: Self {
         var message = self
         message.document = MessageDocument(title: document.headline)
         return message
     }
 
-    /// A new message with the same text for the same recipient; one for each `key`.
+    /// Returns a new message with the same text and recipient, deduplicated by `key`.
     ///
-    /// It is no alert: the incident goes its own way, and may be over.
+    /// The copy is not an alert, because the incident proceeds independently and may be closed.
     package func repeated(by author: String, key: String, at now: Instant) -> Self {
         var copy = Self(key: [id, author, key], tenant: tenant, to: address, document, at: now)
         copy.source = author
@@ -145,18 +145,18 @@ package struct Message: Equatable, Sendable {
         return copy
     }
 
-    /// Whether an earlier run than `run` has certainly not got it sent.
+    /// Whether a run before `run` definitely failed to deliver this message.
     package func beginsAnew(in run: String) -> Bool {
         self.run != run && !mayBeSent && [.refused, .expired, .withdrawn].contains(state)
     }
 
-    /// The same for all that is told of one incident.
+    /// An id shared by all messages about one incident.
     package var thread: String { isOfIncident ? alert?.incident ?? id : id }
 
-    /// Whether it tells of an incident, and so goes first and is tried for longest.
+    /// Whether the message is about an incident, which gives it priority and the longest retries.
     package var isOfIncident: Bool { alert?.isOfRun == false }
 
-    /// Whether it says that something is wrong.
+    /// Whether the message reports a problem, rather than a closing, acknowledgement or refresh.
     package var isBadNews: Bool {
         isOfIncident && alert?.isRecovery == false && alert?.isAcknowledgement == false
             && !isRefresh
@@ -164,7 +164,7 @@ package struct Message: Equatable, Sendable {
 }
 
 extension Message: Document {
-    /// One whose state cannot be read may have been sent.
+    /// The defaults for decoding; a message with an unreadable state counts as possibly sent.
     package static let blank: Self = {
         var message = Self(key: [], tenant: "", to: .blank, .blank, at: .epoch)
         message.id = ""
@@ -172,7 +172,7 @@ extension Message: Document {
         return message
     }()
 
-    /// As the ledger keeps it; its document is kept apart, since that does not change with a try.
+    /// The fields in the ledger; the document is stored separately, as attempts do not change it.
     package static let table = FieldTable<Self>(
         MessageAddress.table.fields.map { $0.within(\.address) },
         origin,
@@ -203,20 +203,20 @@ extension Message: Document {
         Field("receipt", \.receiptURL, .anyText, help: "Where its delivery can be told."),
     ]
 
-    /// Reads what ``value`` and its document's wrote; what cannot be read has its default.
+    /// Decodes ``value`` and the encoded document, using defaults for unreadable fields.
     package init(_ value: Value, document: Value) {
         self.init(lenient: value)
         self.document = MessageDocument(document)
     }
 
-    /// All but its document.
+    /// The encoded message, without its document.
     package var value: Value { written }
 }
 
 extension Message.Alert: Document {
     package static let blank = Self(incident: "", kind: .failed, subject: "", isRecovery: false)
 
-    /// As the ledger keeps it, and as a webhook is told it.
+    /// The fields of an alert as stored in the ledger and sent to webhooks.
     package static let table = FieldTable<Self>([
         Field("incident", \.incident, .anyText, help: "Its id.").alwaysWritten,
         Field("kind", \.kind, .word, help: "What is wrong.").alwaysWritten,
@@ -235,7 +235,7 @@ extension Message.Alert: Document {
     ])
 }
 
-/// What one request carries: a message, or the digest of several.
+/// The payload of one request: a message, or a digest of several.
 package struct Delivery: Equatable, Sendable {
     private enum Key: String { case channel, message, document, deadline }
 
@@ -243,7 +243,7 @@ package struct Delivery: Equatable, Sendable {
     package var message: Message
     /// The values of the tenant's secrets that the channel names.
     package var secrets: OpenedSecrets
-    /// On this host's clock: later it must not leave, since another may be the notifier by then.
+    /// The latest send time on this host's clock, after which another node may be the notifier.
     package var deadline: MonotonicInstant?
 
     package init(_ message: Message, by channel: Channel, secrets: OpenedSecrets = OpenedSecrets())
@@ -271,20 +271,20 @@ package struct Delivery: Equatable, Sendable {
         return secrets.added(to: parts.value)
     }
 
-    /// Reads what ``value(leavingAt:)`` wrote on another host; the time left counts from `now`.
+    /// Decodes ``value(leavingAt:)`` from another host, counting the remaining time from `now`.
     package init?(_ value: Value, arrivingAt now: MonotonicInstant) {
         self.init(value)
         deadline = deadline?.advanced(by: now.sinceBoot)
     }
 
-    /// For another host, which has another clock: the deadline is what is left of it at `now`.
+    /// Encodes for a host with another clock, giving the deadline as the time remaining at `now`.
     package func value(leavingAt now: MonotonicInstant) -> Value {
         var delivery = self
         delivery.deadline = deadline.map { MonotonicInstant(sinceBoot: now.duration(to: $0)) }
         return delivery.value
     }
 
-    /// How its try ends if no request may begin at `now`; `nil` while one may.
+    /// The attempt to report if the deadline has passed at `now`; otherwise `nil`.
     package func lapse(at now: MonotonicInstant) -> Attempt? {
         guard let deadline, now >= deadline else { return nil }
         return Attempt(.later, "it was held up for so long that another node may be the courier")

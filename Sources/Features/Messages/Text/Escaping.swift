@@ -1,14 +1,14 @@
-// How text stays text in each place.
+// Escapes text for each output format.
 
 internal import Documents
 internal import Vocabulary
 
 extension String {
-    /// By scalars, for a sign with an accent on it is another character and still that sign.
+    /// Escapes by Unicode scalar, because a combining accent would hide a special character.
     private func escaping(_ escape: (Unicode.Scalar) -> String?) -> String {
         var text = ""
         for scalar in unicodeScalars where scalar != "\r" {
-            // XML 1.0 has no way at all to say these.
+            // XML 1.0 cannot represent these at all.
             let isBarred =
                 (scalar < " " && scalar != "\n" && scalar != "\t")
                 || scalar.properties.isNoncharacterCodePoint
@@ -27,14 +27,14 @@ extension String {
 
     var inSlack: String { escaping { Self.entities[$0] } }
 
-    /// For chats that read markup and know no escapes: their signs become the full-width ones.
+    /// The string with full-width forms of markup characters, for chats that have no escaping.
     var withoutMarkup: String {
         escaping { "<>[]*`#".unicodeScalars.contains($0) ? String($0.fullWidth) : nil }
     }
 
-    /// The same for those that read Markdown, where `~` and `_` mean something too.
+    /// The string with full-width forms of Markdown's special characters, including `~` and `_`.
     ///
-    /// One `_` within a word does not, and stays: it is part of many a job's name.
+    /// A single `_` inside a word is kept: it is not markup, and many job names contain one.
     ///
     /// - SeeAlso: CommonMark 0.31, section 6.2.
     var withoutMarkdown: String {
@@ -53,12 +53,12 @@ extension String {
 
     var inURL: String { TaskTemplate.escapedForURL(self) }
 
-    /// Between quotes that are there already.
+    /// The string escaped for JSON, without the surrounding quotes.
     var inJSON: String {
         String(decoding: JSON.bytes(.string(self)).dropFirst().dropLast(), as: UTF8.self)
     }
 
-    /// A spreadsheet would compute what begins like a formula.
+    /// The string as a quoted CSV cell that a spreadsheet will not evaluate as a formula.
     ///
     /// - SeeAlso: RFC 4180; OWASP, "CSV Injection".
     var inCSV: String {
@@ -68,7 +68,7 @@ extension String {
         return "\"" + (isFormula ? "'" : "") + escaping { $0 == "\"" ? "\"\"" : nil } + "\""
     }
 
-    /// An address that cannot end the link that it stands in.
+    /// The URL escaped so that it cannot break out of the surrounding link markup.
     var inLink: String {
         escaping {
             $0 <= " " || "<>()[]|\"'`\\".unicodeScalars.contains($0) ? String($0).inURL : nil
@@ -79,7 +79,7 @@ extension String {
 }
 
 extension Unicode.Scalar {
-    /// Of a sign of ASCII.
+    /// The full-width form of an ASCII character.
     fileprivate var fullWidth: Self { Self(value + 0xFEE0) ?? self }
 }
 

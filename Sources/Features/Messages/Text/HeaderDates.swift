@@ -1,4 +1,4 @@
-// Dates as the headers of mail and HTTP have them.
+// The date formats of mail and HTTP headers.
 
 internal import Vocabulary
 
@@ -7,14 +7,14 @@ extension Instant {
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
     ]
 
-    /// Reads `Sun, 06 Nov 1994 08:49:37 GMT`, and the two older forms that a client must know.
+    /// Parses `Sun, 06 Nov 1994 08:49:37 GMT`, and the two older forms that clients must accept.
     ///
-    /// A year of two digits is one of this century.
+    /// A two-digit year is taken to be in this century.
     ///
     /// - SeeAlso: RFC 9110, section 5.6.7.
     init?(httpDate text: String) {
         let words = text.split { " ,-".contains($0) }.map(String.init)
-        // The forms differ in where the month and the time stand; the day is before the year.
+        // The forms place the month and time differently, but the day always precedes the year.
         let numbers = words.filter { $0.allSatisfy(\.isNumber) }
         guard numbers.count == 2, let day = Int(numbers[0]),
             let year = Int((numbers[1].count == 2 ? "20" : "") + numbers[1]), year <= 9_999,
@@ -25,7 +25,7 @@ extension Instant {
         self.init(rfc3339: "\(date)T\(time)Z")
     }
 
-    /// As in `14 Nov 2023 22:13:20 +0000`.
+    /// The date formatted like `14 Nov 2023 22:13:20 +0000`.
     ///
     /// - SeeAlso: RFC 5322, section 3.3.
     var mailDate: String {

@@ -1,13 +1,13 @@
-// A document in the language of one channel, cut to its size.
+// Renders a document in a channel's markup, within its size limit.
 
 internal import Vocabulary
 
-/// How a channel writes the parts of a document.
+/// A channel's syntax for the parts of a document.
 struct Markup: Sendable {
     var escape: @Sendable (String) -> String = { $0 }
     var bold = ("", "")
     var code = ("", "")
-    /// Takes an escaped label and an address.
+    /// Formats a link from an escaped label and a URL.
     var link: @Sendable (String, String) -> String = { "\($0): \($1)" }
     var hasTables = false
 
@@ -32,9 +32,9 @@ struct Markup: Sendable {
         return markup
     }
 
-    /// `document` in at most `limit` bytes.
+    /// Renders `document` in at most `limit` bytes.
     ///
-    /// It is cut before it is escaped, so no escape is halved.
+    /// Truncation happens before escaping, so no escape sequence is split.
     func text(of document: MessageDocument, limit: Int = .max) -> String {
         var document = document
         while true {
@@ -72,14 +72,14 @@ struct Markup: Sendable {
 }
 
 extension MessageDocument {
-    /// The links that lead to a page, and so run no script.
+    /// The HTTP and HTTPS links, which excludes schemes that could run a script.
     var webLinks: [Pair] {
         links.filter { $0.value.hasPrefix("https://") || $0.value.hasPrefix("http://") }.map {
             Pair($0.name, $0.value.inLink)
         }
     }
 
-    /// The people whose names can stand in a mention.
+    /// The names in `people` that are safe to use in a mention.
     var mentions: [String] {
         people.filter {
             !$0.isEmpty && $0.count <= 64
@@ -89,10 +89,10 @@ extension MessageDocument {
         }
     }
 
-    /// Without any markup.
+    /// The document rendered without markup.
     package var plainText: String { Markup.plain.text(of: self) }
 
-    /// The table as a file; Excel needs the mark at its beginning to read UTF-8.
+    /// The table as a CSV file, with the byte order mark that Excel needs to detect UTF-8.
     var csv: [UInt8] {
         ("\u{FEFF}" + table.map { $0.map(\.inCSV).joined(separator: ",") + "\r\n" }.joined())
             .utf8Bytes

@@ -1,13 +1,13 @@
-// What a message says, before any channel has given it a shape.
+// The content of a message, independent of any channel's formatting.
 
 package import Fields
 package import Vocabulary
 
 /// The parts of a message.
 ///
-/// All are plain text: only ``Markup`` knows what a sign means somewhere.
+/// All are plain text: only ``Markup`` deals with a channel's special characters.
 package struct MessageDocument: Equatable, Sendable {
-    /// A label with its text or its address.
+    /// A label with its text or URL.
     package struct Pair: Equatable, Sendable {
         package var name: String
         package var value: String
@@ -15,30 +15,30 @@ package struct MessageDocument: Equatable, Sendable {
         package init(_ name: String, _ value: String) { (self.name, self.value) = (name, value) }
     }
 
-    /// Has to stand alone on a locked phone.
+    /// The title, which must make sense by itself on a phone's lock screen.
     package var title: String
     package var text: String
     package var fields: [Pair] = []
-    /// Shown as it was printed.
+    /// Preformatted text, shown verbatim.
     package var code = ""
     package var links: [Pair] = []
-    /// Whom a chat is to call by name.
+    /// The people to mention in a chat.
     package var people: [String] = []
     /// The header, and then the rows.
     package var table: [[String]] = []
-    /// The name of the file that the table is attached as; empty: it stands in the text.
+    /// The file name under which the table is attached; if empty, the table is shown inline.
     package var attachment = ""
 
     package init(title: String = "", text: String = "") { (self.title, self.text) = (title, text) }
 
-    /// The title on one line, or else how the text begins.
+    /// The title as one line, or the start of the text if there is no title.
     var headline: String { (title.isEmpty ? text : title).cut(to: 250).oneLine }
 
-    /// Makes it shorter, what matters least first; `false` once nothing is left.
+    /// Shortens the least important remaining part; returns `false` once nothing is left.
     mutating func shorten() -> Bool {
         func shorter(_ text: String) -> String { text.cut(to: text.utf8.count * 7 / 8) }
         if !code.isEmpty {
-            // What was printed last explains a failure.
+            // Keep the tail, since the last output explains a failure.
             code = code.count < 20 ? "" : "…" + code.suffix(code.count * 3 / 4)
         } else if !table.isEmpty {
             table =
@@ -60,7 +60,7 @@ package struct MessageDocument: Equatable, Sendable {
 extension MessageDocument: Document {
     package static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// The fields of a document as stored in the ledger.
     package static let table: FieldTable<Self> = FieldTable([
         Field("title", \.title, .anyText, help: "What stands alone."),
         Field("text", \.text, .anyText, help: "What it says."),
@@ -75,7 +75,7 @@ extension MessageDocument: Document {
     private static let pairs = Format.list(of: .document(defaults: Pair.blank), count: .max)
     private static let row = Format.list(of: .anyText, count: .max).otherwise([])
 
-    /// Reads what ``value`` wrote; what cannot be read has its default.
+    /// Decodes ``value``, using defaults for unreadable fields.
     package init(_ value: Value) { self.init(lenient: value) }
 
     package var value: Value { written }

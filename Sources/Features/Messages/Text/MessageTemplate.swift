@@ -1,18 +1,18 @@
-// Documents with places for values.
+// Message templates: documents with placeholders.
 
 internal import Fields
 package import Vocabulary
 
 /// A template in one language.
 package struct MessageTemplate: Sendable {
-    /// What an alert has, besides the names of ``TaskTemplate``.
+    /// The variables available in alerts, in addition to those of ``TaskTemplate``.
     package static let alertNames = [
         "state", "kind", "subject", "reason", "since", "count", "owner", "incident", "cluster",
     ]
 
     private let parts: TemplateParts
 
-    /// Parts that `language` has no words for are taken as they are.
+    /// Selects the translation for `language`, falling back to the untranslated parts.
     package init(_ spec: TemplateSpec, language: MessageLanguage?) {
         let translated = language.flatMap { spec.translations.parts[$0] }
         parts = translated?.completed(by: spec.parts) ?? spec.parts
@@ -22,22 +22,22 @@ package struct MessageTemplate: Sendable {
         self.parts = parts
     }
 
-    /// Reads one text of a template.
+    /// Parses one string of a template.
     package static func parse(_ text: String) throws(TaskTemplate.ValidationError) -> TaskTemplate {
         try TaskTemplate(text, knowing: alertNames + MessageTask.names)
     }
 
-    /// The names of the values that it asks for.
+    /// The names of the variables that the template uses.
     package var names: [String] {
         parts.written.allTexts.sorted().flatMap { text in
             ifValid { try Self.parse(text) }?.names ?? []
         }
     }
 
-    /// The document for `values`; a field whose text comes out empty is left out.
+    /// Renders the document with `values`, omitting fields that come out empty.
     ///
-    /// - Throws: What has no value, a value that would lead a link elsewhere, or that its texts
-    ///   have more than `limit` bytes together.
+    /// - Throws: If a variable has no value, a value would redirect a link, or the text totals more
+    ///   than `limit` bytes.
     package func document(
         _ values: [String: String],
         limit: Int = Mailing.byteLimit
@@ -63,7 +63,7 @@ package struct MessageTemplate: Sendable {
         document.fields.removeAll(where: \.value.isEmpty)
         for (name, text) in links {
             let address = try filler.fill(text, with: values, escape: \.inURL)
-            // An alert that is about no run has an empty `run`, and still its links.
+            // An alert without a run has an empty `run`, but must still get its links.
             try Self.parse(text).checkSegments(of: address) { _ in true }
             document.links.append(.init(name, address))
         }

@@ -3,9 +3,9 @@
 package import Fields
 package import Vocabulary
 
-/// The parts of a document, with places for values; `nil`: nothing is said of that part.
+/// The parts of a document, with placeholders; `nil` means that a part is unspecified.
 package struct TemplateParts: Equatable, Sendable {
-    /// The most bytes of `text`, before it is filled.
+    /// The size limit for `text` before rendering, in bytes.
     package static let textBytes = 4_096
 
     package var title: String?
@@ -15,7 +15,7 @@ package struct TemplateParts: Equatable, Sendable {
     var links: [String: String]?
     var people: [String]?
 
-    /// These parts, and those of `other` where nothing is said here.
+    /// Returns these parts, taking the unspecified ones from `other`.
     func completed(by other: Self) -> Self {
         Self(
             title: title ?? other.title,
@@ -78,7 +78,7 @@ extension TemplateParts: Document {
 }
 
 extension TemplateParts {
-    /// The parts of a language, in which `null` leaves out what the template has.
+    /// The format of a translation, in which `null` removes a part of the base template.
     fileprivate static let translation = Format<Self>(
         format.shape,
         read: { value, place in
@@ -91,9 +91,9 @@ extension TemplateParts {
     )
 }
 
-/// What people write about a template.
+/// The user-defined configuration of a template.
 package struct TemplateSpec: Equatable, Sendable {
-    /// The parts that differ in a language.
+    /// Per-language overrides of a template's parts.
     struct Translations: Equatable, Sendable {
         var parts: [MessageLanguage: TemplateParts] = [:]
     }
@@ -136,7 +136,7 @@ extension TemplateSpec: Document {
         if !parts.has(\.title) { parts.demand([\.text]) }
     }
 
-    /// A template that is an object of its own, and so belongs to no job.
+    /// The format of a standalone template, which belongs to no job.
     package static let format = table.checked { spec, members in
         let names = MessageTemplate(spec, language: nil).names
         guard let result = names.first(where: { $0.hasPrefix(InputName.resultPrefix) }) else {
@@ -147,7 +147,7 @@ extension TemplateSpec: Document {
 }
 
 extension Format<Value> {
-    /// The name of a template, or a template in place; either stays as it was written.
+    /// A template's name or an inline template, kept as written.
     package static var templateUse: Format<Value> {
         let name = Format<String>.parsed(
             .text(bytes: 127),

@@ -1,19 +1,19 @@
-// Filling many texts of messages under one limit.
+// Renders several message templates under one size limit.
 
 internal import Vocabulary
 
-/// Fills templates until they have a number of bytes together.
+/// Renders templates against a shared byte budget.
 struct TextFiller {
     private var budget: ByteBudget
     private let excess: TaskTemplate.ValidationError
 
-    /// `excess`: What is thrown beyond `limit`.
+    /// Creates a budget of `limit` bytes; exceeding it throws `excess`.
     init(limit: Int, excess: TaskTemplate.ValidationError) {
         budget = ByteBudget(limit)
         self.excess = excess
     }
 
-    /// `text` with `values` in its places; no more of it is built than there is room for.
+    /// Renders `text` with `values`, never building more than the remaining budget allows.
     mutating func fill(
         _ text: String,
         with values: [String: String],
@@ -34,7 +34,7 @@ struct TextFiller {
         return filled
     }
 
-    /// Counts what was made in another way.
+    /// Charges the budget for bytes that were produced elsewhere.
     mutating func spend(_ bytes: Int) throws(TaskTemplate.ValidationError) {
         guard budget.spend(bytes) else { throw excess }
     }
