@@ -1,17 +1,17 @@
-// Which jobs a `q` stands for.
+// Matches jobs against the search parameter `q`.
 
 internal import Manifests
 package import Vocabulary
 
-/// Jobs whose name or description has a text in it, or that have it as a label.
+/// Matches jobs whose name or description contains a string, or that have it as a label.
 package struct JobFilter: Sendable {
-    /// The longest text that is looked for, in bytes.
+    /// The maximum length of the search string, in bytes.
     package static let limit = 200
 
     private let text: String
     package let needle: Needle
 
-    /// `text`: `nil` and an empty one want every job.
+    /// Creates a filter for `text`, which matches every job if it is `nil` or empty.
     package init(_ text: String?) throws(Problem) {
         self.text = (text ?? "").lowercased()
         guard self.text.utf8.count <= Self.limit else {
@@ -20,7 +20,7 @@ package struct JobFilter: Sendable {
         needle = Needle(self.text.utf8)
     }
 
-    /// Of a job that cannot be read, only the name counts.
+    /// Whether the job matches; a job that cannot be decoded is matched by name only.
     package func wants(_ record: ObjectRecord) -> Bool {
         if text.isEmpty || needle.isIn(record.key.name.utf8) { return true }
         guard let spec = ifValid({ try JobDocument.decodeBody(record.body).spec }) else {
@@ -31,12 +31,12 @@ package struct JobFilter: Sendable {
     }
 }
 
-/// Bytes that are looked for in time proportional to where they are looked for, whatever they are.
+/// A byte pattern that is searched for in linear time, even in the worst case.
 ///
 /// - SeeAlso: Knuth, Morris and Pratt, "Fast pattern matching in strings", 1977.
 package struct Needle: Sendable {
     private let bytes: [UInt8]
-    /// Of each beginning, how long its longest other beginning is that it also ends with.
+    /// For each prefix, the length of its longest proper prefix that is also its suffix.
     private let borders: [Int]
 
     package init(_ text: some Sequence<UInt8>) {

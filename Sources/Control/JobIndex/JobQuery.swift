@@ -6,7 +6,7 @@ package import Vocabulary
 package struct JobFacts {
     package let job: JobSummary
     package var last: LastRuns.Run?
-    /// Where it runs now.
+    /// The nodes on which the job is running now.
     package var running: [NodeName]
 
     package init(job: JobSummary, last: LastRuns.Run? = nil, running: [NodeName] = []) {
@@ -14,7 +14,7 @@ package struct JobFacts {
     }
 }
 
-/// Terms that must all hold; `a,b` means either, `-` before a term its opposite; pure.
+/// A job filter whose terms must all match; `a,b` matches either, and `-` negates a term; pure.
 package struct JobQuery: Sendable {
     private typealias Test = @Sendable (JobFacts) -> Bool
 
@@ -22,7 +22,7 @@ package struct JobQuery: Sendable {
     package private(set) var needsRuns = false
     package private(set) var needsNext = false
 
-    /// Reads `text`; quotation marks keep blanks and colons in a word.
+    /// Parses `text`, in which quotation marks protect spaces and colons.
     package init(_ text: String, at now: Instant) throws(Problem) {
         guard text.utf8.count <= 500 else {
             throw Refusals.search.filterTooLong(text.utf8.count)
@@ -39,7 +39,7 @@ package struct JobQuery: Sendable {
         }
     }
 
-    /// Adds what the parameter `q` asks for.
+    /// Adds a term for the search parameter `q`.
     package mutating func demand(text: String) { tests.append(Self.mentions(text.lowercased())) }
 
     package func wants(_ facts: JobFacts) -> Bool { tests.allSatisfy { $0(facts) } }

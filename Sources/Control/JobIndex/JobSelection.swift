@@ -3,7 +3,7 @@
 package import API
 package import Vocabulary
 
-/// Keeps the first jobs behind a cursor while all are handed to it; pure.
+/// Selects the first jobs after a cursor, out of all jobs that are added; pure.
 package struct JobSelection {
     private struct Place {
         let time: Int64
@@ -15,12 +15,12 @@ package struct JobSelection {
     private let isDescending: Bool
     private let limit: Int
     private var after: Place?
-    /// One more than the limit, if there are as many.
+    /// The first jobs so far, up to one more than the limit.
     private var first: [Place] = []
-    /// How many were handed to it.
+    /// The number of jobs added.
     package private(set) var total = 0
 
-    /// `sort`: An order's name; with `-` before it, backwards.
+    /// Creates a selection in the order named by `sort`, which a leading `-` reverses.
     package init(sort: String, cursor: String?, limit: Int) throws(Problem) {
         isDescending = sort.hasPrefix("-")
         guard let order = JobOrder(rawValue: String(sort.dropFirst(isDescending ? 1 : 0))) else {
@@ -39,14 +39,14 @@ package struct JobSelection {
 
     package var keys: [ObjectKey] { first.prefix(limit).map(\.key) }
 
-    /// For each of ``keys``, the cursor of what follows it.
+    /// For each of ``keys``, the cursor that continues after it.
     package var cursors: [String] {
         first.prefix(limit).map { "\(sort):\($0.time):\($0.key.name):\($0.key.tenant)" }
     }
 
     package var next: String? { first.count > limit ? cursors.last : nil }
 
-    /// Jobs without such a time come last, in both directions.
+    /// Adds a job; jobs that lack the time being sorted on come last, in both directions.
     package mutating func add(_ facts: JobFacts) {
         total += 1
         let time: Instant? =

@@ -1,10 +1,10 @@
-// What filters and orders look at of a job.
+// The fields of a job that filtering and sorting use.
 
 package import Vocabulary
 
-/// The little of a job that a master holds in memory; texts are in lower case.
+/// The few fields of a job that a master holds in memory, with strings in lower case.
 ///
-/// It is a class because a filter goes through all jobs, and a copy would touch every text of each.
+/// It is a class because a filter visits all jobs, and copying each would touch all its strings.
 package final class JobSummary: Sendable {
     package let key: ObjectKey
     package let uid: UID
@@ -18,15 +18,15 @@ package final class JobSummary: Sendable {
     package let pool: String?
     package let priority: Int
     package let calendars: [String]
-    /// The nodes that it is bound to.
+    /// The nodes that the job's selector names.
     package let nodes: [NodeName]
-    /// With their capitals, as policies compare them.
+    /// The owner in its original case, which policies compare against.
     package let writtenOwner: String
     package let writtenLabels: [String]
-    /// Where its task sends a message.
+    /// The channel that the job's task sends a message to.
     package let channel: String?
 
-    /// `job`: `nil` for one that cannot be read.
+    /// Summarizes `record`; `job` is `nil` if the record cannot be decoded.
     package init(_ record: ObjectRecord, _ job: Job?, next: Instant?) {
         (key, uid, updated) = (record.key, record.uid, record.updatedAt)
         self.next = next
@@ -37,7 +37,7 @@ package final class JobSummary: Sendable {
         writtenOwner = job?.spec.owner ?? ""
         writtenLabels = job?.spec.labels ?? []
         let lowered = writtenLabels.map { $0.lowercased() }
-        // Mostly both are one array in memory.
+        // Share the array's storage in the usual case that the two are equal.
         labels = lowered == writtenLabels ? writtenLabels : lowered
         channel = if case .message(let task)? = job?.spec.task { task.channel } else { nil }
         calendars = job?.spec.rules.calendar?.names ?? []

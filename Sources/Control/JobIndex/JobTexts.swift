@@ -1,4 +1,4 @@
-// Jobs as they were last sent, since most of a list is the same when it is asked for again.
+// A cache of jobs' JSON, since most of a listing is unchanged when it is requested again.
 
 package import API
 package import CronEval
@@ -7,7 +7,7 @@ internal import Manifests
 internal import Synchronization
 package import Vocabulary
 
-/// The JSON of jobs, each with all that it was made of.
+/// Caches the JSON of each job, with the inputs that it was built from.
 package final class JobTexts: Sendable {
     package struct Source: Equatable, Sendable {
         let revision: Revision
@@ -32,24 +32,24 @@ package final class JobTexts: Sendable {
     }
 
     private static let limit = 2_000
-    /// The fields of a spec with which a job is not kept.
+    /// The spec fields that keep a job from being cached.
     private static let fleeting = [ScheduleRules.name(of: \.calendar), TaskKind.ping.rawValue]
 
     private let texts = Mutex<[UID: (source: Source, span: Range<Instant>, bytes: [UInt8])]>([:])
 
     package init() {}
 
-    /// What was kept of `job`, if it was made of the same `source` and still holds.
+    /// The cached JSON of `job`, if it was built from the same `source` and has not expired.
     package func text(of job: UID, from source: Source, at now: Instant) -> [UInt8]? {
         texts.withLock { $0[job] }.flatMap {
             $0.span.contains(now) && $0.source == source ? $0.bytes : nil
         }
     }
 
-    /// Keeps the `bytes` of `view` until its next start or the end of its pause.
+    /// Caches the `bytes` of `view` until the job's next start or the end of its pause.
     ///
-    /// Five seconds at most, for time zones may change; and not at all if it goes by a calendar, or
-    /// is a ping job, which not everybody sees alike.
+    /// Entries last at most five seconds, since time zones may change. Jobs that use a calendar are
+    /// not cached, nor are ping jobs, whose view depends on the caller.
     package func keep(
         _ bytes: [UInt8],
         _ view: JobView,

@@ -3,10 +3,10 @@
 package import LockLease
 package import Vocabulary
 
-/// Asks the store once about each job, and from then on reads the feed of events.
+/// Caches each job's last run: queries the store once per job, then follows the event feed.
 package actor LastRuns {
     package struct Run: Sendable {
-        /// The newest run; another than `id` where an earlier part has failed.
+        /// The newest run, which differs from `id` if an earlier shard failed.
         package let newest: RunID
         package let id: RunID
         package let state: RunState
@@ -20,16 +20,16 @@ package actor LastRuns {
     }
 
     private let store: any LeaseStore
-    /// `nil`: the job has no run that has ended.
+    /// The last ended run of each known job; `nil` if it has none.
     private var runs: [UID: Run?] = [:]
     private var position: EventPosition?
     private var isReading = false
 
     package init(store: any LeaseStore) { self.store = store }
 
-    /// The newest ended run of at least these jobs.
+    /// Returns the newest ended run of each of `jobs`, and possibly of other jobs.
     ///
-    /// `isTold`: Whether every node writes events; if not, all is asked anew.
+    /// `isTold` says whether every node writes events. If not, all jobs are queried again.
     package func all(
         of jobs: [[String: JobSummary]],
         isTold: Bool

@@ -1,9 +1,9 @@
-// How many starts fall into each part of a stretch of time; pure.
+// Counts the starts in each interval of a time range; pure.
 
 package import CronEval
 package import Vocabulary
 
-/// Counts the starts of jobs in parts of equal length.
+/// Counts the starts of jobs in intervals of equal length.
 package struct LoadTable {
     package struct Part: Equatable {
         package let span: Range<Instant>
@@ -18,7 +18,7 @@ package struct LoadTable {
     private let start: Instant
     private let step: Duration
 
-    /// `step`: At least a millisecond.
+    /// Creates `count` intervals of length `step`, which must be at least a millisecond.
     package init(from start: Instant, step: Duration, count: Int) {
         self.start = start
         self.step = step
@@ -29,9 +29,9 @@ package struct LoadTable {
 
     package var end: Instant { parts.last?.span.upperBound ?? start }
 
-    /// Counts the instants of `schedule` from `first` on, but for those in `pauses`.
+    /// Counts the scheduled times of `schedule` from `first` on, except those in `pauses`.
     ///
-    /// - Complexity: O(parts in which it starts), however often it does.
+    /// - Complexity: O(intervals with a start), regardless of the number of starts.
     package mutating func add(
         _ job: String,
         _ schedule: Schedule,

@@ -1,4 +1,4 @@
-// Why jobs cannot be looked for like this.
+// The errors of job searches.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// What comes next of all jobs, without working out all of them for each question.
+// An index of all jobs' next runs, which avoids evaluating every schedule for each query.
 
 internal import CronEval
 package import Gossip
@@ -8,13 +8,12 @@ package import Operations
 internal import Platform
 package import Vocabulary
 
-/// An index of jobs by when they are due next, made when somebody first asks.
+/// An index of jobs by next due time, built on first use.
 ///
-/// Making it costs one reading of the list and one evaluation per job: the only time at which all
-/// of them are worked out. From then on a question costs what was edited since the last one, one
-/// evaluation for each job that has been due since, and a step per row of its answer. All of that
-/// is done within the asker's time; what is left over waits for the next question, and the answer
-/// says that it is not complete.
+/// Building it reads the job list once and evaluates every job. After that, a query pays only for
+/// the edits since the last query, one evaluation for each job that has been due since, and one
+/// step per result row. This work stops at the caller's deadline: the rest is left to the next
+/// query, and the result is marked as incomplete.
 package actor UpcomingJobs {
     private let feed: ChangeFeed
     private let replica: Replica
@@ -22,16 +21,16 @@ package actor UpcomingJobs {
     private var tables: [String: UpcomingTable] = [:]
     /// Jobs of each tenant that cannot be read, and so are never due.
     private var unreadable: [String: Set<String>] = [:]
-    /// By tenant and name.
+    /// The job summaries, by tenant and name.
     private var summaries: [String: [String: JobSummary]] = [:]
-    /// The names of each tenant's jobs that have parts.
+    /// The names of each tenant's sharded jobs.
     private var divided: [String: Set<String>] = [:]
     private var cursor: FeedCursor?
     private var isListed = false
     private var isReading = false
-    /// Whether the list is being read in the background.
+    /// Whether the job list is being read in the background.
     package private(set) var isCompleting = false
-    /// How often time zones have got other rules.
+    /// The number of times that the time zone rules have changed.
     private var renewals = 0
 
     package init(feed: ChangeFeed, replica: Replica, schedules: JobSchedules) {
@@ -40,7 +39,7 @@ package actor UpcomingJobs {
         self.schedules = schedules
     }
 
-    /// The jobs of `tenant` from the soonest after `now` on, and whether that is all of them.
+    /// The jobs of `tenant` in order of their next run after `now`, and whether all are included.
     package func order(
         of tenant: String,
         after now: Instant,
@@ -51,9 +50,9 @@ package actor UpcomingJobs {
         return (table.inOrder(after: now), table.count, isComplete)
     }
 
-    /// The jobs of `tenant`, or everybody's; their next instants are right only `withNext`.
+    /// The jobs of `tenant`, or of all tenants; their next times are current only `withNext`.
     ///
-    /// - Throws: That the index has not come that far within ten seconds.
+    /// - Throws: If the index is not up to date within ten seconds.
     package func summaries(
         of tenant: String?,
         withNext: Bool,
@@ -72,9 +71,9 @@ package actor UpcomingJobs {
         return summaries.filter { isWanted($0.key) }.map(\.value)
     }
 
-    /// The jobs of `tenant` that have parts, as far as the index comes within a second.
+    /// The sharded jobs of `tenant` that can be indexed within a second.
     ///
-    /// If that is not all, the index is completed in the background.
+    /// If the result is incomplete, indexing continues in the background.
     package func divided(
         of tenant: String,
         at now: Instant
@@ -82,7 +81,7 @@ package actor UpcomingJobs {
         let isComplete = isCompleting ? false : await advance(at: now, for: .seconds(1))
         if !isComplete, !exchange(&isCompleting, with: true) {
             Task {
-                // Between two slices other askers have their turn.
+                // Pause between slices, so that other callers get a turn.
                 while await !advance(at: now, for: .milliseconds(200)), cursor != nil {
                     await Task.pause(for: .milliseconds(10))
                 }
@@ -101,7 +100,7 @@ package actor UpcomingJobs {
         )
     }
 
-    /// One asker at a time brings the index up to date; answers whether it is.
+    /// Updates the index, for one caller at a time, and returns whether it is up to date.
     private func update(
         renewing isWanted: (String) -> Bool,
         at now: Instant,
@@ -120,12 +119,12 @@ package actor UpcomingJobs {
         return isComplete
     }
 
-    /// The names of jobs that cannot be read, as far as the index has come.
+    /// The names of the jobs indexed so far that cannot be decoded.
     package func unreadable(of tenant: String) -> [String] { (unreadable[tenant] ?? []).sorted() }
 
-    /// The names of jobs that none of `nodes` may run, as far as the index has come.
+    /// The names of the jobs indexed so far that none of `nodes` may run.
     ///
-    /// `members` tell their releases.
+    /// `members` supplies the nodes' releases.
     package func unplaced(
         of tenant: String,
         on nodes: [Candidate],
@@ -134,16 +133,16 @@ package actor UpcomingJobs {
         tables[tenant]?.names { !$0.areMet(byOneOf: nodes, among: members) } ?? []
     }
 
-    /// Has all jobs worked out again, as their time zones may have other rules now.
+    /// Invalidates every job's due time, since the time zone rules may have changed.
     package func renewZones() {
         renewals += 1
         for tenant in tables.keys { tables[tenant]?.doubtAll() }
     }
 
-    /// The time zones that jobs go by, as far as the index has come.
+    /// The time zones used by the jobs indexed so far.
     package func zones(of tenant: String) -> Set<String> { tables[tenant]?.zones ?? [] }
 
-    /// Takes in the list, or what has changed in it; answers whether that is all.
+    /// Reads the job list or its changes, and returns whether it reached the end.
     private func read(at now: Instant, until deadline: MonotonicInstant) async -> Bool {
         let kinds: Set<ObjectKind> = [.job, .calendar]
         let cursor =
@@ -155,7 +154,7 @@ package actor UpcomingJobs {
             do throws(FeedError) {
                 items = try await cursor.next(timeout: .zero)
             } catch {
-                // The copy was fixed, restored or is too far ahead: read it anew.
+                // The replica was repaired or restored, or is too far ahead, so start over.
                 self.cursor = nil
                 (tables, unreadable, summaries, divided) = ([:], [:], [:], [:])
                 isListed = false
@@ -175,7 +174,7 @@ package actor UpcomingJobs {
         return false
     }
 
-    /// Returns `false` if the job's calendars could not be read; it then counts as passed.
+    /// Indexes a record; returns `false` and leaves the job stale if its calendars cannot be read.
     @discardableResult
     private func put(_ record: ObjectRecord, at now: Instant) async -> Bool {
         guard record.key.kind == .job else {
@@ -200,7 +199,7 @@ package actor UpcomingJobs {
         var schedule: Schedule?
         var isRead = true
         do { schedule = try await schedules.schedule(of: record, job) } catch { isRead = false }
-        // Meanwhile the rules may have become others.
+        // The time zone rules may have changed during the `await`.
         let due = isRead && known == renewals ? job.next(after: now, by: schedule) : .startOfTime
         summaries[record.key.tenant, default: [:]][record.key.name] = JobSummary(
             record,
@@ -227,7 +226,7 @@ package actor UpcomingJobs {
         }
     }
 
-    /// Works out again when the jobs are due whose time has passed; answers whether that is all.
+    /// Recomputes the due times that have passed, and returns whether it finished.
     private func renew(
         _ tenant: String,
         at now: Instant,
@@ -238,7 +237,7 @@ package actor UpcomingJobs {
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             let record: ObjectRecord?
             do throws(ReplicaError) { record = try await replica.record(key) } catch {
-                // The job stays passed, so the next question reads it again.
+                // The job stays stale, so the next query reads it again.
                 return false
             }
             if let record {

@@ -3,13 +3,12 @@
 package import Gossip
 package import Vocabulary
 
-/// The jobs of one tenant by when they are due next.
+/// The jobs of one tenant, ordered by next due time.
 ///
-/// Memory grows with the jobs: a name, a uid and a time each. What is put or removed
-/// leaves an old entry in the heap, which is passed over when it comes up; once there are more of
-/// those than jobs, the heap is made anew.
+/// Memory grows with the jobs: a name, a uid and a time each. Updates and removals leave stale
+/// entries in the heap, which are skipped. Once those outnumber the jobs, the heap is rebuilt.
 package struct UpcomingTable: Sendable {
-    /// A job in its turn.
+    /// A job with its next due time.
     package struct Turn: Equatable, Sendable {
         package let due: Instant
         package let name: String
@@ -17,10 +16,10 @@ package struct UpcomingTable: Sendable {
 
     private struct Slot: Sendable {
         var name: String
-        /// `nil`: never, as far as is known.
+        /// The next due time; `nil` if none is known.
         var due: Instant?
         var hasCalendar: Bool
-        /// Which of the table's terms are the job's.
+        /// The index of the job's requirements in the table's `terms`.
         var terms: Int32 = 0
     }
 
@@ -37,14 +36,14 @@ package struct UpcomingTable: Sendable {
     private var places: [String: Int32] = [:]
     private var vacant: [Int32] = []
     private var heap: [Entry] = []
-    /// Whom jobs admit; many share the same few terms.
+    /// The distinct requirements that jobs have of nodes; many jobs share the same few.
     private var terms: [JobNeeds] = []
     private var termPlaces: [JobNeeds: Int32] = [:]
 
     /// How many jobs there are, those that are never due included.
     package var count: Int { places.count }
 
-    /// `terms`: Whom the job admits; `nil`: nobody can tell.
+    /// Adds or updates a job; `terms` is what it requires of nodes, or `nil` if unknown.
     mutating func put(
         _ name: String,
         due: Instant?,
@@ -79,9 +78,9 @@ package struct UpcomingTable: Sendable {
         tidy()
     }
 
-    /// The jobs whose terms are among those that `isWanted` picks, by name.
+    /// The sorted names of the jobs whose requirements satisfy `isWanted`.
     ///
-    /// - Complexity: O(jobs), and one question for each kind of terms.
+    /// - Complexity: O(jobs), and one call of `isWanted` per distinct set of requirements.
     package func names(where isWanted: (JobNeeds) -> Bool) -> [String] {
         let wanted = terms.map(isWanted)
         guard wanted.contains(true) else { return [] }
@@ -89,7 +88,7 @@ package struct UpcomingTable: Sendable {
             .map(\.name).sorted()
     }
 
-    /// The time zones that its jobs go by.
+    /// The time zones that the jobs use.
     ///
     /// - Complexity: O(jobs).
     package var zones: Set<String> {
@@ -106,7 +105,7 @@ package struct UpcomingTable: Sendable {
         return place
     }
 
-    /// Leaves out the terms that no job has any more.
+    /// Drops the requirements that no job has any more.
     private mutating func forgetTerms() {
         let old = terms
         (terms, termPlaces) = ([], [:])
@@ -115,12 +114,12 @@ package struct UpcomingTable: Sendable {
         }
     }
 
-    /// Has every job that goes by a calendar worked out again.
+    /// Invalidates the due time of every job that uses a calendar.
     ///
     /// - Complexity: O(jobs).
     mutating func doubtCalendars() { doubt(\.hasCalendar) }
 
-    /// Has every job worked out again.
+    /// Invalidates the due time of every job.
     ///
     /// - Complexity: O(jobs).
     mutating func doubtAll() { doubt { !$0.name.isEmpty } }
@@ -133,9 +132,9 @@ package struct UpcomingTable: Sendable {
         tidy()
     }
 
-    /// The name of a job whose time in this table has passed at `now`, or is in doubt.
+    /// The name of a job whose due time has passed at `now`, or was invalidated.
     ///
-    /// It is answered until somebody puts it with a later time, or removes it.
+    /// The same job is returned until it is given a later time or removed.
     package mutating func passed(at now: Instant) -> String? {
         while let first = heap.first, first.due <= now {
             if isCurrent(first) { return slots[Int(first.slot)].name }
@@ -144,15 +143,15 @@ package struct UpcomingTable: Sendable {
         return nil
     }
 
-    /// The jobs due after `now` from the soonest on, each once; O(log jobs) a step.
+    /// The jobs due after `now`, soonest first and each once, at O(log jobs) per step.
     ///
-    /// Those whose time has passed, or is in doubt, are left out: when they are due next is not
-    /// known.
+    /// Jobs whose due time has passed or was invalidated are left out, as their next one is
+    /// unknown.
     func inOrder(after now: Instant) -> Order { Order(heap: heap, table: self, after: now) }
 
     private func isCurrent(_ entry: Entry) -> Bool { slots[Int(entry.slot)].due == entry.due }
 
-    /// Walks a heap without changing it, by a frontier of places whose parents are behind.
+    /// Iterates over a heap without changing it, by a frontier of the visited entries' children.
     package struct Order: Sendable {
         fileprivate let heap: [Entry]
         fileprivate let table: UpcomingTable
@@ -170,13 +169,13 @@ package struct UpcomingTable: Sendable {
         package mutating func next() -> Turn? {
             while let place = frontier.popLast() {
                 for child in [2 * place + 1, 2 * place + 2] where child < heap.count {
-                    // The frontier is short; the soonest stands last.
+                    // The frontier is short, and sorted with the soonest entry last.
                     let entry = heap[child]
                     let index = frontier.firstIndex { heap[$0] < entry } ?? frontier.count
                     frontier.insert(child, at: index)
                 }
                 let entry = heap[place]
-                // Put twice with one time, a job has two equal entries.
+                // A job that was put twice with the same time has two equal entries.
                 guard entry.due > now, table.isCurrent(entry), entry != last else { continue }
                 last = entry
                 return Turn(due: entry.due, name: table.slots[Int(entry.slot)].name)
@@ -191,7 +190,7 @@ package struct UpcomingTable: Sendable {
 extension UpcomingTable {
     private mutating func tidy() {
         guard heap.count > 2 * slots.count + 64 else { return }
-        // Sorted is a heap as well.
+        // A sorted array is a valid heap.
         heap = slots.enumerated().compactMap { index, slot in
             slot.due.map { Entry(due: $0, slot: Int32(index)) }
         }.sorted()

@@ -7,7 +7,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `POST /v1/apply`: all of it as one revision, or nothing.
+/// `POST /v1/apply`, which applies all manifests atomically as one revision.
 struct ApplyRoutes: Sendable {
     let master: MasterParts
 

@@ -1,4 +1,4 @@
-// The days of a calendar before it is saved: from a spec, a file or an address.
+// Routes that preview a calendar's days before it is saved, from a spec, a file or a URL.
 
 internal import API
 internal import CronEval
@@ -11,7 +11,7 @@ internal import Vocabulary
 
 /// `POST /v1/calendars:preview` and `/v1/calendars:read`; neither changes anything.
 struct CalendarDayRoutes: Sendable {
-    /// A tenant's editor must not reach the master's own network through it.
+    /// The address rule that keeps a tenant's editor from reaching the master's own network.
     private static let innerNetworks = """
         deny 127.0.0.0/8 10.0.0.0/8 172.16.0.0/12 192.168.0.0/16 100.64.0.0/10 ::1 fc00::/7
         """

@@ -12,14 +12,14 @@ internal import Vocabulary
 extension Call {
     private static let keyLimit = 255
 
-    /// What a PUT is based on: `If-Match`, or else the `version` that a GET has answered.
+    /// The precondition of a PUT: `If-Match`, or else the `version` that a GET returned.
     func basis(orVersion version: Int64?) throws(Problem) -> ObjectExpectation {
         let conditions = try Conditions(request)
         if conditions.isUnsaid, let version { return .versions([Version(version)]) }
         return try conditions.demanded().expectation
     }
 
-    /// Refuses a body that names another tenant than the request is about.
+    /// Refuses a body whose tenant differs from the request's.
     func checkTenant(_ named: String?) throws(Problem) {
         guard let named, named != tenant else { return }
         throw Refusals.routes.tenantDiffers(named, tenant).at(
@@ -28,10 +28,10 @@ extension Call {
         )
     }
 
-    /// The store's name for this request.
+    /// The ID by which the store identifies this request.
     ///
-    /// With an `Idempotency-Key` it is derived from caller, route, key and body, so that a
-    /// repetition through any master is the same request.
+    /// With an `Idempotency-Key`, it is derived from the caller, route, key and body, so that a
+    /// retry through any master has the same ID.
     func requestID() throws(Problem) -> RequestID {
         try idempotencyScope().map { RequestID(Hashing.digest($0 + request.body).description) }
             ?? .random
@@ -62,7 +62,7 @@ enum ReadYourWrites {
         } catch .future {
             throw Refusals.routes.revisionNotSeen("\(wanted)")
         } catch {
-            // An old revision is one that this master is past.
+            // If the revision is too old, this master has already passed it.
         }
     }
 }

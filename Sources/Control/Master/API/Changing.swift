@@ -1,4 +1,4 @@
-// What all routes that change the list have in common.
+// Helpers shared by the routes that change the job list.
 
 internal import API
 internal import HTTPService
@@ -12,7 +12,7 @@ extension MasterParts {
         try await operations.tenancy.runs(filter)
     }
 
-    /// Every open run among those of `filter`, newest first, however many there are.
+    /// All open runs that match `filter`, newest first and without a limit.
     func openRuns(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
         var page = filter
         page.states = [.open]
@@ -28,21 +28,21 @@ extension MasterParts {
 }
 
 extension Call {
-    /// Whether the change is to be made, and as which request.
+    /// Whether this is a dry run or a real change, with the change's request ID.
     func intent(_ query: TrialQuery) throws(Problem) -> Intent {
         query.isTrial ? .trial : .change(try requestID())
     }
 }
 
 extension Access {
-    /// Whoever has `permission`.
+    /// Access for callers who have `permission`.
     static func to(_ permission: Permission) -> Self {
         permission.isOfCluster ? .clusterRole(permission.role) : .role(permission.role)
     }
 }
 
 extension Reply {
-    /// The answer to a change; that to a trial has no state to go on from, and makes nothing.
+    /// The response to a change; a dry run writes nothing, so it ignores `status` and `headers`.
     static func changed(
         _ answer: Answer,
         _ query: TrialQuery,
@@ -52,14 +52,14 @@ extension Reply {
         query.isTrial ? .json(answer) : .json(answer, status: status, headers: headers)
     }
 
-    /// The reader has it already.
+    /// A 304 response, for a client that already has this version.
     static func unchanged(_ record: ObjectRecord) -> Self {
         .other(HTTPResponse(status: 304, headers: record.tags))
     }
 }
 
 extension Reply<DeletedView> {
-    /// What is left of a deleted object.
+    /// The response to the deletion of an object.
     static func deleted(_ record: ObjectRecord, _ query: TrialQuery) -> Self {
         .changed(
             DeletedView(record, isTrial: query.isTrial),
@@ -70,17 +70,17 @@ extension Reply<DeletedView> {
 }
 
 extension WrittenObject {
-    /// That of the answer to the request which has written it.
+    /// The HTTP status for the request that wrote the object.
     var status: Int { isNew ? 201 : 200 }
 }
 
 extension Revision {
-    /// Tells a client which revision its later reads are to wait for.
+    /// The header with the revision that a client's later reads should wait for.
     var header: (name: String, value: String) { (name: "Rota-Revision", value: description) }
 }
 
 extension ObjectRecord {
-    /// By what a client names this state later.
+    /// The `ETag` and revision headers, by which a client can refer to this version later.
     var tags: [(name: String, value: String)] {
         [(name: "ETag", value: "\"\(version)\""), revision.header]
     }

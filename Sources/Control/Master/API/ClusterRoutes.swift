@@ -1,4 +1,4 @@
-// The cluster as a whole: is it sound, what needs somebody.
+// Routes for the whole cluster: its health, and the problems that need attention.
 
 internal import API
 internal import JobIndex
@@ -78,7 +78,7 @@ struct ClusterRoutes: Sendable {
 }
 
 extension AttentionView {
-    /// For those who show no more than `what`.
+    /// A copy with the member's name in `what`, for clients that show only that field.
     fileprivate var namingItsMember: Self {
         guard let member, let reason else { return self }
         var view = self
@@ -91,7 +91,7 @@ extension AttentionView {
 extension Route {
     fileprivate var title: String { "\(method) \(pattern)" }
 
-    /// Its parameters and the members of its body, by name.
+    /// The names of the route's parameters and body fields.
     fileprivate var input: IndexView.Input {
         IndexView.Input { input in
             input.parameters = parameters.map(\.name)

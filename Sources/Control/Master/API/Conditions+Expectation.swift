@@ -1,4 +1,4 @@
-// What If-Match and If-None-Match ask of a change.
+// Converts If-Match and If-None-Match into the preconditions of a change.
 
 internal import LockLease
 internal import MemberAPI
@@ -6,7 +6,7 @@ internal import Operations
 internal import Vocabulary
 
 extension Conditions {
-    /// The same in the words of operations.
+    /// The conditions as the precondition of an operation.
     var expectation: ObjectExpectation {
         if noneMatch == .any { return .absent }
         return switch match {
@@ -16,9 +16,9 @@ extension Conditions {
         }
     }
 
-    /// What a commit is to expect where `present` is now; `nil`: the caller asks for nothing.
+    /// The precondition for a commit, given the `present` record; `nil` if the caller set none.
     ///
-    /// - Throws: 412 for `If-Match: *` where there is nothing.
+    /// - Throws: 412 for `If-Match: *` if the object does not exist.
     func expectation(
         of key: ObjectKey,
         on present: ObjectRecord?
@@ -30,10 +30,11 @@ extension Conditions {
         }
     }
 
-    /// For what commits nothing about `present`, such as starting a run: refuses at once.
+    /// Checks the conditions at once, for actions that don't write `present`, such as a run's
+    /// start.
     func check(_ present: ObjectRecord) throws(Problem) { try expectation.check(present) }
 
-    /// Refuses who says nothing: every change of something that exists must say what it saw.
+    /// Throws if no condition is set, since a change to an existing object must name a version.
     func demanded() throws(Problem) -> Self {
         guard isUnsaid else { return self }
         throw Refusals.routes.versionNeeded()
@@ -41,7 +42,7 @@ extension Conditions {
 }
 
 extension Problem {
-    /// The same with the header that asks for `key`, if that is what is lacking.
+    /// Rewords an error about a missing `key` to name the header that required the object.
     func naming(headersFor key: ObjectKey) -> Self {
         guard self == .lacking(key) else { return self }
         return Refusals.routes.nothingToMatch(key.kind.rawValue, key.name)

@@ -1,4 +1,4 @@
-// One `Idempotency-Key` is for one request.
+// Handles `Idempotency-Key`, which ties a key to one request.
 
 internal import API
 internal import Documents
@@ -13,22 +13,21 @@ internal import Platform
 internal import Sealing
 internal import Vocabulary
 
-/// Gives a repeated request its first answer, and refuses its key with another body.
+/// Replays the first response to a retried request, and refuses its key with a different body.
 ///
-/// This holds at any master, for a quarter of an hour. Edits and starts do not depend on their
-/// answer having been saved: see ``Call/requestID()``.
+/// This works on any master, for a quarter of an hour. Edits and starts are idempotent even if
+/// their response was not saved: see ``Call/requestID()``.
 ///
 /// - SeeAlso: draft-ietf-httpapi-idempotency-key-header-07, 2.7.
 struct IdempotencyKeys {
     private static let periodSeconds: Int64 = 900
-    /// A repetition waits this long for the first answer, and then assumes that its master has
-    /// died.
+    /// How long a retry waits for the first response before assuming that its master has died.
     private static let longestWait = Duration.seconds(10)
 
     let master: MasterParts
 
     func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
-        // Nothing that is made of a password may be kept but its slow hash.
+        // Nothing derived from a password may be stored, except its slow hash.
         guard !["GET", "HEAD"].contains(call.request.method), !call.isTrial,
             call.request.header("idempotency-key") != nil,
             ifValid({ try call.document() })?["password"] == nil,
@@ -39,8 +38,8 @@ struct IdempotencyKeys {
         )
         let prefixes = [period, period - 1].map { "local/request/\($0)/" }
         let keys = prefixes.map { $0 + Hashing.digest(scope).description }
-        // Without the key in it, the digest would let a reader of the store guess at a secret.
-        // Masters of release 0.2.0 know only that form, and store no secrets.
+        // Unless salted with the key, the digest would let a reader of the store guess a secret.
+        // Masters of release 0.2.0 support only the unsalted form, and store no secrets.
         let salted = Value.string(Hashing.digest(scope + call.request.body).description)
         let plain = Value.string(Hashing.digest(call.request.body).description)
         let present = master.gossip.members.filter(\.isPresent)
@@ -65,20 +64,22 @@ struct IdempotencyKeys {
             if isFirst, error.kind.status < 500 {
                 await bestEffort { try await ledger.post([.remove(keys[0])]) }
             }
-            // The store knows the edit, but after a move or a compaction no longer what it wrote.
+            // The store recognizes the edit, but has lost its result in a move or a compaction.
             throw !isFirst && error.kind == .revisionExpired
                 ? Refusals.routes.answerNotKept() : error
         }
     }
 
-    /// `keys`: Those of the request in the present period, and in the one before.
+    /// Returns the saved response, or handles the request and saves its response.
+    ///
+    /// `keys` are the request's ledger keys for the current period and the previous one.
     private func answerOnce(
         _ call: Call,
         by route: Route,
         under keys: [String],
         isFirst: Bool
     ) async throws(Problem) -> HTTPResponse {
-        // Names are not unique, and the answer may hold what only this credential may see.
+        // Names are not unique, and the response may hold data only this credential may see.
         let credential = call.principal.token ?? call.principal.session ?? ""
         let query = call.request.query.map { "\($0.name)=\($0.value)" }.sorted()
         let variant = Hashing.digest(Array(([credential] + query).joined(separator: "\u{0}").utf8))
@@ -101,9 +102,9 @@ struct IdempotencyKeys {
         }
     }
 
-    /// Returns the saved answer, or `nil` once the request is this master's to carry out.
+    /// Returns the saved response, or `nil` once this master may handle the request.
     ///
-    /// While a master carries it out, the answer's key holds the time at which it began.
+    /// While a master handles it, the response's key holds the time at which it began.
     private func awaitTurn(under keys: [String], isFirst: Bool) async throws(Problem) -> Value? {
         let ledger = Ledger(master.store)
         let deadline = SystemClock.monotonic.advanced(by: Self.longestWait)
@@ -118,7 +119,7 @@ struct IdempotencyKeys {
             if let saved = seen.values.first(where: { $0.integer == nil }) { return saved }
             let now = master.clock.now
             let end = now.advanced(by: .seconds(2 * Self.periodSeconds))
-            // A first request has seen to it that its period expires.
+            // A first request has already set the expiry of its period.
             try await ledger.post(
                 LedgerWrite.replace(keys[0], seen[keys[0]], by: .integer(now.unixMilliseconds))
                     + (isFirst ? [] : [.expire(keys[0], at: end)])
@@ -132,11 +133,11 @@ struct IdempotencyKeys {
         return Instant(unixMilliseconds: start).duration(to: master.clock.now) < Self.longestWait
     }
 
-    /// `nil` lets a repetition carry the request out.
+    /// Saves the response; `nil` clears the key, so that a retry can execute the request.
     private func save(_ answer: Value?, under key: String) async {
         let ledger = Ledger(master.store)
         do throws(Problem) {
-            // A sending that has taken too long may find the answer to another one here.
+            // A slow attempt may find that another attempt has already saved its response.
             let present = try await ledger.values([key])[key]
             guard present?.string == nil else { return }
             try await ledger.post(LedgerWrite.replace(key, present, by: answer))
@@ -147,7 +148,8 @@ struct IdempotencyKeys {
 }
 
 extension Route {
-    /// Nothing is saved for readers, who change nothing and must not be able to fill the store.
+    /// Whether responses are saved; not for readers, who change nothing and must not fill the
+    /// store.
     fileprivate var savesAnswers: Bool {
         let reading: [Access] = [.signedIn, .role(.reader), .clusterRole(.reader)]
         return !recognizesRepetitions && !reading.contains(access)

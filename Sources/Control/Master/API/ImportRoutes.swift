@@ -1,4 +1,4 @@
-// Texts of other forms, for clients that cannot read them by themselves.
+// Routes that convert other formats, for clients that cannot parse them.
 
 internal import API
 internal import JobList

@@ -1,4 +1,4 @@
-// Who has which key: asked of every member itself, at the moment somebody wants to know.
+// Asks each member directly, on demand, which keys it holds.
 
 internal import Gossip
 internal import HTTPClient
@@ -6,14 +6,14 @@ internal import MemberAPI
 internal import Membership
 internal import Vocabulary
 
-/// What the members that are there say of their keys.
+/// The keys that the live members report.
 struct KeyHolders: Sendable {
     private static let patience = Duration.seconds(3)
 
-    /// By name; `nil` for one that is there by gossip and did not say.
+    /// Each member's response; `nil` if gossip lists the member but it did not respond.
     let answers: [NodeName: HeldKeys?]
 
-    /// Asks everybody who is alive or only suspected.
+    /// Queries every member that is alive or suspect.
     static func ask(_ master: MasterParts) async -> KeyHolders {
         let me = master.settings.name
         var answers: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: master.keys.keys.ring)]
@@ -31,17 +31,17 @@ struct KeyHolders: Sendable {
         answers.filter { $0.value?.ids.contains(id) == true }.keys.sorted()
     }
 
-    /// Those that have not got the key, and those that did not say.
+    /// The members that lack the key or did not respond.
     func lacking(_ id: KeyID) -> [NodeName] {
         answers.filter { $0.value?.ids.contains(id) != true }.keys.sorted()
     }
 
-    /// Those that seal with the key, and those that did not say.
+    /// The members that encrypt with the key or did not respond.
     func maySeal(with id: KeyID) -> [NodeName] {
         answers.filter { $0.value.map { $0.used == id } ?? true }.keys.sorted()
     }
 
-    /// Names with a word about those that did not answer.
+    /// Formats member names, marking those that did not respond.
     func words(_ names: [NodeName]) -> [Reason] {
         names.map { Refusals.hosts.keyHolder($0, answers[$0].flatMap(\.self) == nil) }
     }

@@ -1,4 +1,4 @@
-// The cluster's keys: which there are, and the three steps of changing them.
+// Routes that list the cluster's keys and perform the three steps of a key rotation.
 
 internal import API
 internal import Gossip
@@ -10,7 +10,7 @@ internal import Platform
 internal import Sealing
 internal import Vocabulary
 
-/// The routes under `/v1/cluster/keys`; none of them answers a key.
+/// The routes under `/v1/cluster/keys`; none of them returns key material.
 struct KeyRoutes: Sendable {
     let master: MasterParts
 
@@ -43,7 +43,7 @@ struct KeyRoutes: Sendable {
         return Listing(all: keys, more: whole)
     }
 
-    // The steps.
+    // The steps of a key rotation.
 
     private func add(
         _ request: APIRequest<Nothing, Nothing, KeyRequest>
@@ -110,7 +110,7 @@ struct KeyRoutes: Sendable {
     ) async throws(Problem) -> RemovedKeyView {
         let call = request.call
         let id = try key(request.path)
-        // What is refused whoever seals with it is refused first.
+        // First check for errors that don't depend on which members encrypt with the key.
         let ring = try await change { ring throws(KeyRingError) in
             _ = try ring.removing(id)
             return ring

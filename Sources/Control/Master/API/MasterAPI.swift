@@ -1,4 +1,4 @@
-// The whole route table of a master, and what every answer carries.
+// A master's route table, and the headers added to every response.
 
 internal import Compat
 internal import SignIn
@@ -83,7 +83,7 @@ enum MasterAPI {
         ) { request, response in
             master.requests.count(request.method, response.status)
             var response = response
-            // A cookie, unlike a token, does not keep shared caches from storing an answer.
+            // A cookie, unlike a token, does not keep shared caches from storing a response.
             for header in [("Cache-Control", "no-store"), ("X-Content-Type-Options", "nosniff")]
             where !response.headers.contains(where: { $0.name == header.0 }) {
                 response.headers.append(header)
@@ -98,7 +98,7 @@ enum MasterAPI {
     }
 }
 
-/// Counts answers by method and status.
+/// Counts responses by method and status.
 final class RequestCounters: Sendable {
     private struct Key: Hashable {
         let method: String
@@ -109,7 +109,7 @@ final class RequestCounters: Sendable {
     private let counts = Mutex<[Key: Int]>([:])
 
     func count(_ method: String, _ status: Int) {
-        // An invented method must not make a series of its own.
+        // An unknown method must not create a new time series.
         let known = Self.methods.contains(method) ? method : "other"
         counts.withLock { $0[Key(method: known, status: status), default: 0] += 1 }
     }

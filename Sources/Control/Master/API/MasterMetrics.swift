@@ -1,4 +1,4 @@
-// A master in numbers, for Prometheus.
+// The master's Prometheus metrics.
 
 internal import JobList
 internal import Membership
@@ -9,7 +9,7 @@ internal import Vocabulary
 
 /// The master's metrics in the text format 0.0.4.
 enum MasterMetrics {
-    /// Only a caller with a role for the whole cluster learns of other tenants than that of `call`.
+    /// Renders the metrics, limited to the tenant of `call` unless the caller has a cluster role.
     static func text(of master: MasterParts, for call: Call) async -> String {
         let tenant = call.principal.clusterRole == nil ? call.tenant : nil
         async let isStoreUp = master.storeProbe.isUp(master.store)

@@ -1,4 +1,4 @@
-// Members one by one: what gossip believes of each, and what is wrong with it.
+// Routes that show each member's state in gossip, and its problems.
 
 internal import API
 internal import Fields
@@ -13,7 +13,7 @@ internal import Vocabulary
 
 /// `GET /v1/cluster/members`, and what `/v1/nodes` tells beyond it.
 struct MemberRoutes: Sendable {
-    /// What a member's state adds to its name under `sees`.
+    /// The JSON bytes of one entry under `sees`, excluding the member's name.
     private static let stateBytes = "\"\":\"suspect\",".utf8.count
 
     let master: MasterParts
@@ -29,7 +29,7 @@ struct MemberRoutes: Sendable {
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> ViewpointListing {
         let members = await master.listedMembers().filter(\.isPresent)
-        // Each answer names every member, so no more are asked than a page can show.
+        // Each response lists every member, so query no more members than fit on a page.
         let bytesOfEach = members.reduce(1) { $0 + $1.name.text.utf8.count + Self.stateBytes }
         var page = request.query
         page.limit = min(page.limit ?? PageLimits.items, max(1, PageLimits.bytes / bytesOfEach))
@@ -49,7 +49,7 @@ struct MemberRoutes: Sendable {
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> MemberListing {
         let snapshot = await MemberSnapshot(master)
-        // What gossip knows is needed most while the store is away.
+        // The state from gossip is needed most while the store is unavailable.
         let heard = await master.listedMembers()
         let stored = await ifAvailable {
             try await (
@@ -76,9 +76,10 @@ struct MemberRoutes: Sendable {
 }
 
 extension PageQuery {
-    /// The page that is asked for of `members`, which are in the order of their names.
+    /// The requested page of `members`, which must be sorted by name.
     ///
-    /// Without `limit` only its bytes end it: programs of earlier releases expect one page.
+    /// Without `limit`, only the size limit applies, since clients of earlier releases expect one
+    /// page.
     func page(of members: [MemberView]) -> ListPage<Written<MemberView>> {
         var page = ListPage<Written<MemberView>>(limit: limit ?? .max)
         for member in members where member.name.text > cursor ?? "" {

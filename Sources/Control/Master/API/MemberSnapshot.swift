@@ -1,4 +1,4 @@
-// What a master makes of each member: how far its list and clock are off, and what is wrong.
+// A master's view of each member: its replica's lag, its clock offset, and its problems.
 
 internal import API
 internal import Notifier
@@ -14,21 +14,21 @@ internal import Vocabulary
 
 /// The members as this master sees them at one moment.
 struct MemberSnapshot: Sendable {
-    /// A clock further off than this deserves a look.
+    /// The clock offset above which a warning is shown.
     static let clockWarning = Duration.milliseconds(250)
-    /// Further off, a node is out of the race for what is due to the second.
+    /// The clock offset above which a node stops competing for runs that are due to the second.
     static let clockLimit = Duration.seconds(1)
-    /// So many revisions behind is no longer a matter of what is on its way.
+    /// The lag in revisions beyond which changes in transit no longer explain it.
     static let lagLimit: UInt64 = 10
 
     let ring: KeyRing
     let head: Position
     private let me: NodeName
     private let keysSeen: [NodeName: KeyID]
-    /// With their deadlines.
+    /// The draining nodes, with their deadlines.
     private let draining: [NodeName: Instant?]
     private let clocks: ClockSnapshot
-    /// Whether the list has a secret, so that members before 0.3.0 cannot read it.
+    /// Whether the job list has a secret, which makes it unreadable for members before 0.3.0.
     private let hasSecrets: Bool
 
     init(_ master: MasterParts) async {
@@ -109,10 +109,10 @@ struct MemberSnapshot: Sendable {
 
     func clockOffset(of member: Member) -> Duration? { clocks.offset(of: member) }
 
-    /// How many revisions its list is behind ours; `nil` if the two have nothing in common.
+    /// How many revisions the member's replica is behind ours; `nil` if their epochs differ.
     func lag(of member: Member) -> Int64? {
         let position = position(of: member)
-        // An empty list is the beginning of every history.
+        // An empty replica is the start of every history.
         guard position == .start || position.revision.epoch == head.revision.epoch else {
             return nil
         }
@@ -126,18 +126,18 @@ struct MemberSnapshot: Sendable {
         return size > clockLimit ? .out : size > clockWarning ? .skewed : .ok
     }
 
-    /// Milliseconds with three digits behind the point.
+    /// Converts to milliseconds, rounded to three decimal places.
     private static func fine(_ duration: Duration) -> Double {
         (duration.inSeconds * 1_000_000).rounded() / 1_000
     }
 
-    // What is wrong.
+    // A member's problems.
 
     func troubles(of member: Member) -> [Reason] {
         member.troubles.map(\.reason) + oddities(of: member)
     }
 
-    /// What only a master sees, by comparing the member with itself.
+    /// The problems that a master finds by comparing the member's state with its own.
     func oddities(of member: Member) -> [Reason] {
         guard member.isPresent else { return [] }
         var troubles: [Reason] = []
@@ -179,7 +179,7 @@ struct MemberSnapshot: Sendable {
 /// How far members' clocks are off, as this master can tell.
 struct ClockSnapshot: Sendable {
     private let me: NodeName
-    /// How far this master's clock is ahead of most; nothing while it is about right.
+    /// How far this master's clock is ahead of the majority; zero while it is roughly right.
     private let ahead: Duration
 
     init(_ master: MasterParts) {
@@ -188,12 +188,12 @@ struct ClockSnapshot: Sendable {
         ahead = correction.magnitude > MemberSnapshot.clockWarning ? .zero - correction : .zero
     }
 
-    /// How far a member's clock is ahead of this master's; of most others', if this one is wrong.
+    /// How far a member's clock is ahead of this master's, or of the majority if ours is wrong.
     func offset(of member: Member) -> Duration? {
         member.name == me ? ahead : member.clockOffset.map { $0 + ahead }
     }
 
-    /// Says `its clock is 340 ms behind this master's`.
+    /// Describes an offset, as in `its clock is 340 ms behind this master's`.
     func reason(_ offset: Duration) -> Reason {
         Reasons.troubles.clockSkewed(
             Int(offset.magnitude.milliseconds),

@@ -1,4 +1,4 @@
-// Nodes: who is there, and taking one out of the race.
+// Routes that list, drain and remove nodes.
 
 internal import API
 internal import Membership
@@ -41,7 +41,7 @@ struct NodeRoutes: Sendable {
         return Listing(request.query.page(of: members))
     }
 
-    /// `drain`: `nil` has the node take runs again.
+    /// Drains the node, or lets it take runs again if `drain` is `nil`.
     private func change<Body>(
         _ request: APIRequest<NodeName, TrialQuery, Body>,
         to drain: DrainRequest?

@@ -14,7 +14,7 @@ internal import Vocabulary
 struct ObjectRoutes<View: Payload>: Sendable {
     let master: MasterParts
     let endpoints: ObjectEndpoints<View>
-    /// One for each of some objects of one tenant.
+    /// Builds one view for each record; the records belong to one tenant.
     let views: @Sendable ([ObjectRecord]) async throws(Problem) -> [View]
 
     var routes: [Route] {
@@ -63,7 +63,7 @@ struct ObjectRoutes<View: Payload>: Sendable {
 }
 
 extension MasterAPI {
-    /// Those of every kind that has no routes of its own, so that a new kind needs no line here.
+    /// Generic routes for every kind that has none of its own, so a new kind needs no code here.
     static func objectRoutes(_ master: MasterParts) -> [Route] {
         func routes<Spec: NamedSpec>(of kind: ManifestKind, _: Spec.Type) -> [Route] {
             ObjectRoutes(master: master, endpoints: ObjectEndpoints(kind)) { records in
@@ -82,7 +82,9 @@ extension MasterAPI {
 }
 
 extension ObjectStatus {
-    /// `nil` if there is nothing to say; only who has the keys can tell what a restore has left.
+    /// The status of an object's encrypted values; `nil` if there is nothing to report.
+    ///
+    /// It takes the keys to find out which values have survived a restore.
     fileprivate init?(of record: ObjectRecord, for vault: Vault) {
         self.init()
         let values = SealedValues(of: record)
