@@ -1,4 +1,4 @@
-// One transaction: read, decide, write, and again if somebody came in between.
+// One write transaction: read, decide, write, and retry on a conflict.
 
 internal import LockLease
 internal import Postgres
@@ -6,21 +6,21 @@ internal import Vocabulary
 
 /// A call that may change something.
 struct WriteCall<Answer> {
-    /// Whose row counts the write.
+    /// The row in which the write is counted.
     var counter: WriteCounter
-    /// How the first attempt holds what it reads; later ones lock.
+    /// Whether the first attempt locks the rows it reads; later attempts always do.
     var first = Holding.locking
-    /// What a claim asks for.
+    /// The claim's items, if the call is a claim.
     var items: [ClaimItem] = []
-    /// Whose flows it has to do with, as far as its caller knows.
+    /// The tenants whose flows the call involves, as far as the caller knows.
     var tenants: Set<String> = []
-    /// What goes into the ledger if the call changes anything.
+    /// The ledger writes to apply if the call changes anything.
     var writes: [LedgerWrite] = []
-    /// Makes the call on a slice.
+    /// Applies the call to a slice's model.
     let decide: (inout StoreModel, Instant) throws(StoreError) -> Answer
 }
 
-/// What a call makes of a slice.
+/// The result of applying a call to a slice.
 private struct Decision<Answer> {
     let answer: Answer
     let delta: StoreDelta
@@ -31,14 +31,14 @@ private struct Decision<Answer> {
 }
 
 extension PostgresLeaseStore {
-    /// Makes a call that may change something.
+    /// Runs a call that may change the store.
     ///
-    /// A transaction that stood in another's way is made again, with a little chance in between; a
-    /// call that changes nothing ends without waiting for a disk. But where its answer rests on a
-    /// commit whose outcome was unknown, it writes something all the same: then its own commit
-    /// waits for the standbys, and with it the earlier one has reached them.
+    /// A transaction that conflicts with another is retried after a short random delay. A call that
+    /// changes nothing does not wait for the disk. But if its result depends on a commit with an
+    /// unknown outcome, it makes a dummy write. That commit waits for the standbys, which ensures
+    /// that the earlier one has reached them too.
     ///
-    /// `load` reads what the decision needs, behind BEGIN where it is to lock.
+    /// `load` reads the data for the decision, and starts with BEGIN if it is to lock.
     func write<Answer>(
         _ call: WriteCall<Answer>,
         until deadline: Connection.Deadline,
@@ -61,7 +61,7 @@ extension PostgresLeaseStore {
                 if !decision.isInFlow || slice.model.tenants.isSubset(of: locked) {
                     return try settle(decision, call, slice, holding, deadline)
                 }
-                // Once more, with the locks of these flows before any other.
+                // Retry, taking these tenants' flow locks before any other lock.
                 link.rollBack()
                 locked.formUnion(slice.model.tenants)
                 holding = .locking
@@ -79,10 +79,10 @@ extension PostgresLeaseStore {
 
     private static let attemptLimit = 6
 
-    /// Makes a call on jobs as this store last saw them, in a single round trip; `nil`: that did
-    /// not do, and nothing was changed.
+    /// Runs a call on cached job state in one round trip, or returns `nil` with nothing changed.
     ///
-    /// Only an answer for which `isWon` holds counts, since nothing else is looked at again.
+    /// Only a result that satisfies `isWon` is accepted, since no other result is verified by the
+    /// server.
     func write<Answer>(
         _ call: WriteCall<Answer>,
         until deadline: Connection.Deadline,
@@ -111,7 +111,7 @@ extension PostgresLeaseStore {
     ) throws(LinkFailure) -> Answer {
         var (slice, decision) = (loaded, first)
         if !decision.delta.needsNoIDs {
-            // The decision is the same again, only the numbers are now the store's.
+            // Deciding again gives the same result, but with ids allocated by the store.
             try number(decision.delta.newIDs, &slice, deadline)
             decision = try Self.decide(call, slice)
         }
@@ -165,17 +165,17 @@ extension PostgresLeaseStore {
         if decision.delta.batches.isEmpty {
             memory.remember(decision.delta.cursors.put.map(\.value), slice)
         }
-        // The clock is the last thing that the store's session or own row answers.
+        // The last statement, which updates the session's or the store's row, may return the clock.
         if let reading = answers.last?.first?.integer(0) {
             memory.read(Instant(unixMilliseconds: reading))
         }
         if decision.delta.movesPulse { pulses.hint() }
     }
 
-    /// Takes ids for `new` triggers in a row, or for a session.
+    /// Allocates consecutive ids for `new` triggers, or an id for a session.
     ///
-    /// A sequence and not a row, whose lock would last until the commit. The lock here keeps the
-    /// numbers together; the rollback releases it, and leaves the sequence as it is.
+    /// A sequence is used because a row would stay locked until the commit. The advisory lock keeps
+    /// the ids consecutive, and the rollback releases it without undoing the sequence.
     private func number(
         _ new: (triggers: Int64, sessions: Int64),
         _ slice: inout Slice,

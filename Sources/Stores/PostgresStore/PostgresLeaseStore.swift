@@ -10,22 +10,21 @@ package import Vocabulary
 ///
 /// Every call that changes anything reads the slice of the store that it needs, lets ``StoreModel``
 /// decide, and writes the difference in one transaction: two round trips. READ COMMITTED is enough,
-/// because whatever a decision was made by is the same when its difference is written:
-/// - the `cursor` row of a job stands for all that is the job's (its runs, triggers and skips). Who
-///   changes any of it moves the row's turn; a claim or a finish writes only if the turn is still
-///   the one it has seen, and is otherwise decided again, this time under locks, which all others
-///   take from the start. Rows are locked in the order of their uids;
-/// - the row of a session is locked by whoever ends it, and a claim's last statement but one counts
-///   only on a live one. Renewals lock nothing else, so no claim holds up a heartbeat;
-/// - an advisory lock of the list: edits take it for themselves, and whoever decides by calendars
-///   or names shares it.
+/// because the data behind a decision is still unchanged when it is written:
+/// - A job's `cursor` row guards its runs, triggers and skips, and any change to them increments
+///   the row's `turn`. A claim or finish writes only if `turn` is unchanged, and otherwise decides
+///   again under locks. All other calls lock from the start. Rows are locked in uid order.
+/// - Ending a session locks its row, and a claim's second-to-last statement succeeds only for a
+///   live session. Renewals lock nothing else, so no claim delays a heartbeat.
+/// - The job list has an advisory lock. Edits take it exclusively, and calls that depend on
+///   calendars or names take it shared.
 ///
-/// In this order: tenants' flows, list, cursors or timers, ledger or quotas, session, the store's
-/// own row.
+/// Lock order: tenants' flows, job list, cursors or timers, ledger or quotas, session, the store's
+/// row.
 ///
-/// Runs on a thread of its own, since it waits for the server; renewals and notifications have one
-/// each, and so has each of the ``FlowLanes``. They share a small pool of connections. Between
-/// BEGIN and COMMIT nothing suspends. The server is reached at the first call.
+/// The actor has its own thread, since it blocks on the server. So do renewals, notifications and
+/// each of the ``FlowLanes``. They share a small connection pool. Nothing suspends between BEGIN
+/// and COMMIT. The first call connects to the server.
 package actor PostgresLeaseStore: LeaseStore {
     let link: ServerLink
     let settings: PostgresStoreSettings
@@ -43,11 +42,11 @@ package actor PostgresLeaseStore: LeaseStore {
     /// The jobs whose timers this lane has found in a pool or under a quota, with their tenants.
     var limitedTimers: [UID: String] = [:]
 
-    /// A store at `url`: `postgres://user@host:port,host:port/database?schema=rota`.
+    /// Creates a store at `url`: `postgres://user@host:port,host:port/database?schema=rota`.
     ///
-    /// `reread` is asked for the present URL at each new connection, for its credentials.
+    /// `reread` returns the current URL for each new connection, to pick up its credentials.
     ///
-    /// - Throws: ``StoreError/incompatible(_:)`` for a URL that makes no sense.
+    /// - Throws: ``StoreError/incompatible(_:)`` for an invalid URL.
     package init(
         url text: String,
         reread: (@Sendable () -> String?)? = nil,
@@ -64,7 +63,7 @@ package actor PostgresLeaseStore: LeaseStore {
         loop = EventLoop(name: "store")
     }
 
-    /// The same store with a thread of its own, and all else in common.
+    /// Creates another lane of `other`, with its own thread but the same connections and settings.
     private init(beside other: PostgresLeaseStore) {
         line = other.line
         settings = other.settings
@@ -87,14 +86,14 @@ package actor PostgresLeaseStore: LeaseStore {
         line.pool.closeAll()
     }
 
-    /// The value that stands in for the server's clock, if there is one.
+    /// The time that overrides the server's clock, or NULL if there is no override.
     var clock: Parameter { .instant(settings.clock?()) }
     var lockSpace: Parameter { .integer(link.lockSpace) }
 
     // MARK: What has a thread of its own
 
-    /// Makes `call` here, or, if it has to do with flows of `tenants`, where its wait for their
-    /// locks holds up no plain job.
+    /// Runs `call` here or, if it involves flows of `tenants`, on a lane where waiting for their
+    /// locks delays no plain job.
     nonisolated func inLane<Answer>(
         of tenants: Set<String>,
         _ call: (PostgresLeaseStore) async throws(StoreError) -> Answer

@@ -1,14 +1,14 @@
-// Renewals on a thread of their own, which is the first to get a connection.
+// Renewals on their own thread, which has priority for connections.
 
 internal import LockLease
 internal import Platform
 internal import Postgres
 internal import Vocabulary
 
-/// Renews sessions without waiting for what else the same process asks of the store.
+/// Renews sessions without queuing behind the process's other store calls.
 ///
-/// One round trip, and no lock but that of the session's own row: a claim that waits for another
-/// node's lock does not let the heartbeat wait with it.
+/// A renewal is one round trip and locks only the session's row, so a claim that waits for another
+/// node's lock does not delay the heartbeat.
 actor PostgresRenewalLane {
     private let link: ServerLink
     private let loop: EventLoop

@@ -1,19 +1,19 @@
-// What an operator or a test may turn on the PostgreSQL store.
+// The settings of the PostgreSQL store that an operator or a test can change.
 
 internal import LockLease
 package import Vocabulary
 
 /// Settings of the PostgreSQL store.
 package struct PostgresStoreSettings: Sendable {
-    /// The store's clock; `nil`: the server's, which is the same for all nodes.
+    /// The store's clock, or `nil` to use the server's, which is the same for all nodes.
     package var clock: (@Sendable () -> Instant)?
-    /// How far ahead of the store's clock a claimed instant may lie.
+    /// How far ahead of the store's clock a claimed scheduled time may be.
     package var tolerance = Duration.milliseconds(500)
-    /// How long the outcome of a request is remembered for a repetition.
+    /// How long a request's outcome is kept in case the request is retried.
     package var requestMemory = Duration.seconds(900)
     /// How long a call waits for the server before it gives up and closes the connection.
     ///
-    /// Less than the 0.6 of a session's term for which its node trusts it.
+    /// This is shorter than the time a node trusts its session, which is 0.6 of the term.
     package var callLimit = Duration.seconds(4)
     /// How long pruning and accepting a history may take.
     package var sweepLimit = Duration.seconds(60)
@@ -21,15 +21,15 @@ package struct PostgresStoreSettings: Sendable {
     package var connectLimit = Duration.seconds(3)
     /// How long a statement waits for a lock that another process holds.
     package var lockLimit = Duration.seconds(2)
-    /// How long the server lets a process sit on an open transaction, and with it on its locks.
+    /// How long the server lets a process stay idle in a transaction, holding its locks.
     package var idleLimit = Duration.seconds(5)
-    /// The first and the longest wait between two attempts to connect; each is drawn from zero up.
+    /// The initial and maximum reconnect backoff; each actual wait is random between zero and that.
     package var retryLimits = (first: Duration.milliseconds(50), longest: Duration.seconds(5))
-    /// How often to look for news that no notification has told of.
+    /// How often to poll for changes that no notification reported.
     package var pulseInterval = Duration.seconds(1)
-    /// The largest number of rows a single call answers.
+    /// The maximum number of rows that a single call returns.
     package var rowLimit = 10_000
-    /// Whether an empty schema gets the tables; not for a member that has had a store before.
+    /// Whether to create the tables in an empty schema; off for a member that has had a store.
     package var makesStore = true
 
     package init() {}

@@ -1,16 +1,15 @@
-// News of the store: notifications where they come through, and a look now and then behind them.
+// Detects changes in the store through notifications, with polling as a fallback.
 
 internal import LockLease
 internal import Platform
 internal import Postgres
 internal import Vocabulary
 
-/// Waits for something to move in the store, and tells others that something has.
+/// Waits for changes in the store, and notifies other processes of this one's changes.
 ///
-/// `NOTIFY` is sent from here, behind the commit that it tells of, and not within it: the server
-/// lets transactions that notify commit only one after the other, and claims must not stand in that
-/// queue. Several hints in short succession become one. A hint that is lost costs nothing but the
-/// time until the next look.
+/// `NOTIFY` is sent from here after the commit, not inside it: the server serializes the commits of
+/// transactions that notify, and claims must not wait in that queue. Hints in quick succession are
+/// coalesced. A lost hint only costs the time until the next poll.
 actor PulseLane {
     private struct Waiter {
         let number: Int
@@ -78,7 +77,7 @@ actor PulseLane {
         }
     }
 
-    /// Until `limit` is over, somebody notifies, or the task is cancelled.
+    /// Sleeps until `limit` has passed, a notification arrives, or the task is cancelled.
     private func sleep(_ limit: Duration) async {
         waiterCount += 1
         let number = waiterCount
@@ -121,7 +120,7 @@ actor PulseLane {
 
     // MARK: Telling
 
-    /// Has the others look, soon.
+    /// Schedules a notification that makes other processes check for changes.
     nonisolated func hint() {
         loop.call { [weak self] in self?.assumeIsolated { $0.scheduleHint() } }
     }
@@ -136,8 +135,8 @@ actor PulseLane {
 
     private func sendHint() {
         isHintDue = false
-        // Nobody waits for the disk on account of a hint: for this one transaction, lest a pooler
-        // hand the setting to somebody else.
+        // A hint need not wait for the disk. Set this for one transaction only, so that a pooler
+        // cannot pass the setting on to another client.
         let sql = "SELECT set_config('synchronous_commit', 'off', true), pg_notify($1, '')"
         bestEffort { try link.read(sql, [.text(channel)]) }
     }

@@ -1,10 +1,10 @@
-// Transactions that give way to all others.
+// Maintenance transactions, which yield to all others.
 
 internal import LockLease
 internal import Postgres
 
 extension ServerLink {
-    /// Does `steps` in one transaction; `nil`: they met a lock at each of several attempts.
+    /// Runs `steps` in one transaction, or returns `nil` if several attempts all hit a lock.
     ///
     /// It does not queue for a lock, since claims would queue behind it.
     func sweepUnlessLocked(_ steps: [Step]) throws(StoreError) -> [Rows]? {
@@ -20,7 +20,7 @@ extension ServerLink {
         return nil
     }
 
-    /// The same for rows, which nobody should hold for long.
+    /// Like ``sweepUnlessLocked(_:)`` but throws if blocked; for row locks, which should be brief.
     @discardableResult
     func sweep(_ steps: [Step]) throws(StoreError) -> [Rows] {
         guard let answers = try sweepUnlessLocked(steps) else {

@@ -5,9 +5,9 @@ internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// Why a round trip of a transaction did not do what it was to do.
+/// The reason that a round trip of a transaction failed.
 enum LinkFailure: Error {
-    /// Another transaction was in the way; the same call may be made again at once.
+    /// The transaction conflicted with another; the call may be retried at once.
     case collision(PostgresError)
     /// Another transaction has held a lock for too long.
     case blocked(PostgresError)
@@ -24,7 +24,7 @@ enum LinkFailure: Error {
     }
 }
 
-/// A lane's access to the store's connections; what it throws is in the store's words.
+/// A lane's access to the store's connections, which translates failures into store errors.
 ///
 /// Confine it to one thread: it blocks, for no longer than the deadline of each call.
 final class ServerLink {
@@ -32,9 +32,9 @@ final class ServerLink {
     private let priority: PoolPriority
     /// Held between round trips only while a transaction is open.
     private var borrowed: ConnectionPool.Entry?
-    /// The line's generation in which the present call began.
+    /// The generation of `line` in which the current call began.
     private(set) var generation = 0
-    /// Go right behind the BEGIN with which the next round starts.
+    /// Statements to insert right after the BEGIN that starts the next round trip.
     var opening: [Step] = []
 
     init(_ line: ConnectionState, priority: PoolPriority) {
@@ -64,7 +64,7 @@ final class ServerLink {
         release()
     }
 
-    /// Sends `steps`, none of which lasts by itself.
+    /// Sends `steps` in one round trip; none of them may commit a change.
     func round(
         _ steps: [Step],
         until deadline: Connection.Deadline
@@ -85,7 +85,7 @@ final class ServerLink {
         }
     }
 
-    /// Makes something of what was read.
+    /// Runs `work` to decode rows, and wraps its error as a ``LinkFailure``.
     func decoding<Result>(
         _ work: () throws(StoreError) -> Result
     ) throws(LinkFailure) -> Result {
@@ -96,18 +96,18 @@ final class ServerLink {
         }
     }
 
-    /// Lets the others go first; it blocks this thread, and holds no connection.
+    /// Backs off by blocking this thread, while holding no connection.
     func pause(_ milliseconds: Int64) {
         _ = DispatchSemaphore(value: 0).wait(timeout: .now() + .milliseconds(Int(milliseconds)))
     }
 
-    /// Sends `steps`, and COMMIT where a transaction is open; else they are one by themselves.
+    /// Sends `steps` and commits the open transaction, or runs them as one if none is open.
     ///
-    /// Statements sent together outside of a transaction become one, which spares the server two
-    /// of them. <https://www.postgresql.org/docs/15/libpq-pipeline-mode.html>
+    /// Statements sent together outside a transaction form an implicit one, which saves BEGIN and
+    /// COMMIT. <https://www.postgresql.org/docs/15/libpq-pipeline-mode.html>
     ///
-    /// From here on a lost answer is ``StoreError/unknown(_:)``. So is a commit of which the server
-    /// says that it did not wait for its standbys, although libpq calls it done.
+    /// From here on a lost response is ``StoreError/unknown(_:)``. So is a commit that did not wait
+    /// for its standbys according to the server, even though libpq reports success.
     func commit(
         _ steps: [Step],
         until deadline: Connection.Deadline
@@ -131,7 +131,7 @@ final class ServerLink {
         return answers
     }
 
-    /// Ends a transaction that is not to last; one that cannot be ended goes with its connection.
+    /// Rolls back the open transaction, and closes its connection if that fails.
     func rollBack() {
         guard let connection = borrowed?.connection else { return }
         defer { release() }
@@ -142,12 +142,12 @@ final class ServerLink {
         }
     }
 
-    /// Reads by one statement.
+    /// Runs a single read statement.
     func read(_ sql: String, _ parameters: [Parameter] = []) throws(StoreError) -> Rows {
         try read([Step(sql, parameters)])[0]
     }
 
-    /// Reads one unchanging state by several statements.
+    /// Runs several read statements on one consistent snapshot.
     func read(_ steps: [Step]) throws(StoreError) -> [Rows] {
         let isOne = steps.count == 1
         let all = isOne ? steps : [.beginReading] + steps + [.commit]
@@ -169,7 +169,7 @@ final class ServerLink {
         return try commit(steps, until: deadline)
     }
 
-    /// Has `listener` told of notifications on `channel`, unless a pooler would lose them.
+    /// Subscribes `listener` to notifications on `channel`, unless a pooler would lose them.
     func listen(to channel: String, with listener: any NotificationListener) throws(LinkFailure) {
         let deadline = deadline()
         try prepare(until: deadline)
@@ -184,11 +184,11 @@ final class ServerLink {
 
     // MARK: Connections
 
-    /// Makes the store's present server the one that is meant, with all lanes.
+    /// Accepts the current server as the store's server, and lets all lanes use it.
     func identify(until deadline: Connection.Deadline) throws(StoreError) {
         defer { release() }
         let connection = try borrow(until: deadline)
-        // One that was lost without our noticing, or that a pooler has redirected, shows it now.
+        // This reveals a connection that was silently lost, or that a pooler has redirected.
         let mark = ifSuccessful {
             try connection.run([ServerIdentity.markQuery], until: deadline)[0]
         }?.first?.text(0)
@@ -200,7 +200,7 @@ final class ServerLink {
         line.resume()
     }
 
-    /// The connection of the open transaction, or else any.
+    /// Returns the connection of the open transaction, or borrows one from the pool.
     private func connection(until deadline: Connection.Deadline) throws(LinkFailure) -> Connection {
         if let borrowed { return borrowed.connection }
         do throws(StoreError) {
@@ -263,7 +263,7 @@ final class ServerLink {
         line.sever(reason)
     }
 
-    /// Who has sat on an open transaction of this database for longest, in words.
+    /// Describes the client with the oldest open transaction in this database.
     private func holder() -> String? {
         let sql = """
             SELECT pid, application_name, coalesce(host(client_addr), 'this host'), state,
@@ -291,9 +291,10 @@ final class ServerLink {
 }
 
 extension Notice {
-    /// Whether a commit was not waited for; a trigger, or old age, may warn of other things.
+    /// Whether this warns that a commit did not wait for its standbys.
     ///
-    /// `syncrep.c` of PostgreSQL 13 to 17.
+    /// Triggers or transaction ID age can cause other warnings. See `syncrep.c` of PostgreSQL 13 to
+    /// 17.
     fileprivate var isOfMissingStandby: Bool {
         severity == "WARNING" && source == "SyncRepWaitForLSN"
     }

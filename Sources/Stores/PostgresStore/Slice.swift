@@ -1,28 +1,30 @@
-// The part of the store that one call needs, read and held still.
+// The part of the store that one call reads, and how it is protected from concurrent changes.
 
 internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// How a slice is held still until the difference is written.
+/// How a slice is protected from concurrent changes until the difference is written.
 enum Holding {
-    /// Not at all: the turns of its jobs are looked at again by the statement that moves them, and
-    /// if one is another by then, all is decided afresh. Cheap, and right nearly always.
+    /// Optimistic: the write rechecks each job's `turn`, and the call is decided again if one
+    /// changed.
+    ///
+    /// This is cheap and nearly always succeeds.
     case looking
-    /// By locks, in the order of the uids: whoever was overtaken once is not overtaken again.
+    /// Pessimistic: rows are locked in uid order, so a call that lost one race cannot lose another.
     case locking
 }
 
-/// What a call is decided by.
+/// The data on which a call's decision is based.
 struct Slice {
     var model: StoreModel
     /// The store's clock.
     var now = Instant.epoch
-    /// Whether this very request was answered before, so that its answer rests on that commit.
+    /// Whether this request was already applied, so that its result depends on that commit.
     var isRepeated = false
-    /// Which state of each job this is.
+    /// The version (`turn`) of each job's row when it was read.
     var turns: [UID: Int64] = [:]
-    /// What must still be so when the difference is written, before anything of it is.
+    /// Statements that check preconditions before any of the difference is written.
     var guards: [Step] = []
 
     init(settings: PostgresStoreSettings) {
@@ -34,7 +36,7 @@ struct Slice {
         model.facts = SliceFacts()
     }
 
-    /// Jobs, from ``SliceQuery/cursors(where:_:)``.
+    /// Adds the jobs returned by ``SliceQuery/cursors(where:_:)``.
     mutating func addJobs(_ rows: Rows) throws(StoreError) {
         let jobs = try rows.all("a job") { columns -> (JobCursor, Int64)? in
             guard var cursor = JobCursor(&columns),
@@ -64,27 +66,27 @@ struct Slice {
         for view in try rows.all("a session", { SessionView(&$0) }) { model.add(view) }
     }
 
-    /// The clock, from ``SliceQuery/clock(_:)`` in the first column.
+    /// Sets `now` from the first column, which must be ``SliceQuery/clock(_:)``.
     mutating func setClock(_ rows: Rows) {
         now = Instant(unixMilliseconds: rows.first?.integer(0) ?? 0)
     }
 }
 
-/// The statements that slices are read by.
+/// The statements that read slices.
 ///
-/// Each is a statement of its own, so that under READ COMMITTED it sees what was committed while
-/// the one before it waited for its locks.
+/// They are separate so that, under READ COMMITTED, each sees what was committed while the previous
+/// one waited for its locks.
 enum SliceQuery {
-    /// The store's clock in milliseconds, or the value that stands in for it.
+    /// SQL for the server's clock in milliseconds, unless parameter `number` overrides it.
     static func clock(_ number: Int) -> String {
         "coalesce($\(number), floor(extract(epoch FROM clock_timestamp()) * 1000)::int8)"
     }
 
-    /// Edits wait for everybody who holds this, and everybody who wants it waits for an edit.
+    /// SQL that takes the job list lock in shared mode, which excludes edits.
     static let shareList = "SELECT pg_advisory_xact_lock_shared($1::int4, 0)"
     static let lockList = "SELECT pg_advisory_xact_lock($1::int4, 0)"
 
-    /// Jobs; always read before what they stand for.
+    /// SQL for job cursors, which must be read before the rows that they guard.
     static func cursors(where condition: String, _ holding: Holding) -> String {
         let columns = JobCursor.postgresColumns.names()
         let looking = "SELECT \(columns), flow, turn FROM cursor WHERE \(condition)"
@@ -106,7 +108,7 @@ enum SliceQuery {
         "SELECT \(PendingTrigger.postgresColumns.names()) FROM pending WHERE \(condition)"
     }
 
-    /// One trigger of each job that has any: enough to know that something waits.
+    /// SQL for one trigger per job, which is enough to know that any is waiting.
     static func anyTriggers(where condition: String) -> String {
         """
         SELECT DISTINCT ON (uid) \(PendingTrigger.postgresColumns.names()) FROM pending
@@ -114,7 +116,7 @@ enum SliceQuery {
         """
     }
 
-    /// Sessions, without the number of their open runs unless there is SQL for that.
+    /// SQL for sessions, whose open run count is 0 unless `openRuns` gives an expression for it.
     static func sessions(where condition: String, openRuns: String = "0::int8") -> String {
         """
         SELECT \(sessionColumns), \(openRuns) FROM session JOIN tally ON session=id

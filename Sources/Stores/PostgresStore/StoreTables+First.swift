@@ -1,10 +1,10 @@
-// The first tables of the PostgreSQL store.
+// The first schema migration of the PostgreSQL store.
 
 internal import LockLease
 internal import Vocabulary
 
 extension Migration {
-    /// What an object's state is, in `object` and in `change` alike.
+    /// The columns of an object's state, shared by the `object` and `change` tables.
     private static let objectFields = """
         tenant text COLLATE "C" NOT NULL, kind text COLLATE "C" NOT NULL,
         name text COLLATE "C" NOT NULL, uid text COLLATE "C" NOT NULL,
@@ -13,8 +13,8 @@ extension Migration {
         created_at bigint NOT NULL, updated_at bigint NOT NULL, author text NOT NULL
         """
 
-    /// A run, open or closed; `by_hand` keeps a manual one apart from a scheduled one of the same
-    /// millisecond.
+    /// The columns of an open or closed run; `by_hand` distinguishes a manual run from a scheduled
+    /// one in the same millisecond.
     private static let runFields = """
         id text COLLATE "C" NOT NULL, uid text COLLATE "C" NOT NULL, instant bigint NOT NULL,
         shard bigint NOT NULL, shards bigint NOT NULL, attempt bigint NOT NULL,
@@ -27,8 +27,8 @@ extension Migration {
         retry bigint
         """
 
-    /// The values that one statement writes many rows of; types of their own, so that a release
-    /// goes on writing what it knows while a newer one has added to the tables.
+    /// The row types for multi-row writes, separate from the tables so that an older release can
+    /// keep writing after a newer one has added columns.
     private static let types = """
         CREATE TYPE new_run AS (\(StoredRun.openColumns.definition));
         CREATE TYPE run_end AS (\(StoredRun.endColumns.definition));
@@ -40,12 +40,12 @@ extension Migration {
         CREATE TYPE object_state AS (\(ObjectRecord.postgresColumns.definition));
         """
 
-    /// Rows that are written over and over: room in their pages, and swept up early.
+    /// Storage options for frequently updated rows: free space in each page, and early vacuuming.
     private static let hot = """
         fillfactor=50, autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_threshold=200
         """
 
-    /// Tables whose rows come and go.
+    /// Storage options for tables with short-lived rows.
     private static let passing = """
         autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_insert_scale_factor=0.2
         """

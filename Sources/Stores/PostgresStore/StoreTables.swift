@@ -1,18 +1,18 @@
-// The tables of the PostgreSQL store, and how a schema comes to hold them.
+// Creating and migrating the tables of the PostgreSQL store.
 
 internal import LockLease
 internal import Platform
 internal import Postgres
 internal import Vocabulary
 
-/// Makes a schema a store of this release, or says why it cannot be one.
+/// Migrates a schema to this release, or reports why it cannot hold a store.
 struct StoreTables {
     let server: ConnectionSetup
     private var schema: String { server.url.schema }
 
-    /// Brings the schema to this release in one transaction; answers its number, for locks.
+    /// Migrates the schema in one transaction, and returns its OID for use in advisory locks.
     ///
-    /// After a failure the connection has to be closed, which undoes what was begun.
+    /// After a failure the caller must close the connection, which rolls back the partial work.
     func prepare() throws(StoreError) -> Int64 {
         if let space = try find(), try version() == Migration.newest, try hasAdditions() {
             return space
@@ -25,7 +25,7 @@ struct StoreTables {
                 """
             )
         }
-        // Whoever waits here for another's migrations does none of its own then.
+        // A process that waits here for another's migrations then finds none left to run.
         try server.ask(.begin)
         try server.ask(
             .once("SELECT pg_advisory_xact_lock(1383036001, hashtext($1))", [.text(schema)])
@@ -61,15 +61,15 @@ struct StoreTables {
             )
         }
         if try !hasAdditions() { try server.execute(Migration.additions) }
-        // An existing store may be locked by a dump, so there this is left to upkeep.
+        // A dump may have an existing store locked, so its conversion is left to maintenance.
         if done == 0 { try server.execute(HistoryTables.conversion) }
     }
 
-    /// The schema's number, or `nil` if there is no such schema.
+    /// The schema's OID, or `nil` if there is no such schema.
     private func find() throws(StoreError) -> Int64? {
         let sql = "SELECT oid::int8 FROM pg_namespace WHERE nspname=$1"
         let space = try server.ask(Step.once(sql, [.text(schema)])).first?.integer(0)
-        // Locks take 32 bits.
+        // Advisory lock keys are 32 bits wide.
         return space.map { Int64(Int32(truncatingIfNeeded: $0)) }
     }
 
@@ -82,9 +82,9 @@ struct StoreTables {
         return newest.first?.integer(0).map { Int($0) } ?? 0
     }
 
-    /// Whether the schema has what a release may lack that made it, and that does not mind it.
+    /// Whether the schema has ``Migration/additions``, which older releases omit but tolerate.
     private func hasAdditions() throws(StoreError) -> Bool {
-        // They are made in one transaction, so the newest stands for all.
+        // They are created in one transaction, so checking the newest is enough.
         let sql = "SELECT to_regclass($1) IS NOT NULL"
         return try server.ask(Step.once(sql, [.text("\(schema).timer_count")])).first?.flag(0)
             == true
@@ -121,9 +121,9 @@ struct Migration {
         text.replacing("$store_id", with: storeID)
     }
 
-    /// Tables beside those of the newest number: members of older releases go on without them.
+    /// Additions on top of the newest migration, which members of older releases can ignore.
     ///
-    /// The oldest event only tells how far back the others go, so there is always one.
+    /// The oldest event only marks how far back the events go, so the table is never empty.
     static let additions = """
         CREATE SEQUENCE IF NOT EXISTS event_number MINVALUE 0 START 0;
         CREATE TABLE IF NOT EXISTS event(

@@ -4,18 +4,20 @@ internal import LockLease
 internal import Postgres
 internal import Vocabulary
 
-/// Each is written so that only one index can serve it: a plan made for an empty table is kept.
+/// Timer statements, each written to fit only one index, since a plan made on an empty table is
+/// reused.
 enum TimerStatements {
     private static let select = "SELECT job, key, body FROM timer"
     private static let isWaiting = "job=$1 AND state=\(TimerState.waiting.code)"
     private static let isInLanes = "($2 >> (mark % \(TimerLanes.count))::int4) & 1=1"
-    /// The same for all statements of a transaction, so that no timer falls between two of them.
+    /// SQL for the transaction's start time, shared by its statements so no timer falls between
+    /// two.
     private static let start = "coalesce($3, floor(extract(epoch FROM now()) * 1000)::int8)"
     private static let page = """
         \(select) WHERE job=$1 AND state=$2 AND (at, mark)>($3, $4) ORDER BY at, mark LIMIT $5
         """
 
-    /// Has one row at least, for the clock.
+    /// SQL for timer counts by job and state; always returns a row, to carry the clock.
     static let summary = """
         SELECT now, job, state, count, (SELECT min(at) FROM timer
             WHERE timer.job=counts.job AND timer.state=counts.state), tenant, name
@@ -42,7 +44,7 @@ enum TimerStatements {
         }
     }
 
-    /// Reads and locks the timers that `order` is decided by; a claim passes over those of others.
+    /// Reads and locks the timers that `order` depends on; a claim skips those locked by others.
     static func lock(for order: TimerOrder, clock: Parameter) -> Step {
         switch order.action {
         case .claim(let claim):
@@ -71,7 +73,7 @@ enum TimerStatements {
         }
     }
 
-    /// Find what ``TimerFacts/ahead`` needs.
+    /// The statements that read the data for ``TimerFacts/ahead``.
     static func probes(of claim: TimerClaim, _ job: UID, clock: Parameter) -> [Step] {
         let sql = """
             SELECT at, mark FROM timer WHERE \(isWaiting) AND at>\(start)+$4
@@ -100,7 +102,7 @@ enum TimerStatements {
 }
 
 extension StoreDelta {
-    /// A timer that another has made meanwhile fails this, and all is decided afresh.
+    /// SQL that inserts timers; it fails if one was created concurrently, and the call is retried.
     private static let insert = """
         INSERT INTO timer(job, mark, key, state, at, body)
         SELECT $1, * FROM unnest($2::int8[], $3::text[], $4::int8[], $5::int8[], $6::bytea[])
@@ -109,7 +111,8 @@ extension StoreDelta {
         \(insert) ON CONFLICT (mark, job, key)
         DO UPDATE SET state=excluded.state, at=excluded.at, body=excluded.body
         """
-    /// A stripe for each connection, or nearly: one row would have all commits go one by one.
+    /// SQL that updates counts in about one row per connection; a single row would serialize
+    /// commits.
     private static let count = """
         INSERT INTO timer_count(job, stripe, state, count)
         SELECT $1, pg_backend_pid() % 32, * FROM unnest($2::int8[], $3::int8[])
@@ -119,7 +122,7 @@ extension StoreDelta {
         DELETE FROM timer_count WHERE job=$1 AND NOT EXISTS(SELECT 1 FROM timer WHERE job=$1)
         """
 
-    /// Writes its timers, which are all of one job.
+    /// The statements that write the delta's timers, which all belong to one job.
     func timerSteps(from before: StoreModel) -> [Step] {
         guard let job = (timers.put.first?.key ?? timers.removed.first)?.job else { return [] }
         var steps: [Step] = []

@@ -1,11 +1,11 @@
-// The statements of which every claimed run needs one each, kept at hand.
+// Prepared statements that run once for every claimed run.
 
 internal import LockLease
 internal import SQLite
 internal import Vocabulary
 
-/// What is run for every single claim: looking a statement up by its text would cost as much as the
-/// statement.
+/// The statements that every claim runs, held directly because looking one up by its text would
+/// cost as much as running it.
 struct ClaimStatements {
     private let cursor: Statement
     private let move: Statement
@@ -23,9 +23,10 @@ struct ClaimStatements {
         )
     }
 
-    /// The job's row.
+    /// Reads the job's row.
     ///
-    /// Outer `nil`: there is no such job. Inner `nil`: its row makes no sense.
+    /// The outer `nil` means that there is no such job, and the inner `nil` that its row is
+    /// invalid.
     func cursor(of job: UID) throws(SQLiteError) -> JobCursor?? {
         try cursor.first({ $0.put(job.text) }, row: { JobCursor(row: $0) })
     }

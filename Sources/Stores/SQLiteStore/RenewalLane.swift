@@ -5,10 +5,10 @@ internal import Platform
 internal import SQLite
 internal import Vocabulary
 
-/// Renews sessions without waiting for what else the same process asks of the store.
+/// Renews sessions without queuing behind the process's other store calls.
 ///
-/// A claim storm would otherwise let the node's own heartbeat stand in its queue; only the turn on
-/// the file is shared, and that is fair.
+/// Otherwise a burst of claims would delay the node's own heartbeat. Only the file's write lock is
+/// shared, and it is fair.
 actor RenewalLane {
     private var openFile: StoreFile?
     private let loop: EventLoop

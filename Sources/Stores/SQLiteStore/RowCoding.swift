@@ -1,4 +1,4 @@
-// Our values as columns and back.
+// Converting store values to and from SQLite columns.
 
 internal import LockLease
 internal import SQLite
@@ -64,7 +64,7 @@ extension SQLValue {
 }
 
 extension ObjectRecord {
-    /// From ``StoreSchema/objectColumns``; `nil` if the row makes no sense.
+    /// Decodes ``StoreSchema/objectColumns``, or returns `nil` if the row is invalid.
     init?(row: borrowing Row) {
         var columns = ColumnReader()
         let tenant = columns.text(row)
@@ -169,7 +169,7 @@ extension JobCursor {
 extension SessionView {
     static let columns = "id, node, boot_id, pid, address, beat, term_ms, live"
 
-    /// Without what only others can tell: whether its process is gone, and how many runs are open.
+    /// Decodes a session, without `isGone` and `openRuns`, which its row does not contain.
     init(row: borrowing Row) {
         self.init(
             id: SessionID(row.integer(0)),
@@ -322,7 +322,7 @@ extension ExitStatus {
 }
 
 extension SkipRange {
-    /// From `since, through, count, reason`.
+    /// Decodes the columns `since, through, count, reason`.
     init?(row: borrowing Row) {
         guard let reason = SkipReason(rawValue: row.text(3)) else { return nil }
         self.init(

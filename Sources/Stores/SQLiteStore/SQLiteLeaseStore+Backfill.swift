@@ -32,7 +32,7 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    /// Reads the job and all that is known of the order's instants.
+    /// Loads the job with its runs, triggers and skips in the order's range of scheduled times.
     fileprivate func load(
         _ order: BackfillOrder,
         into model: inout StoreModel

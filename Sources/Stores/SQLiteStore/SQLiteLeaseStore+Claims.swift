@@ -1,4 +1,4 @@
-// Claims: what the rules look at before they decide.
+// Claims: loading the data that the rules decide on.
 
 package import LockLease
 internal import SQLite
@@ -18,7 +18,8 @@ extension SQLiteLeaseStore {
                 guard model.isLive(session) == true else { return }
                 try file.load(items, into: &model)
                 try file.loadQuotas(into: &model)
-                // Whatever won has left its place: only then may this be a repetition.
+                // A won item no longer matches the store's state, so only a mismatch can mean a
+                // retry.
                 guard items.contains(where: { !model.isInPlace($0) }) else { return }
                 if let kept = try file.outcomes(of: id, by: session, items, model) {
                     model.requests[id] = .claim(kept)
@@ -45,7 +46,7 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    /// The first outcomes of a claim that won something, if this is its repetition.
+    /// Returns the original outcomes if this is a retry of a claim that won something.
     fileprivate func outcomes(
         of id: RequestID,
         by session: SessionID,
@@ -65,7 +66,7 @@ extension StoreFile {
         return items.outcomes(of: runs, by: session, digests)
     }
 
-    /// What `run` was to do; `nil`: nobody can tell any longer.
+    /// The digest of the definition that `run` was claimed with, or `nil` if no longer known.
     private func digest(of run: RunRecord, _ model: StoreModel) throws(StoreError) -> Digest? {
         if let known = model.digest(of: run) { return known }
         return try first(
@@ -77,7 +78,7 @@ extension StoreFile {
         } ?? nil
     }
 
-    /// Reads the jobs of `items`, and what waits or runs where the job's policy looks at it.
+    /// Loads the jobs of `items`, and the triggers and runs that their overlap policies depend on.
     fileprivate func load(
         _ items: [ClaimItem],
         into model: inout StoreModel

@@ -1,4 +1,4 @@
-// The feed of what became of runs: a row for each commit that did something.
+// The feed of run events, with one row for each commit that produced any.
 
 package import LockLease
 internal import SQLite
@@ -49,7 +49,7 @@ extension StoreFile {
         try run("INSERT INTO event(at, body) VALUES(?, ?)", [.instant(now), .blob(events.bytes)])
     }
 
-    /// Removes what is older than `oldest` but for the newest of it.
+    /// Deletes the events before `oldest`, except the newest of them.
     func pruneEvents(before oldest: Instant) throws(StoreError) {
         let young = try first(
             "SELECT number FROM event WHERE at>=? ORDER BY number LIMIT 1",

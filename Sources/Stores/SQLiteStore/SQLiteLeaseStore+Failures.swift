@@ -5,7 +5,7 @@ internal import SQLite
 package import Vocabulary
 
 extension SQLiteLeaseStore {
-    /// So many jobs are looked at before other calls get on.
+    /// The number of jobs to examine before yielding to other calls.
     private static let jobsAtOnce: Int64 = 250
 
     package func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord] {
@@ -27,8 +27,10 @@ extension SQLiteLeaseStore {
         return found.sorted { $0.id > $1.id }
     }
 
-    /// The jobs that have any run in trouble, by uid, each with its newest ended run if that is one
-    /// and the job is the tenant's; three steps in indexes for each of them, and none for others.
+    /// SQL for the jobs with any failed run, by uid, each with its newest closed run if that failed
+    /// and the job is the tenant's.
+    ///
+    /// It costs three index lookups per such job, and none for other jobs.
     private static let lastFailure = """
         WITH RECURSIVE troubled(job, number) AS (
             SELECT ?1, 0

@@ -1,4 +1,4 @@
-// How runs end: the runs, their jobs, and whether anything waits for the room.
+// Finishing runs: loading the runs, their jobs, and any triggers waiting for a free slot.
 
 package import LockLease
 package import Vocabulary

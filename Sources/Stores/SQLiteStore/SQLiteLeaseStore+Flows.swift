@@ -1,4 +1,4 @@
-// What the rules of flows ask for, in the embedded store.
+// Loading the data that the flow rules need, in the embedded store.
 
 package import LockLease
 internal import SQLite

@@ -1,4 +1,4 @@
-// History: who the store is, and what accepting a restored one does.
+// Identifying the store, and accepting a restored history.
 
 package import LockLease
 internal import SQLite
@@ -16,7 +16,7 @@ extension SQLiteLeaseStore {
             let epoch = try file.beginEpoch(beyond: past)
             try file.raiseNumbers(to: StoreHistory.firstNumber(ofEpoch: epoch))
             try file.run("UPDATE session SET live=0, ended_at=? WHERE live=1", [.instant(now)])
-            // Whoever follows the events has to list the runs now.
+            // This forces readers of the event feed to list the runs again.
             try file.run("DELETE FROM event")
             try file.run(
                 "INSERT INTO event(number, at, body) VALUES(?, 0, x'')",
@@ -74,7 +74,7 @@ extension StoreFile {
         return try meta().epoch
     }
 
-    /// Has fences, sessions and triggers count on from `number`.
+    /// Raises the counters for fencing tokens, session ids and trigger ids to at least `number`.
     fileprivate func raiseNumbers(to number: Int64) throws(StoreError) {
         try run("UPDATE cursor SET fence=max(fence, ?)", [.integer(number)])
         try run("UPDATE meta SET fence_floor=max(fence_floor, ?)", [.integer(number)])
