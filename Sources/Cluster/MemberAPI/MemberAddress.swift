@@ -1,16 +1,16 @@
-// Where others are told that a member serves HTTP.
+// The HTTP address that a member advertises.
 
 package import Membership
 internal import Platform
 
 /// A member's address as others dial it.
 package enum MemberAddress {
-    /// Where others dial a member.
+    /// The address at which other members reach this member's HTTP server.
     ///
     /// - Parameters:
     ///   - listen: `host:port` as the operator wrote it.
-    ///   - port: The one that was bound.
-    ///   - advertise: Where its gossip is found; its host stands in for every address there is.
+    ///   - port: The port that was bound.
+    ///   - advertise: The gossip address, whose host replaces a wildcard in `listen`.
     /// - Returns: `host:port`, or `[host]:port` where the host is an IPv6 address.
     package static func http(listen: String, port: Int, advertise: String?) -> String {
         var host = SocketAddress.split(listen)?.host ?? listen
@@ -24,7 +24,7 @@ package enum MemberAddress {
 
     /// The host at which others dial a member with these settings.
     package static func host(of member: MemberSettings) -> String {
-        // An owner's certificate has a name rather than an address.
+        // An operator-supplied certificate has a DNS name rather than an address.
         if member.tls?.ownFiles != nil, let name = member.tls?.names.first { return name }
         let address = http(
             listen: member.listen,

@@ -7,25 +7,25 @@ package import Vocabulary
 
 /// Sends requests to other members, signed in as a member; it costs nothing before it is used.
 package struct MemberClient: Sendable {
-    /// A member's answer, or why there is none.
+    /// A member's response, or the error that prevented one.
     package typealias Reply = Result<HTTPAnswer, HTTPClientError>
 
     private static let atOnce = 64
 
     private let client = HTTPClient()
-    /// Those of this member; `nil` in a cluster of plain HTTP.
+    /// This member's certificates; `nil` if the cluster uses plain HTTP.
     package let certificates: CertificateManager?
     private let token: @Sendable () -> String
 
-    /// A member with `certificates` calls by HTTPS only, whatever others say of themselves.
+    /// Creates a client; with `certificates` it uses only HTTPS, whatever peers advertise.
     ///
-    /// `token`: What this member signs in with now; keys change.
+    /// `token` returns this member's current token, which changes with the keys.
     package init(certificates: CertificateManager? = nil, token: @escaping @Sendable () -> String) {
         self.certificates = certificates
         self.token = token
     }
 
-    /// Sends one request to the member at `address`, `host:port`; any status is an answer.
+    /// Sends one request to the member at `address` (`host:port`); no HTTP status throws.
     ///
     /// No proxy is used: members reach one another directly, as their gossip does.
     package func send(
@@ -51,7 +51,7 @@ package struct MemberClient: Sendable {
         return try await client.send(call)
     }
 
-    /// Asks each of `members` for `path`, 64 at a time; `timeout` counts for each by itself.
+    /// Requests `path` from each of `members`, 64 at a time; `timeout` applies per request.
     package func ask(
         _ members: [Member],
         _ path: String,
@@ -71,7 +71,7 @@ package struct MemberClient: Sendable {
     }
 
     private func reply(of member: Member, to path: String, _ timeout: Duration) async -> Reply {
-        // Without a host, libcurl would take the path's first word for one.
+        // Without a host, libcurl would treat the first path segment as the host.
         guard !member.httpAddress.isEmpty else {
             return .failure(HTTPClientError(.malformedURL, url: path))
         }

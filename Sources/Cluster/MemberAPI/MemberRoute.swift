@@ -1,4 +1,4 @@
-// What members tell one another, and nobody else, over HTTP.
+// The members-only HTTP route that reports a member's keys and its view of the cluster.
 
 internal import Gossip
 internal import Documents
@@ -6,7 +6,7 @@ internal import HTTPService
 package import Membership
 package import Vocabulary
 
-/// Which keys a member has, without the keys.
+/// Identifies the keys that a member holds, without the key material.
 package struct HeldKeys: Equatable, Sendable {
     package let name: NodeName
     package let cluster: String
@@ -30,7 +30,7 @@ package struct HeldKeys: Equatable, Sendable {
         ]
     }
 
-    /// - Returns: `nil` for an answer that is none.
+    /// - Returns: `nil` if `body` is not a valid response.
     package init?(_ body: [UInt8]) {
         guard let value = JSON.parseIfValid(body), let name = value["name"]?.string,
             let cluster = value["cluster"]?.string, let version = value["version"]?.integer,
@@ -50,7 +50,7 @@ package struct HeldKeys: Equatable, Sendable {
 package enum MemberRoute {
     package static let path = "/v1/member"
 
-    /// Answers the member's keys, and under `sees` what it believes of each member.
+    /// The route that returns the member's key ids, and under `sees` its view of each member.
     package static func route(_ name: NodeName, _ keys: GossipKeys, _ gossip: GossipDriver) -> Route
     {
         Route("GET", path, .cluster) { _ in

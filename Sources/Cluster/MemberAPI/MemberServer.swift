@@ -4,13 +4,13 @@ internal import HTTPService
 package import Membership
 package import Platform
 
-/// Listens before the rest of the member is made, since others must be told of its port.
+/// A member's server, which listens before the rest starts because its port must be advertised.
 package struct MemberServer: Sendable {
-    /// Requests are answered once it is opened.
+    /// Rejects requests until it is opened with a router.
     package let gate = RouterGate()
     /// Where others dial this member, `host:port`.
     package let address: String
-    /// `nil`: it serves plain HTTP.
+    /// The server's certificates; `nil` if it serves plain HTTP.
     package let certificates: CertificateManager?
     private let server: HTTPServer
 
@@ -26,7 +26,7 @@ package struct MemberServer: Sendable {
                 ]
             )
         } else if settings.tls?.authorityKeyFile != nil {
-            // A master with the key needs nobody, and serves from its first moment.
+            // A master with the authority's key issues its own certificate and can serve at once.
             try FileStore.makePrivateFolder(settings.dataFolder)
             try await certificates?.refresh(at: SystemClock.wall) { _ in throw CancellationError() }
         }
@@ -41,7 +41,7 @@ package struct MemberServer: Sendable {
 
     package var port: Int { server.port }
 
-    /// Keeps the certificate fresh, by the masters that `gossip` knows, until it is cancelled.
+    /// Keeps renewing the certificate through the masters in `gossip`, until cancelled.
     package func renewCertificates(
         by client: MemberClient,
         _ gossip: GossipDriver,

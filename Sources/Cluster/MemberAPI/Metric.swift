@@ -1,4 +1,4 @@
-// Every metric that a member tells, described once.
+// The definitions of all metrics that members export.
 
 /// A family of samples for Prometheus.
 package enum Metric: String, CaseIterable, Sendable {
@@ -32,13 +32,13 @@ package enum Metric: String, CaseIterable, Sendable {
     case spans = "rota_spans_total"
     case waitingSpans = "rota_spans_waiting"
 
-    /// As Prometheus calls it.
+    /// The Prometheus metric type.
     package enum Kind: String, Sendable { case gauge, counter }
 
-    /// Which members tell a metric.
+    /// Which members export a metric.
     package enum Reporter: Sendable { case every, node, master }
 
-    /// By Prometheus's rule for names, a counter's ends in `_total`.
+    /// The metric type, derived from the Prometheus rule that counter names end in `_total`.
     package var kind: Kind { rawValue.hasSuffix("_total") ? .counter : .gauge }
 
     package var help: String {

@@ -14,12 +14,12 @@ package struct MetricsPage: Sendable {
         add(metric, value, labels)
     }
 
-    /// The same for a count.
+    /// Adds a sample with an integer value.
     package mutating func add(_ metric: Metric, count: some BinaryInteger, _ labels: String...) {
         add(metric, Double(count), labels)
     }
 
-    /// The same for what is 1 while it holds, and else 0.
+    /// Adds a sample that is 1 if `holds`, and 0 otherwise.
     package mutating func add(_ metric: Metric, while holds: Bool) {
         add(metric, holds ? 1 : 0, [])
     }

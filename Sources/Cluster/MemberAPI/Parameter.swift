@@ -1,17 +1,17 @@
-// What a route may be asked beside its path: parameters behind the `?`, and members of the body.
+// The query parameters and body fields that a route accepts.
 
 internal import API
 
-/// One parameter that a route knows.
+/// A query parameter that a route accepts.
 package struct Parameter: Equatable, Sendable, ExpressibleByStringLiteral {
     package enum Form: Equatable, Sendable {
-        /// Said once.
+        /// A string, given at most once.
         case text
-        /// `1` or `true`, `0` or `false`; said once.
+        /// `1`, `true`, `0` or `false`, given at most once.
         case toggle
-        /// Words that add up: behind commas, or in the parameter said again.
+        /// A list of values, separated by commas or given by repeating the parameter.
         case words
-        /// A tenant, or `*` for all that the caller may see; of lists only.
+        /// A tenant, or `*` for all that the caller may see; only for listings.
         case tenants
     }
 
@@ -30,15 +30,15 @@ package struct Parameter: Equatable, Sendable, ExpressibleByStringLiteral {
     package static func toggle(_ name: String) -> Self { Self(name, .toggle) }
     package static func words(_ name: String) -> Self { Self(name, .words) }
     package static let tenants = Self("tenant", .tenants)
-    /// Whether to answer what a change would come to, and change nothing.
+    /// The dry-run parameter, which reports the effect of a change without making it.
     package static let trial = Self.toggle(TrialQuery.name)
 }
 
-/// What a route takes as the body of a request.
+/// Describes the request body that a route accepts.
 package struct BodyRule: Equatable, Sendable, ExpressibleByArrayLiteral {
-    /// The members of a JSON mapping; `nil`: the route reads the bytes by itself.
+    /// The allowed fields of the JSON object; `nil` if the route parses the bytes itself.
     package let members: [String]?
-    /// Members that one might expect, each with why there is none.
+    /// Unsupported fields that a client might expect, each with the reason.
     package let missing: [String: String]
 
     package init(_ members: [String]) {

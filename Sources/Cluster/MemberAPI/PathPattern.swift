@@ -5,12 +5,12 @@ internal import Vocabulary
 
 /// A pattern such as `/v1/jobs/{name}:pause`.
 package struct PathPattern: Sendable {
-    /// The capture that is no name of Rota's, and so may have colons and percent signs.
+    /// The one capture that is not a Rota name, and so may contain colons and percent signs.
     private static let freeText: Substring = "{key}"
 
     private let segments: [Substring]
     private let verb: Substring
-    /// With its verb.
+    /// The last path segment, including its verb.
     private let lastStep: Substring?
 
     package init(_ text: String) {
@@ -18,14 +18,14 @@ package struct PathPattern: Sendable {
         (segments, verb) = Self.split(text)
     }
 
-    /// The captured segments, percent-decoded, or `nil` if `path` does not fit.
+    /// The captured segments, percent-decoded, or `nil` if `path` does not match.
     ///
-    /// `path`: As sent, percent-encoded: an encoded slash stays inside its segment.
+    /// `path` must still be percent-encoded, so that an encoded slash stays inside its segment.
     package func match(_ path: String) -> [String: String]? {
         match(Self(path))
     }
 
-    /// The same for a path that has been taken apart already.
+    /// Matches a path that has already been split into segments.
     func match(_ path: Self) -> [String: String]? {
         var (theirs, theirVerb) = (path.segments, path.verb)
         if segments.last == Self.freeText, verb.isEmpty, let last = path.lastStep,
@@ -39,7 +39,7 @@ package struct PathPattern: Sendable {
         for (pattern, text) in zip(segments, theirs) {
             if pattern.hasPrefix("{") {
                 let decoded = PercentCoding.decode(text)
-                // A broken escape, NUL, or bytes that are no UTF-8: no name holds any of these.
+                // No name contains a broken escape, NUL, or invalid UTF-8.
                 guard
                     !decoded.unicodeScalars.contains(where: {
                         ["\u{FFFD}", "\0"].contains($0) || $0 == "%" && pattern != Self.freeText
@@ -53,7 +53,7 @@ package struct PathPattern: Sendable {
         return captures
     }
 
-    /// The segments, and the verb behind the last colon of the last one.
+    /// Splits `path` into segments and the verb after the last segment's final colon.
     private static func split(_ path: String) -> (segments: [Substring], verb: Substring) {
         var segments = path.split(separator: "/", omittingEmptySubsequences: true)
         guard let last = segments.last, let colon = last.lastIndex(of: ":") else {

@@ -1,4 +1,4 @@
-// What HTTP answers when it cannot do what was asked: RFC 9457.
+// Converts a `Problem` to an HTTP error response, as in RFC 9457.
 
 internal import API
 internal import Documents

@@ -1,4 +1,4 @@
-// What every member refuses, whatever the route.
+// Request errors that are common to all members and routes.
 
 package import Vocabulary
 

@@ -1,29 +1,29 @@
-// Routes that serve an endpoint: requests come as its types, and answers leave as its type.
+// Typed routes, which decode requests and encode responses as their endpoint declares.
 
 package import API
 internal import Fields
 package import HTTPService
 internal import Vocabulary
 
-/// A request that has been read as its endpoint says.
+/// A request decoded into its endpoint's types.
 package struct APIRequest<Path: PathSteps, Query: Payload, Body: Payload>: Sendable {
-    /// Who asks, in which tenant, and with which headers.
+    /// The caller, tenant and headers of the request.
     package let call: Call
     package let path: Path
     package let query: Query
     package let body: Body
 }
 
-/// An answer for which the status or the headers are not the endpoint's usual ones.
+/// A response that can override the endpoint's default status or headers.
 package enum Reply<Answer: Payload>: Sendable {
-    /// `status`: `nil` is the endpoint's first.
+    /// A JSON response; a `nil` status means the first that the endpoint declares.
     case json(Answer, status: Int? = nil, headers: [(name: String, value: String)] = [])
     /// A feed, another media type, or no body.
     case other(HTTPResponse)
 }
 
 extension Route {
-    /// Serves `endpoint` to those who have `access`.
+    /// Serves `endpoint` to callers with `access`.
     package init<Path, Query, Body, Answer>(
         _ endpoint: Endpoint<Path, Query, Body, Answer>,
         _ access: Access,
@@ -36,7 +36,7 @@ extension Route {
         }
     }
 
-    /// The same with a say in status, headers and media type.
+    /// Serves `endpoint` with a handler that can set the status, headers and media type.
     package init<Path, Query, Body, Answer>(
         _ endpoint: Endpoint<Path, Query, Body, Answer>,
         _ access: Access,
@@ -84,7 +84,7 @@ extension Payload {
         do throws(Problem) {
             try self.init(checking: document)
         } catch {
-            // Not every client shows the pointers.
+            // Name the field in the message, since not every client shows JSON pointers.
             let place = error.faults.first.map { $0.pointer.dropFirst(2) } ?? ""
             let reason =
                 place.isEmpty ? error.reason : Reasons.faults.atField(String(place), error.reason)

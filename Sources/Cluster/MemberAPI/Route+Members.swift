@@ -1,4 +1,4 @@
-// The routes about itself that every member has.
+// The health, readiness, metrics and OpenAPI routes of every member.
 
 internal import API
 internal import HTTPService
@@ -10,7 +10,7 @@ extension Route {
         Self(Endpoints.health, .open) { _ in .other(.text("ok\n")) }.counted(as: .none)
     }
 
-    /// `GET /readyz`, which names the `checks` that have passed, or answers their refusal.
+    /// `GET /readyz`, which lists the `checks` that passed, or returns the error they throw.
     package static func readiness(
         _ checks: @escaping @Sendable () async throws(Problem) -> [String]
     ) -> Self {
@@ -27,7 +27,7 @@ extension Route {
 
     /// `GET /v1/openapi.json`, which describes those of `routes` that serve an endpoint.
     ///
-    /// `summary`: What serves them, in a sentence.
+    /// `summary` describes the server in one sentence.
     package static func openAPI(
         _ summary: String,
         of routes: @escaping @Sendable () -> [Self]
@@ -37,7 +37,7 @@ extension Route {
         }
     }
 
-    /// `nil` for what only members call.
+    /// The route's OpenAPI description; `nil` for a members-only route.
     private var operation: OpenAPI.Operation? {
         let reach: OpenAPI.Operation.Reach
         switch access {

@@ -1,4 +1,4 @@
-// The route table's lines, and what a request may say to each.
+// Route table entries, and the validation of requests against them.
 
 package import API
 internal import Documents
@@ -7,32 +7,32 @@ package import HTTPService
 internal import Manifests
 internal import Vocabulary
 
-/// One line of the route table.
+/// One entry of the route table.
 package struct Route: Sendable {
     package typealias Answer = @Sendable (Call) async throws(Problem) -> HTTPResponse
 
-    /// How its requests count among the ``ConnectionShares``.
+    /// How a route's requests are counted in ``ConnectionShares``.
     package enum Share: Sendable {
-        /// As requests under way; an answer that turns out to stay open counts as that.
+        /// Counted as a request in flight, then as a stream if the response stays open.
         case request
-        /// As open answers before it does anything, since it has effects once it is made.
+        /// Counted as a stream before the handler runs, since creating the stream has side effects.
         case stream
-        /// Apart from all other callers without a token.
+        /// Counted separately from all other callers without a token.
         case probe
-        /// Not at all: it answers from memory, and never waits.
+        /// Not counted, because the route responds from memory and never waits.
         case none
     }
 
     package let method: String
-    /// `/v1/jobs/{name}:pause`: `{…}` captures one segment, a verb may follow behind a colon.
+    /// A pattern such as `/v1/jobs/{name}:pause`: `{…}` captures a segment; a verb follows a colon.
     package let pattern: String
     package let access: Access
-    /// Every parameter it knows, but for `tenant`, which all do.
+    /// The accepted query parameters, apart from `tenant`, which every route accepts.
     package let parameters: [Parameter]
     package let body: BodyRule
-    /// Whether it stores an `Idempotency-Key` with its effect, and answers a repetition itself.
+    /// Whether the route stores an `Idempotency-Key` with its effect, and handles retries itself.
     package var recognizesRepetitions = false
-    /// `nil` for what is no part of the API.
+    /// The endpoint served; `nil` if the route is not part of the API.
     package internal(set) var endpoint: EndpointDescription?
     package var answer: Answer
     private(set) var share = Share.request
@@ -53,22 +53,23 @@ package struct Route: Sendable {
         self.answer = answer
     }
 
-    /// The same route, counted as `share` says.
+    /// Returns a copy of this route whose requests are counted as `share`.
     package func counted(as share: Share) -> Self {
         var route = self
         route.share = share
         return route
     }
 
-    /// Whether `tenant=*` means something here.
+    /// Whether the route supports `tenant=*`.
     var listsAllTenants: Bool { parameters.contains(.tenants) }
 }
 
 // MARK: - What is said to it
 
 extension Route {
-    /// Refuses whatever the route does not know, so that nobody takes its answer for one to that;
-    /// answers the body if it is a document.
+    /// Validates `request` and returns its body, if that is a document.
+    ///
+    /// Unknown input is rejected, so that a client cannot assume that it took effect.
     func document(of request: HTTPRequest) throws(Problem) -> Value? {
         guard access.isStrict else { return nil }
         try checkParameters(of: request)
@@ -106,7 +107,7 @@ extension Route {
         }
     }
 
-    /// Refuses a version where there is no single object that could have it (RFC 9110, 13.1.1).
+    /// Rejects an `If-Match` version if the route addresses no single object (RFC 9110, 13.1.1).
     private func checkConditions(of request: HTTPRequest) throws(Problem) {
         guard !pattern.contains("{name}"), let text = request.header("if-match"), text != "*" else {
             return
@@ -151,10 +152,10 @@ extension Route {
         return documents[0]
     }
 
-    /// Refuses a body that is named as something else than JSON.
+    /// Rejects a body whose declared media type is not JSON.
     ///
-    /// Many clients name what they were not told: curl says it is a form, a browser's `fetch` that
-    /// it is plain text. Both stand for "not said".
+    /// Many clients send a default: curl declares a form, and a browser's `fetch` plain text. Both
+    /// are treated as unspecified.
     private static func checkMediaType(of request: HTTPRequest) throws(Problem) {
         guard let header = request.header("content-type") else { return }
         let type = header.prefix { $0 != ";" }.lowercased().filter { !$0.isWhitespace }

@@ -1,4 +1,4 @@
-// What every route does about tenants that are not there, are new, or were made anew.
+// How all routes handle missing, new and recreated tenants.
 
 internal import HTTPService
 internal import LockLease
@@ -6,15 +6,15 @@ internal import Operations
 internal import Vocabulary
 
 extension Router {
-    /// In an answer, the tenant that the request has made; in a request, `refuse` forbids that.
+    /// In a response, names the tenant just created; in a request, `refuse` forbids creating one.
     private static let newTenantHeader = "Rota-New-Tenant"
-    /// In an answer, the tenant that the request names and that is not there; and one that is.
+    /// Response headers naming the requested tenant that does not exist, and a similar one.
     private static let noTenantHeader = "Rota-No-Tenant"
     private static let nearTenantHeader = "Rota-Near-Tenant"
 
-    /// Adds to an answer or a refusal that the tenant of `call` is not there.
+    /// Adds headers to a response or error if the tenant of `call` does not exist.
     ///
-    /// Status and body stay as they are: scripts read an empty list before they make a tenant.
+    /// Status and body are unchanged: scripts read an empty list before they create a tenant.
     func notingMissingTenant(
         of call: Call,
         _ route: Route,
@@ -27,7 +27,7 @@ extension Router {
             response = error.response
         }
         guard Self.mayLackTenant(response, to: call, route) else { return response }
-        // A role in a tenant makes it exist, and only a role for the cluster may hear of others.
+        // A role in a tenant implies that it exists, and only a cluster role may learn of others.
         guard call.principal.clusterRole != nil, call.principal.roles[call.tenant] == nil,
             route.access != .cluster, ObjectKey.isValid(name: call.tenant),
             let missing = await missingTenant(call.tenant)
@@ -39,7 +39,9 @@ extension Router {
         return response
     }
 
-    /// False where the tenant was just made or removed, or the store is not to be asked once more.
+    /// Whether to check that the tenant exists.
+    ///
+    /// False if it was just created or removed, or if the store should be spared another read.
     private static func mayLackTenant(
         _ response: HTTPResponse,
         to call: Call,
@@ -50,7 +52,7 @@ extension Router {
         return !isRemoval && !response.headers.contains { $0.name == newTenantHeader }
     }
 
-    /// What `route` answers to `call`, saying so if that has made a tenant, or would.
+    /// Runs `route`, and names in a header any tenant that the call created or would create.
     func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
         guard route.method != "GET" else {
             if route.parameters.contains(where: { $0.name == "since" }) {
@@ -72,7 +74,7 @@ extension Router {
         return response
     }
 
-    /// Refuses a feed that would replay what a removed tenant of the same name has had.
+    /// Rejects a feed that would replay the history of a removed tenant with the same name.
     private func checkFeedStart(of call: Call) async throws(Problem) {
         guard call.principal.clusterRole == nil,
             let since = ifValid({ try FeedAnswer.position(call) })
@@ -81,7 +83,7 @@ extension Router {
         }
         let words = call.words("topics")
         let followsList = words.isEmpty ? true : try !FeedTopics(words).kinds.isEmpty
-        // No tenant is removed while it has a token, so the usual reader needs no store for this.
+        // A tenant with a token cannot be removed, so most readers need no store read here.
         let mayReplayList =
             followsList && call.principal.tokenRevision.map { since.list < $0 } ?? true
         guard mayReplayList || since.runs != nil,

@@ -1,4 +1,4 @@
-// From a request to the one function that answers it, with authorisation on the way.
+// Authorises requests and dispatches each to its handler.
 
 internal import LockLease
 internal import Manifests
@@ -6,21 +6,22 @@ package import HTTPService
 package import Operations
 internal import Vocabulary
 
-/// Answers requests by a table of routes; no route checks access itself.
+/// Dispatches requests through a table of routes; no route checks access itself.
 ///
-/// An answer lasts no longer than the rights of its caller: see ``OpenAnswer``.
+/// A response lasts no longer than the rights of its caller: see ``OpenAnswer``.
 package struct Router: Sendable {
     package typealias Identify = @Sendable (HTTPRequest) async throws(Problem) -> Principal
 
     package let routes: [Route]
-    /// The addresses of reverse proxies that say truly whom they pass a request on for.
+    /// The addresses of reverse proxies whose `X-Forwarded-For` header is trusted.
     package var trustedProxies: Set<String> = []
-    /// Asked first; it answers other protocols, identifies their callers, and ties answers to them.
+    /// The handler for other protocols, which is tried first, authenticates its own callers and
+    /// ties responses to their rights.
     package var foreign: @Sendable (HTTPRequest, OpenAnswer) async -> HTTPResponse? = { _, _ in nil
     }
-    /// Tells which tenants were removed and made anew.
+    /// Looks up which tenants were removed and recreated.
     package var tenancy: Tenancy?
-    /// Tells that a tenant is not there, and which one may be meant.
+    /// Checks whether a tenant is missing, and suggests the one that may be meant.
     package var missingTenant: @Sendable (String) async -> MissingTenant? = { _ in nil }
     private let watch = AccessWatch()
     private let shares: ConnectionShares
@@ -30,11 +31,11 @@ package struct Router: Sendable {
     private let finish: @Sendable (HTTPRequest, HTTPResponse) -> HTTPResponse
 
     /// - Parameters:
-    ///   - routes: Tried in order; the first that fits answers.
-    ///   - identify: Tells who asks.
-    ///   - hasTenant: Whether there is anything of a tenant whose name cannot be one any more.
-    ///   - shares: Of the connections.
-    ///   - finish: Adds what every answer carries, and counts.
+    ///   - routes: Tried in order; the first match handles the request.
+    ///   - identify: Authenticates the caller.
+    ///   - hasTenant: Whether data exists for a tenant whose name is no longer valid.
+    ///   - shares: The limits on connections.
+    ///   - finish: Adds the parts common to every response, and counts it.
     package init(
         routes: [Route],
         identify: @escaping Identify,
@@ -52,7 +53,7 @@ package struct Router: Sendable {
 
     package func answer(_ request: HTTPRequest) async -> HTTPResponse {
         var request = request
-        // Each proxy adds its client at the end; what stands before that, anybody may have written.
+        // Each proxy appends its client; earlier entries may be forged.
         var hops = request.headers.filter { $0.name == "x-forwarded-for" }.flatMap {
             $0.value.split { $0 == "," || $0 == " " }
         }
@@ -86,7 +87,7 @@ package struct Router: Sendable {
             }
             return try await call(route, request, captures, open)
         }
-        // Who is not signed in does not learn which paths exist.
+        // Do not reveal to unauthenticated callers which paths exist.
         guard try await identify(request) != .anonymous else { throw Self.notSignedIn }
         guard others.isEmpty else { return Self.wrongMethod(request, others) }
         if request.path.hasPrefix("/v1/work:") {
@@ -101,7 +102,7 @@ package struct Router: Sendable {
         _ captures: [String: String],
         _ open: OpenAnswer
     ) async throws(Problem) -> HTTPResponse {
-        // What is open to all does not look at who asks: gateways sign in everywhere they call.
+        // Open routes ignore credentials, because gateways send theirs with every call.
         guard route.access != .open else {
             return try await route.answer(
                 Call(request: request, principal: .anonymous, tenant: "", captures: captures)
@@ -134,7 +135,7 @@ package struct Router: Sendable {
         }
     }
 
-    /// A token of an app reaches its jobs by their names; whoever finds a run looks at its job.
+    /// Restricts an app's token to that app's jobs, by name; run routes check the job themselves.
     private static func demandApp(
         of principal: Principal,
         _ route: Route,
@@ -163,7 +164,7 @@ package struct Router: Sendable {
             if route.listsAllTenants { return }
             throw Refusals.requests.oneTenantOnly()
         }
-        // Of a release that took any name, things may be left; they can be read and removed.
+        // An older release accepted any name; what it left can still be read and removed.
         guard await hasTenant(tenant) else {
             throw Refusals.requests.tenantNameInvalid(String(tenant.prefix(140)).plain)
         }
@@ -172,7 +173,7 @@ package struct Router: Sendable {
     private static func wrongMethod(_ request: HTTPRequest, _ others: Set<String>) -> HTTPResponse {
         let methods = others.sorted()
         let problem = Refusals.requests.methodNotHere(request.method, request.path, methods)
-        // RFC 9110, 15.5.6 and 9.3.2: what can be got can be asked about.
+        // RFC 9110, 15.5.6 and 9.3.2: a path that allows GET also allows HEAD.
         let allowed = ((others.contains("GET") ? ["HEAD"] : []) + methods).sorted()
         var response = problem.response
         response.headers.append((name: "Allow", value: allowed.joined(separator: ", ")))

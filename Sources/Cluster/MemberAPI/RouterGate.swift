@@ -4,9 +4,9 @@ package import HTTPService
 internal import Synchronization
 internal import Vocabulary
 
-/// Answers 503 until it is opened with a router.
+/// Returns 503 until it is opened with a router.
 ///
-/// The port must be known before gossip is told of it, and the router needs gossip.
+/// Gossip needs the bound port to advertise it, and the router needs gossip.
 package final class RouterGate: Sendable {
     private let router = Mutex<Router?>(nil)
 

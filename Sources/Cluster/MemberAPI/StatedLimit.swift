@@ -17,7 +17,7 @@ internal import Workers
 ///
 /// Each amount is the constant that enforces it.
 package struct StatedLimit: Equatable, Sendable {
-    /// Those of sizes end in `_bytes`.
+    /// The limit's name, which ends in `_bytes` for a size.
     package let name: String
     package let amount: Int
 

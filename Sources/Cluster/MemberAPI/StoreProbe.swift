@@ -1,29 +1,29 @@
-// Questions of a scrape to a store that may hang.
+// Time-limited store queries for metrics scrapes.
 
 package import LockLease
 internal import Synchronization
 internal import Vocabulary
 
-/// Asks the store on behalf of scrapes, and gives up waiting after a while.
+/// Queries the store on behalf of scrapes, with a timeout.
 ///
-/// A store's calls cannot be cancelled, so a question that was given up goes on by itself. Later
-/// scrapes wait for the same one, and nothing piles up before a store that hangs.
+/// Store calls cannot be cancelled, so a query continues after its timeout. Later scrapes wait for
+/// the same query, so calls do not pile up on a hung store.
 package final class StoreProbe<Answer: Sendable>: Sendable {
     private typealias Listener = AsyncStream<Answer?>.Continuation
 
     private let patience: Duration
-    /// Who waits, for each question that is under way.
+    /// The waiters of each query in flight.
     private let listeners = Mutex<[String?: [Int: Listener]]>([:])
     private let tickets = Atomic(0)
 
-    /// The usual `patience` lets a scrape end within three seconds.
+    /// Creates a probe; the default timeout lets a scrape finish within three seconds.
     package init(patience: Duration = .milliseconds(2500)) {
         self.patience = patience
     }
 
-    /// What `question` answers; `nil` if it fails or is late.
+    /// Returns the result of `question`; `nil` if it fails or times out.
     ///
-    /// It is not asked while another about the same `tenant` is under way, whose answer is taken.
+    /// If a query for the same `tenant` is already in flight, its result is used instead.
     package func answer(
         about tenant: String? = nil,
         _ question: @escaping @Sendable () async throws -> Answer

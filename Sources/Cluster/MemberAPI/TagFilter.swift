@@ -4,11 +4,11 @@ package import Gossip
 package import Operations
 internal import Vocabulary
 
-/// Leaves out of members' tags what they tell of other tenants: their names, and their apps.
+/// Removes other tenants' names and apps from members' tags.
 ///
-/// Every answer that shows tags takes them from here.
+/// Every response that shows tags goes through this filter.
 package struct TagFilter: Sendable {
-    /// Those in which the caller has a role; `nil`: they have one for the cluster.
+    /// The tenants in which the caller has a role; `nil` for a caller with a cluster role.
     private let tenants: Set<String>?
 
     package init(for principal: Principal) {
@@ -25,7 +25,7 @@ package struct TagFilter: Sendable {
         var visible = member.tags.filter { tag, value in
             AppName(tag: tag, value: value).map { tenants.contains($0.tenant) } ?? true
         }
-        // It stays even if no name is left, since a node without it serves everybody.
+        // Keep the tag even if it is empty, since a node without it serves every tenant.
         if let served = ServedTenants(tags: member.tags).names {
             visible[ServedTenants.tag] = served.intersection(tenants).sorted().joined(
                 separator: ","

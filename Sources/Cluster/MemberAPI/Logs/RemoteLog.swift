@@ -11,26 +11,25 @@ internal import Vocabulary
 
 /// Reads a log page by page from a node, so that a browser or CLI never needs to reach that node.
 ///
-/// Pages are asked for as the reader takes them: a slow reader costs no memory here, and a cut
-/// connection to the node is taken up again at the same offset.
+/// Pages are fetched on demand: a slow reader costs no memory here, and a dropped connection to the
+/// node resumes at the same offset.
 struct RemoteLog: LogReader {
-    /// Where on a node the log is.
+    /// Whether a node holds the original log or a copy.
     enum Place: Equatable, Sendable {
-        /// With the node that ran it.
+        /// The original, on the node that ran the run.
         case own
-        /// With another, as far as it came before the first one, named here, was gone.
+        /// A copy on another node, with whatever was copied before the named node went down.
         case copy(of: NodeName)
     }
 
-    /// Who is asked.
+    /// The node to read from.
     let node: NodeName
     let place: Place
-    /// In whose share the node counts a wait.
+    /// The tenant whose connection share the node charges for a wait.
     private let tenant: String?
     private let address: String
     private let client: MemberClient
-    /// Whether the log may still come, if it is not there: a run has none before it has printed
-    /// something or is over.
+    /// Whether a missing log may still appear; a run has none until it prints something or ends.
     private let isAwaited: @Sendable () async throws(LogError) -> Bool
 
     init(
@@ -55,14 +54,14 @@ struct RemoteLog: LogReader {
         return Self.noting(page, from: offset, holder, node, at: SystemClock.wall)
     }
 
-    /// A page as the node has it; waits at most `patience` for it.
+    /// Fetches a page exactly as the node stores it, with `patience` as the timeout.
     func stored(
         _ run: RunID,
         from offset: Int64,
         limit: Int,
         patience: Duration
     ) async throws(LogError) -> LogPage {
-        // A node of release 0.1.0 passes over `packed`, and answers a document.
+        // A node of release 0.1.0 ignores `packed` and returns JSON.
         let query =
             "log?offset=\(offset)&limit=\(min(limit, LogPage.readingBytes))"
             + "&packed=\(min(limit, LogPage.copyingBytes))"
@@ -83,13 +82,13 @@ struct RemoteLog: LogReader {
         return page
     }
 
-    /// Whether `page` leads on from `offset`: one that leads back would be read for ever.
+    /// Whether `page` continues from `offset`; one that points backwards would loop forever.
     static func isAnswer(_ page: LogPage, from offset: Int64) -> Bool {
         page.next >= min(offset, page.end)
     }
 
-    /// The last page of a copy that is not complete says so, and is the end of it: nobody knows
-    /// when more will come.
+    /// Adds a note to the last page of an incomplete copy and marks it complete, since it is
+    /// unknown when more will arrive.
     static func noting(
         _ page: LogPage,
         from offset: Int64,
@@ -102,7 +101,7 @@ struct RemoteLog: LogReader {
             \(holder), which holds this log, does not answer; \(node) has a copy up to byte \
             \(page.end)
             """
-        // Who has had it all is not told again.
+        // Do not repeat the note to a reader that has already reached the end.
         let isNews = page.next > offset
         let note = LogLine(stream: .note, at: now, text: Array(text.utf8))
         return LogPage(
@@ -125,7 +124,7 @@ struct RemoteLog: LogReader {
         return facts
     }
 
-    /// Has the node look, which spares the way of the whole log.
+    /// Runs the search on the node, which avoids transferring the whole log.
     func search(_ run: RunID, _ question: LogQuestion) async throws(LogError) -> LogHitsView {
         do throws(LogError) {
             let hits = try await value(of: run, "log:search?\(question.query)", .seconds(60))
@@ -143,7 +142,7 @@ struct RemoteLog: LogReader {
             query += "&\(ConnectionShares.relayedTenant)=\(PercentCoding.encode(tenant))"
         }
         let status = await ifSuccessful { try await ask(run, query, .seconds(30)).status }
-        // Nobody is to ask in a tight loop: the node is away, or the run has printed nothing yet.
+        // Avoid a tight loop while the node is unavailable or the run has printed nothing yet.
         if status != 200 {
             await Task.pause(for: .milliseconds(status == 404 ? 50 : 500))
         }

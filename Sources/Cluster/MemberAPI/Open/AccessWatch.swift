@@ -1,16 +1,16 @@
-// Looks after all open answers of one member.
+// Rechecks the credentials of all open responses of one member.
 
 internal import Synchronization
 internal import Platform
 
-/// Asks once a second whether each token or session that has an open answer still holds.
+/// Checks once a second that each token or session with an open response is still valid.
 ///
-/// A thousand feeds of one session cost one read of the store. Each credential has a task of its
-/// own, so a session that waits for the store does not keep a revoked token's answers open.
+/// A thousand feeds of one session cost one store read. Each credential has its own task, so a
+/// session check that waits for the store does not keep a revoked token's responses open.
 final class AccessWatch: Sendable {
     static let interval = Duration.seconds(1)
 
-    /// By credential; there is a key for as long as its task runs.
+    /// Open responses by credential; a key exists for as long as its task runs.
     private let answers = Mutex<[String: [ObjectIdentifier: OpenAnswer]]>([:])
 
     func add(_ answer: OpenAnswer, under credential: String) {

@@ -5,15 +5,15 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Asks again who the reader is before the first chunk, and before any that comes a second later.
+/// Reauthenticates the reader before the first chunk, then before chunks at most once a second.
 ///
-/// So the one chunk of a poll never goes to a token that is known to be revoked. While nothing
-/// comes, the ``AccessWatch`` ends the stream.
+/// A poll's only chunk therefore never goes to a token that is known to be revoked. While the
+/// stream is idle, ``AccessWatch`` ends it instead.
 final class GuardedStream: HTTPBodyStream {
-    /// Cuts the connection: what was sent must not look whole.
+    /// Thrown to abort the connection, so that a partial body does not look complete.
     private struct Revoked: Error {}
 
-    /// After a question that got no answer, so that not every chunk waits for a store that hangs.
+    /// The delay after an inconclusive check, so that not every chunk waits for a hung store.
     private static let pauseAfterDoubt = Duration.seconds(30)
 
     private let stream: any HTTPBodyStream

@@ -1,16 +1,16 @@
-// One answer, for as long as it is being waited for or sent.
+// Tracks one response while it is being computed or sent.
 
 internal import HTTPService
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Ends an answer when its caller loses the rights by which they have asked.
+/// Ends a response when its caller loses the rights with which they made the request.
 ///
-/// The router makes one for every request and passes every response through it, so no route takes
-/// part. What a route has begun is never cancelled: half an edit would be worse than a whole one.
+/// The router creates one per request and passes every response through it, so routes need do
+/// nothing. A running handler is never cancelled: half an edit would be worse than a whole one.
 package final class OpenAnswer: Sendable {
-    /// Who has asked, and how to find out who that is by now.
+    /// The original caller, and a function that authenticates them again.
     private struct Grant {
         let principal: Principal
         let credential: String
@@ -20,22 +20,22 @@ package final class OpenAnswer: Sendable {
     private struct State {
         var grant: Grant?
         var stream: (any HTTPBodyStream)?
-        /// Wakes whoever waits in ``OpenAnswer/unlessRevoked(_:discarding:)``.
+        /// Resumes the task waiting in ``OpenAnswer/unlessRevoked(_:discarding:)``.
         var interrupt: (@Sendable () -> Void)?
         var isRevoked = false
     }
 
-    /// What a caller is by now.
+    /// The result of authenticating the caller again.
     enum Standing {
         case signedIn(Principal)
         case signedOut
-        /// The store does not answer, which ends nobody's rights.
+        /// The store did not respond, which revokes no rights.
         case unknown
     }
 
     private static let refusal = Refusals.callers.rightsEnded()
 
-    /// Where an endpoint that is no route has the request counted.
+    /// The connection slot used by endpoints outside the route table.
     package let place: RequestPlace
     private let watch: AccessWatch
     private let opened = SystemClock.monotonic
@@ -46,9 +46,9 @@ package final class OpenAnswer: Sendable {
         self.place = place
     }
 
-    /// Ties the answer to the rights of `principal`; only the first call counts.
+    /// Ties the response to the rights of `principal`; only the first call counts.
     ///
-    /// Answers with the same `credential` share one call of `identify` a second.
+    /// Responses with the same `credential` share one call of `identify` per second.
     package func tie(
         to principal: Principal,
         credential: String,
@@ -63,7 +63,7 @@ package final class OpenAnswer: Sendable {
         if isFirst { watch.add(self, under: credential) }
     }
 
-    /// What `route` answers, with its stream guarded; 401 if the rights end before it has answered.
+    /// Returns the response of `route` with its stream guarded, or 401 if rights are revoked first.
     func response(of route: @escaping @Sendable () async -> HTTPResponse) async -> HTTPResponse {
         let answered = await unlessRevoked(route) { late in
             if case .stream(let stream) = late.body { stream.cancel() }
@@ -104,10 +104,10 @@ package final class OpenAnswer: Sendable {
 
     var isRevoked: Bool { state.withLock { $0.isRevoked } }
 
-    /// Whether the watch is to look at it.
+    /// Whether the response is long-lived, so that ``AccessWatch`` must recheck it.
     ///
-    /// A quick request may end its own token and still gets its answer. Members wait for each other
-    /// for seconds at most, also while the cluster's key changes.
+    /// A quick request may revoke its own token and still get its response. Members wait for each
+    /// other for seconds at most, even while the cluster's key changes.
     var isLasting: Bool {
         state.withLock { state in
             state.stream != nil
@@ -116,7 +116,7 @@ package final class OpenAnswer: Sendable {
         }
     }
 
-    /// Asks again who the caller is.
+    /// Authenticates the caller again.
     func standing() async -> Standing {
         guard let grant = state.withLock({ $0.grant }) else { return .unknown }
         do throws(Problem) {
@@ -126,7 +126,7 @@ package final class OpenAnswer: Sendable {
         }
     }
 
-    /// Ends the answer unless `standing` has every right that the caller had when they asked.
+    /// Ends the response unless `standing` has every right that the caller originally had.
     func review(by standing: Standing) {
         guard let former = state.withLock({ $0.grant?.principal }) else { return }
         switch standing {
@@ -150,7 +150,7 @@ package final class OpenAnswer: Sendable {
         close()
     }
 
-    /// Takes the answer off the watch.
+    /// Unregisters the response from the ``AccessWatch``.
     func close() {
         guard let credential = state.withLock({ $0.grant?.credential }) else { return }
         watch.remove(self, under: credential)

@@ -1,4 +1,4 @@
-// Who may hold how many of a member's connections.
+// Per-tenant and per-caller limits on a member's connections.
 
 internal import HTTPService
 internal import Synchronization
@@ -6,18 +6,18 @@ internal import Vocabulary
 
 /// Counts every connection on which a caller waits for this member.
 ///
-/// What no use gets, an eighth, is left to members and to `/healthz`.
+/// The eighth of the connections that no `Use` gets is reserved for members and `/healthz`.
 package final class ConnectionShares: Sendable {
-    /// What a connection is held for; each use has places of its own.
+    /// The purpose of a connection; each has its own pool of slots.
     package enum Use: CaseIterable, Sendable {
-        /// An answer that stays open: a feed, a log, a poll, or a request with `wait`.
+        /// A response that stays open: a feed, a log, a poll, or a request with `wait`.
         case stream
-        /// Any other request, until it is answered; so a worker's polls never keep out its reports.
+        /// Any other request in flight; separate, so that a worker's polls never block its reports.
         case request
-        /// Another member waits here for somebody who follows a log there.
+        /// A wait by another member on behalf of a client that follows a log there.
         case relay
 
-        /// Its places among `connections`, while nobody holds any.
+        /// An empty table with this use's fraction of `connections`.
         package func table(among connections: Int) -> ShareTable {
             switch self {
             case .stream: ShareTable(places: connections / 2)
@@ -35,7 +35,7 @@ package final class ConnectionShares: Sendable {
         }
     }
 
-    /// One place, which is given back once: when it is told to, or else when it is let go.
+    /// A connection slot that is released exactly once, explicitly or on deinit.
     final class Place: Sendable {
         private let giveBack: Mutex<(@Sendable () -> Void)?>
 
@@ -48,21 +48,21 @@ package final class ConnectionShares: Sendable {
         func release() { giveBack.withLock { $0.take() }?() }
     }
 
-    /// The parameter by which a member says for which tenant it waits.
+    /// The query parameter in which a relaying member names the tenant that it waits for.
     static let relayedTenant = "for_tenant"
 
     private let tables: Mutex<[Use: ShareTable]>
 
-    /// `connections`: The most that the server takes.
+    /// Divides up `connections`, the server's connection limit.
     package init(connections: Int) {
         let empty = Use.allCases.map { ($0, $0.table(among: connections)) }
         tables = Mutex(Dictionary(uniqueKeysWithValues: empty))
     }
 
-    /// For a member's server.
+    /// Uses the connection limit of a member's server.
     package convenience init() { self.init(connections: HTTPServerSettings().maximumConnections) }
 
-    /// The same route, which refuses a caller beyond their share.
+    /// Wraps `route` so that it rejects callers who exceed their share.
     func guarding(_ route: Route) -> Route {
         guard route.share != .none else { return route }
         var guarded = route
@@ -94,7 +94,7 @@ package final class ConnectionShares: Sendable {
         return response
     }
 
-    /// `nil`: members ask as much as they need.
+    /// The pool in which `call` counts; `nil` for members' requests, which are unlimited.
     private static func use(of call: Call, by route: Route) -> Use? {
         guard route.access != .open else { return .request }
         let staysOpen = route.share == .stream || call.request.parameter("wait") != nil
@@ -102,7 +102,7 @@ package final class ConnectionShares: Sendable {
         return staysOpen ? .stream : .request
     }
 
-    /// One more place for `party`; throws if its share is used up.
+    /// Acquires a slot for `party`; throws if its share is used up.
     func take(_ use: Use, for party: ShareParty) throws(Problem) -> Place {
         let holder = party.holder
         guard let refusal = tables.withLock({ $0[use]?.take(for: holder) }) else {

@@ -1,8 +1,8 @@
-// An open answer that holds a place of its reader's share.
+// A streamed response that occupies a slot in its reader's connection share.
 
 internal import HTTPService
 
-/// Passes a stream on, and gives its place back however it ends.
+/// Forwards a stream, and releases its slot however it ends.
 final class CountedStream: HTTPBodyStream {
     private let stream: any HTTPBodyStream
     private let place: ConnectionShares.Place

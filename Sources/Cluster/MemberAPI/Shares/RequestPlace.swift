@@ -1,11 +1,11 @@
-// The place of a request that no route answers.
+// The connection slot of a request that is handled outside the route table.
 
 internal import Synchronization
 package import Vocabulary
 
-/// Counts a request to a compatible endpoint, which finds out by itself who is asking.
+/// Counts a request to a compatibility endpoint, which authenticates its caller itself.
 ///
-/// The router gives the place back when the endpoint has answered.
+/// The router releases the slot once the endpoint has responded.
 package final class RequestPlace: Sendable {
     private let shares: ConnectionShares
     private let place = Mutex<ConnectionShares.Place?>(nil)
@@ -14,7 +14,7 @@ package final class RequestPlace: Sendable {
 
     /// Counts the request in the share of `party` from now on, and in no other.
     ///
-    /// - Throws: That this share is used up.
+    /// - Throws: ``Problem`` if that share is used up.
     package func take(for party: ShareParty) throws(Problem) {
         release()
         let taken = try shares.take(.request, for: party)

@@ -1,19 +1,19 @@
-// In whose share a connection counts.
+// Identifies the share to which a connection is charged.
 
 internal import HTTPService
 package import Vocabulary
 
-/// Somebody who holds connections, and the group whose share they have a part of.
+/// A holder of connections, and the group whose share it draws on.
 package enum ShareParty: Sendable {
-    /// A token or user, at work in a tenant.
+    /// A token or user acting in a tenant.
     case caller(Principal, tenant: String)
-    /// All who ping one job by its UUID; they are one caller of its tenant.
+    /// All clients that ping one job by its UUID, counted as one caller of its tenant.
     case pings(job: ObjectKey)
-    /// Somebody without a token; all of these together count as one tenant.
+    /// A caller without a token; all such callers together count as one tenant.
     case anonymous(address: String)
-    /// Somebody who asks whether the member is ready; no flood of sign-ins is to fail that.
+    /// A readiness probe, counted separately so that a flood of sign-ins cannot fail it.
     case probe(address: String)
-    /// Members who wait for a run's log; those of release 0.2.0 name no tenant, and count as one.
+    /// Members waiting for a run's log; release 0.2.0 names no tenant, so those share one group.
     case relay(run: String, tenant: String?)
 
     init(of call: Call, by route: Route) {
@@ -30,13 +30,13 @@ package enum ShareParty: Sendable {
         }
     }
 
-    /// Groups that are no tenant have a `*`, which no tenant's name has.
+    /// The key in the share table; non-tenant groups contain `*`, which no tenant name does.
     var holder: ShareTable.Holder {
         switch self {
         case .caller(let principal, let tenant):
             // Not every route has checked that the tenant which a request names is the caller's.
             let own = principal.roles[tenant] == nil ? principal.home : tenant
-            // Those with a role for the cluster are a group, so that no tenant shuts them out.
+            // Callers with a cluster role form their own group, so no tenant can lock them out.
             return .init(
                 tenant: principal.clusterRole == nil ? own : "*",
                 caller: principal.token ?? "user \(principal.name)"
@@ -48,7 +48,7 @@ package enum ShareParty: Sendable {
         }
     }
 
-    /// How a refusal begins that is about this party alone.
+    /// The subject of the error message when this party's own share is used up.
     var name: Reason {
         switch self {
         case .caller(let principal, _): Refusals.callers.partyCaller(principal.name)
@@ -59,7 +59,7 @@ package enum ShareParty: Sendable {
         }
     }
 
-    /// How a refusal begins that is about its group.
+    /// The subject of the error message when the group's share is used up.
     var groupName: Reason {
         switch self {
         case .caller, .pings, .relay: Refusals.callers.partyTenant(holder.tenant)

@@ -1,17 +1,17 @@
-// Places that tenants and their callers take and give back.
+// Connection slots that tenants and their callers acquire and release.
 
-/// Shares out a fixed number of places so that nobody can take the last ones; pure.
+/// Divides a fixed number of slots so that no single holder can exhaust them; pure.
 ///
-/// A tenant may hold half of what the other tenants leave, and a caller half of what the others of
-/// their tenant leave of that. Alone, that is a half and a quarter of all.
+/// A tenant may hold half of the slots that other tenants leave. A caller may hold half of what the
+/// tenant's other callers leave of that. Without competition, that is a half and a quarter.
 package struct ShareTable: Sendable {
-    /// Who holds a place.
+    /// The tenant and caller that hold a slot.
     struct Holder: Hashable {
         let tenant: String
         let caller: String
     }
 
-    /// Whose share is used up, and how many places that is.
+    /// Which share is used up, and how many slots it holds.
     enum Refusal: Equatable {
         case tenant(Int)
         case caller(Int)
@@ -24,14 +24,14 @@ package struct ShareTable: Sendable {
 
     init(places: Int) { self.places = places }
 
-    /// The most that one tenant gets.
+    /// The most slots that one tenant can hold.
     package var tenantLimit: Int { Self.half(of: places) }
-    /// The most that one token or user gets.
+    /// The most slots that one token or user can hold.
     package var callerLimit: Int { Self.half(of: tenantLimit) }
 
     private static func half(of count: Int) -> Int { (count + 1) / 2 }
 
-    /// Gives `holder` one more place, or answers why not.
+    /// Gives `holder` one more slot, or returns the reason for refusing.
     mutating func take(for holder: Holder) -> Refusal? {
         let ofTenant = byTenant[holder.tenant] ?? 0
         let ofCaller = byCaller[holder] ?? 0

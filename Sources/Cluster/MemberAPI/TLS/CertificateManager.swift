@@ -9,11 +9,11 @@ package import Vocabulary
 
 /// Holds the certificate that new connections get, and the authorities that this member trusts.
 ///
-/// The owner's files are read again every ten seconds. A certificate of the cluster's authority is
-/// renewed, with a new key, after a third of its life, and kept in the data folder. Whatever fails
-/// meanwhile, the last good certificate stays.
+/// Operator-supplied files are reread every ten seconds. A certificate from the cluster's authority
+/// is renewed with a new key after a third of its lifetime, and saved in the data folder. After any
+/// failure, the last good certificate stays in use.
 package final class CertificateManager: CertificateSource {
-    /// Has a master issue a certificate, in PEM.
+    /// Requests a certificate from a master and returns it in PEM.
     package typealias Issuer = @Sendable (CertificateRequest) async throws -> String
 
     private static let interval = Duration.seconds(10)
@@ -51,9 +51,9 @@ package final class CertificateManager: CertificateSource {
         _ = try authority()
     }
 
-    /// What this member shows now; `nil` until a master has issued its first.
+    /// The certificate that this member presents; `nil` until a master has issued the first.
     package var certificate: Certificate? { credentials.withLock { $0?.certificate } }
-    /// The authorities that this member trusts; empty: the system's.
+    /// The authorities that this member trusts; empty means the system's.
     package var trusted: [Certificate] { authorities.withLock(\.self) }
 
     package func certify(_ session: OpaquePointer) -> AnyObject? {
@@ -62,7 +62,7 @@ package final class CertificateManager: CertificateSource {
         return current
     }
 
-    /// The cluster's authority as its files have it now; `nil` if this member has not its key.
+    /// Loads the cluster's authority from its files; `nil` if this member does not have its key.
     package func authority() throws(MemberError) -> Authority? {
         guard let path = settings.authorityKeyFile else { return nil }
         return try MemberError.blaming("tls-authority-key") {
@@ -70,7 +70,7 @@ package final class CertificateManager: CertificateSource {
         }
     }
 
-    /// A certificate for `request`, in PEM; `nil` if this member has not the authority's key.
+    /// Issues a PEM certificate for `request`; `nil` if this member lacks the authority's key.
     package func issue(_ request: CertificateRequest, at now: Instant) throws -> String? {
         try authority()?.issue(
             to: request.name,
@@ -81,7 +81,7 @@ package final class CertificateManager: CertificateSource {
         ).pem
     }
 
-    /// Refreshes until it is cancelled.
+    /// Refreshes the certificate periodically until cancelled.
     package func run(under monitor: ActivityMonitor, _ issuer: Issuer) async {
         var failures = 0
         while !Task.isCancelled {
@@ -91,7 +91,7 @@ package final class CertificateManager: CertificateSource {
                     try await refresh(at: SystemClock.wall, issuer)
                     failures = 0
                 } catch {
-                    // Gossip needs a moment to find a master: try again soon, and complain later.
+                    // Gossip needs a moment to find a master: retry soon, and warn only later.
                     failures += 1
                     pause = min(pause, .milliseconds(100) * failures)
                     // The doctor's check of the certificate says when this becomes a problem.
@@ -114,7 +114,7 @@ package final class CertificateManager: CertificateSource {
         let pem =
             if let own = try issue(request, at: now) { own } else { try await issuer(request) }
         install(try Credentials(chain: pem, key: key))
-        // One file: no crash leaves a certificate beside another one's key.
+        // Use one file, so that a crash cannot leave a mismatched certificate and key.
         try FileStore.replace(keptPath, with: Array((pem + key.pem).utf8))
     }
 
@@ -157,11 +157,11 @@ package final class CertificateManager: CertificateSource {
 }
 
 extension Certificate {
-    /// From when it was issued to its end.
+    /// The certificate's lifetime, from issuance to expiry.
     var life: Duration { notBefore.duration(to: notAfter) - Authority.backdating }
 }
 
 extension [Certificate] {
-    /// All of them in one text; `nil` for none.
+    /// The certificates concatenated as PEM; `nil` if there are none.
     package var pem: String? { isEmpty ? nil : map(\.pem).joined() }
 }

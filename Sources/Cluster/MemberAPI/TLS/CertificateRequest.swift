@@ -6,16 +6,16 @@ internal import HTTPClient
 internal import Membership
 package import Vocabulary
 
-/// What a certificate is to say; the private key never leaves the member.
+/// The requested contents of a certificate; the private key never leaves the member.
 package struct CertificateRequest: Sendable {
-    /// Where masters take it.
+    /// The path at which masters accept certificate requests.
     package static let path = "/v1/member/certificates"
 
     package let name: String
     package let hosts: [String]
     let publicKey: String
 
-    /// Asks the masters among `members` in turn, and answers the first certificate, in PEM.
+    /// Tries the masters among `members` in turn, and returns the first certificate issued, in PEM.
     func send(to members: [Member], by client: MemberClient) async throws(MemberError) -> String {
         let body: Value = [
             "name": .string(name), "hosts": .array(hosts.map { .string($0) }),
@@ -42,7 +42,7 @@ package struct CertificateRequest: Sendable {
 }
 
 extension CertificateRequest {
-    /// Reads what a member has sent.
+    /// Parses and validates the request that a member sent.
     package init(_ value: Value) throws(Problem) {
         let hosts = (value["hosts"]?.array ?? []).compactMap(\.string)
         guard let name = value["name"]?.string, ObjectKey.isValid(name: name),

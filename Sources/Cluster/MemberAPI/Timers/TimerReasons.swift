@@ -1,4 +1,4 @@
-// What has become of a timer, in words.
+// The messages that describe a timer's state.
 
 package import Vocabulary
 
