@@ -1,4 +1,4 @@
-// Where the process begins and ends.
+// The process entry point.
 
 internal import Platform
 

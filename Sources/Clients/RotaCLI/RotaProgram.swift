@@ -1,4 +1,4 @@
-// `rota` from its words to its exit code.
+// Runs `rota`, from its arguments to its exit code.
 
 internal import CommandTable
 internal import Documents
@@ -6,16 +6,16 @@ internal import Manifests
 internal import Platform
 internal import Vocabulary
 
-/// The program, in any world.
+/// The `rota` program, which does its I/O through an injected `World`.
 package enum RotaProgram {
-    /// The commands that are carried out, for the test that compares them with the table.
+    /// The names of the implemented commands, for the test that compares them with the table.
     package static var commandNames: [String] { Array(Commands.all.keys) }
 
-    /// Does what `words` ask, and answers the exit code.
+    /// Runs a command line and returns its exit code.
     ///
     /// - Parameters:
     ///   - words: The command line without the program's own name.
-    ///   - world: What may be read, written and asked.
+    ///   - world: The environment used for input, output and requests.
     /// - Returns: One of ``ExitCode``.
     package static func run(_ words: [String], in world: World) async -> ExitCode {
         guard words != [CommandTable.manualWord] else {
@@ -79,7 +79,7 @@ package enum RotaProgram {
                 throw .usage(fault)
             }
             let session = try Session(invocation, world: world)
-            // After an empty list as well as before a failure: it is the reason for both.
+            // A missing tenant explains both an empty list and a failure, so report it either way.
             defer { session.api.missingTenantNote.map(session.note) }
             do throws(Failure) {
                 let code = try await action(session.understandingNames())
@@ -100,7 +100,7 @@ package enum RotaProgram {
         }
     }
 
-    /// An option that the command has never looked at cannot have had an effect.
+    /// Reports the options that the command never read, and that therefore had no effect.
     private static func noteUnreadOptions(_ session: Session) {
         let general = (GlobalOption.all + [RotaTable.confirmed]).map(\.name)
         for name in session.invocation.unreadOptions where !general.contains(name) {
@@ -108,7 +108,7 @@ package enum RotaProgram {
         }
     }
 
-    /// A misused command, told as the table tells what it finds itself.
+    /// Formats a command's usage error in the same way as the parser's errors.
     private static func usage(_ failure: Failure, of path: String) -> String {
         let error = UsageError(
             command: "rota \(path)",

@@ -1,4 +1,4 @@
-// `add`, `edit`, `set` and `rm`, for every kind of object: never over somebody else's edit.
+// The generic `add`, `edit`, `set` and `rm` commands, which never overwrite a concurrent edit.
 
 internal import API
 internal import CommandTable
@@ -21,7 +21,7 @@ extension ObjectNoun {
         return .done
     }
 
-    /// The name and spec that `add` is given: by a manifest, or else as `typed`.
+    /// Returns the name and spec for `add`, from a manifest file or else from `typed`.
     func draft(
         _ session: Session,
         orAs typed: () throws(Failure) -> Value
@@ -66,7 +66,7 @@ extension ObjectNoun {
             : try ObjectDraft(of: object.content, kind, named: name, session)
         try draft.takeOver(object.content)
         try openEditor(on: draft.path, session)
-        // Again, for a text that nobody could read before.
+        // Merge again, in case the draft could not be parsed before it was edited.
         try draft.takeOver(object.content)
         let spec = try draft.spec()
         guard spec != object.spec else {
@@ -104,7 +104,7 @@ extension ObjectNoun {
         let patching = SpecPatch(of: self)
         let patch = try patching.make(edits, warn: session.warn)
         var names = Array(words[..<firstEdit])
-        // The table knows only the first for a name.
+        // The command table declares only the first word as a name, so normalize the others here.
         for index in names.indices.dropFirst() {
             names[index] = try await session.plain(names[index], of: .object(kind))
         }
@@ -112,7 +112,8 @@ extension ObjectNoun {
         var report = ChangeReport(of: objects.count, session)
         defer { report.finish() }
         for (name, seen) in objects {
-            // A change of its neighbour may have given it a new version, and the same spec.
+            // Editing a related object may have bumped this one's version without changing its
+            // spec.
             let now = name == objects.first?.name ? seen : try await session.object(kind, name)
             let object = now.head.uid == seen.head.uid && now.spec == seen.spec ? now : seen
             let own = kind == .job ? session.resolvingTimes(in: patch, of: object.spec) : patch
@@ -128,7 +129,7 @@ extension ObjectNoun {
     func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let objects = try await objects(calledBy: session.invocation.words(names), session)
         try session.confirm("Delete \(titles(objects.map(\.name)))")
-        // So that none goes if one is in use.
+        // Do a dry run first, so that nothing is deleted if any object is in use.
         for (name, object) in objects where objects.count > 1 {
             try await tryDeleting(name, version: object.head.version, session)
         }
@@ -142,9 +143,9 @@ extension ObjectNoun {
         return .done
     }
 
-    /// Fails as deleting it would, and changes nothing.
+    /// Does a dry run of deleting the object, and throws if the deletion would fail.
     ///
-    /// Call it only after a yes: an older master may not know the dry run, and delete.
+    /// Call this only after confirmation: an older master may ignore the dry-run flag and delete.
     func tryDeleting(_ name: String, version: Int64, _ session: Session) async throws(Failure) {
         let trial = Endpoints.objects(of: kind).delete(name, query: TrialQuery(isTrial: true))
         _ = try await session.api.change(trial, ifVersion: version)

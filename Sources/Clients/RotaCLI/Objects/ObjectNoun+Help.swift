@@ -1,4 +1,4 @@
-// The table's entries for the common verbs of a kind.
+// The command table entries for the verbs that all object kinds share.
 
 internal import CommandTable
 internal import Fields
@@ -16,7 +16,7 @@ extension ObjectNoun {
         Argument("KEY=VALUE", "A field and its value", count: .any, from: .names(of: keysWord))
     }
 
-    /// The argument that names any number of its objects.
+    /// The argument that takes any number of object names or patterns.
     var names: Argument {
         Argument(
             name.name,
@@ -26,12 +26,12 @@ extension ObjectNoun {
         )
     }
 
-    /// The name that `add` is given.
+    /// The name argument of `add`.
     var newName: Argument {
         Argument("NAME", "The new \(word)'s name; slashes make groups", count: .optional)
     }
 
-    /// The option by which `add` is given a manifest.
+    /// The option that passes a manifest file to `add`.
     var file: Option {
         .text(
             "file",
@@ -42,7 +42,7 @@ extension ObjectNoun {
         )
     }
 
-    /// Names the fields of its spec, for help.
+    /// A help sentence that lists the fields of the kind's spec.
     var fieldsInWords: String {
         let names = kind.shape.fields.map(\.name)
         return "The fields of a \(word): \(names.joined(separator: ", "))."
@@ -104,7 +104,7 @@ extension ObjectNoun {
         setCommand(examples: [Example(line(.set, exampleEdits.suffix(2)), "")])
     }
 
-    /// The entry of `set`, with `more` details.
+    /// Returns the definition of `set`, with `more` appended to its details.
     func setCommand(more: String = "", examples: [Example]) -> Command {
         Command(
             "\(word) set",

@@ -7,7 +7,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension ObjectNoun {
-    /// The fields of an answer that have a place of their own on a page, or are of no interest.
+    /// The response fields that `show` prints separately or omits.
     private static let placedFields = Set(
         ObjectDocument.readOnlyFields + Manifest.Key.allCases.map(\.rawValue)
     )
@@ -41,7 +41,7 @@ extension ObjectNoun {
         return .done
     }
 
-    /// Prints the page of an object: the `facts` of its kind, those of every kind, and its spec.
+    /// Prints an object's details: the kind-specific `facts`, the common ones, and the spec.
     static func print(_ object: Object, beginningWith facts: FactSheet, _ session: Session) {
         let head = object.head
         let styler = session.settings.styler
@@ -54,7 +54,7 @@ extension ObjectNoun {
         }
     }
 
-    /// Adds what the page of every kind has, and all else that a master says beside the spec.
+    /// Adds the facts common to all kinds, and any extra fields that the master returned.
     static func addCommonFacts(of object: Object, to facts: inout FactSheet, _ session: Session) {
         let head = object.head
         facts.add("set", head.applySet)

@@ -1,4 +1,4 @@
-// A kind of object as the command line has it.
+// The command-line definition of an object kind.
 
 internal import API
 internal import CommandTable
@@ -6,42 +6,42 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The spec of a kind that has more to say of its commands than its table of fields does.
+/// A spec type that customizes the commands generated from its field table.
 protocol CommandedSpec: Document {
-    /// Changes what the kind would have anyway.
+    /// Customizes the kind's default commands.
     static func describe(_ noun: inout ObjectNoun)
 }
 
-/// The commands of one kind of object: the six common verbs, and those of its own.
+/// The commands of one object kind: the six common verbs, and any kind-specific ones.
 ///
-/// Every ``ManifestKind`` has one. Its spec may change it, by being a ``CommandedSpec``.
+/// Every ``ManifestKind`` has one, which its spec can customize by adopting ``CommandedSpec``.
 struct ObjectNoun: Sendable {
     typealias Object = Written<AnyObjectView>
 
-    /// In the order of help: jobs first.
+    /// The nouns of all kinds in help order, with jobs first.
     static let all = ([.job] + ManifestKind.allCases.filter { $0 != .job }).map(Self.init)
 
     let kind: ManifestKind
-    /// What its objects are, in a few words.
+    /// A short description of the kind, for help.
     var summary: String
-    /// The argument that names one of them.
+    /// The argument that names one object.
     var name: Argument
-    /// Those of its list, behind the name.
+    /// The columns that `list` shows after the name.
     var columns: [ListColumn<Object>] = []
-    /// The name of one for examples, and the `KEY=VALUE`s that make it.
+    /// The object name and the `KEY=VALUE` fields used in help examples.
     var example: (name: String, fields: [String])
-    /// Its further verbs; one that is called like a common verb takes the place of that.
+    /// Kind-specific verbs, each of which replaces any common verb of the same name.
     var ownVerbs: [Verb] = []
-    /// The common verbs that it does without.
+    /// The common verbs that this kind does not offer.
     var omittedVerbs: Set<CommonVerb> = []
-    /// The options that choose some of its objects, beside names and patterns.
+    /// The options that select objects, in addition to names and patterns.
     var selectors: [ObjectSelector] = []
     var writer: any ObjectWriter
-    /// Says what there is to say of one object, after its page or its list.
+    /// A hook that prints notes on one object, after `show` or `list`.
     var afterObject: @Sendable (Object, Session) async -> Void = { _, _ in }
-    /// Says what there is to say of a whole list.
+    /// A hook that prints notes on the whole list, after `list`.
     var afterList: @Sendable ([Object], Session) async -> Void = { _, _ in }
-    /// What is said of the object `name` when the sealed value of its `field` is missing.
+    /// Returns the warning for the object `name` when the encrypted value of `field` is missing.
     var lackWarning: @Sendable (_ name: String, _ field: String) -> String = { _, field in
         "it sends nothing until its \(field) is written again"
     }
@@ -60,7 +60,7 @@ struct ObjectNoun: Sendable {
 
     var group: CommandGroup { CommandGroup(word, summary) }
 
-    /// All of its commands, the common ones first.
+    /// All commands of the kind, with the common ones first.
     var verbs: [Verb] {
         let common = CommonVerb.allCases.filter { !omittedVerbs.contains($0) }.map { verb in
             ownVerbs.first { $0.command.path == [word, verb.rawValue] } ?? self.verb(verb)
@@ -68,7 +68,7 @@ struct ObjectNoun: Sendable {
         return common + ownVerbs.filter { own in !common.contains { $0.command == own.command } }
     }
 
-    /// As in `pool/db`.
+    /// Returns `name` prefixed with its kind, as in `pool/db`.
     func title(_ name: String) -> String { "\(word)/\(name)" }
 
     /// A command line for help: `verb`, the example's name, and the `rest`.
@@ -90,7 +90,7 @@ extension ListColumn<ObjectNoun.Object> {
 }
 
 extension Value {
-    /// For a cell or a fact: `a, b` of a list, `a=1, b=2` of a mapping.
+    /// The value on one line: `a, b` for a list, or `a=1, b=2` for a mapping.
     var inOneLine: String {
         let parts = array?.map(\.inOneLine) ?? object?.map { "\($0)=\($1.inOneLine)" }.sorted()
         return parts?.joined(separator: ", ") ?? scalarText ?? ""

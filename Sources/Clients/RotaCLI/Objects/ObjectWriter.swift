@@ -1,10 +1,10 @@
-// How a changed spec reaches a master.
+// Sends changed specs to a master.
 
 internal import API
 internal import Manifests
 internal import Vocabulary
 
-/// Changes an object, unless somebody else has since it was `seen`.
+/// Updates an object, failing if it has changed since it was read as `seen`.
 protocol ObjectWriter: Sendable {
     func replace(
         _ seen: ObjectNoun.Object,
@@ -13,7 +13,7 @@ protocol ObjectWriter: Sendable {
         _ session: Session
     ) async throws(Failure) -> Changed<AnyObjectView>
 
-    /// `patch`: A merge patch of its spec.
+    /// Applies `patch`, a merge patch, to the object's spec.
     func patch(
         _ seen: ObjectNoun.Object,
         named name: String,
@@ -24,7 +24,7 @@ protocol ObjectWriter: Sendable {
 
 /// Writes an object of any kind by applying its manifest.
 ///
-/// A sealed value travels as the mark that the master has shown for it, and so stays.
+/// An encrypted value is sent as the placeholder that the master returned, which preserves it.
 struct ManifestWriter: ObjectWriter {
     let kind: ManifestKind
 
@@ -46,7 +46,7 @@ struct ManifestWriter: ObjectWriter {
         try await replace(seen, named: name, by: seen.spec.patched(by: patch), session)
     }
 
-    /// Makes the object `name`, which was not there a moment ago, unless somebody else was faster.
+    /// Creates the object `name`, failing if another client has just created it.
     func add(
         _ spec: Value,
         as name: String,
@@ -57,7 +57,7 @@ struct ManifestWriter: ObjectWriter {
         }
     }
 
-    /// Has `send` make the object `name`, based on the version that stands for none.
+    /// Calls `send` to create the object `name` with version 0, which requires that it not exist.
     func making<Answer>(
         _ name: String,
         _ session: Session,
@@ -66,7 +66,7 @@ struct ManifestWriter: ObjectWriter {
         do throws(Failure) {
             return try await send(Version(0))
         } catch {
-            // Masters before 0.3.0 take version 0 for that of a deleted object.
+            // Masters before 0.3.0 treat version 0 as the version of a deleted object.
             guard error.code == .conflict, try await session.objectIfAny(kind, name) == nil else {
                 throw error
             }
@@ -74,9 +74,9 @@ struct ManifestWriter: ObjectWriter {
         }
     }
 
-    /// Makes `spec` that of the object `name`; without a `version`, whatever is there.
+    /// Saves `spec` as the object `name`; without a `version`, it overwrites unconditionally.
     ///
-    /// The answer is the object as the master shows it, never `spec`, which may have secrets in it.
+    /// Returns the master's view of the object, never `spec`, which may contain secrets.
     func save(
         _ spec: Value,
         as name: String,
@@ -94,7 +94,7 @@ struct ManifestWriter: ObjectWriter {
             throw error.naming(items)
         }
         change.answer.content.noteWarnings(session)
-        // The change is made, also if it cannot be shown.
+        // The change has succeeded even if the object cannot be read back.
         let saved =
             await session.settings.format.isForPeople
             ? nil : ifAvailable { try await session.object(kind, name) }
@@ -102,7 +102,7 @@ struct ManifestWriter: ObjectWriter {
     }
 }
 
-/// Writes jobs by their own routes, which a token for one app may use too.
+/// Writes jobs through the job endpoints, which an app-scoped token may also use.
 struct JobWriter: ObjectWriter {
     func replace(
         _ seen: ObjectNoun.Object,

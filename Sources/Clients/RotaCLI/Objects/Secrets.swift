@@ -1,4 +1,4 @@
-// A tenant's passwords and keys: they go in by standard input, and never come out.
+// Commands for a tenant's secrets, whose values are read from standard input and never shown.
 
 internal import API
 internal import CommandTable
@@ -75,7 +75,7 @@ extension SecretSpec: CommandedSpec {
                 throw error.code == .notFound
                     ? error.advising("rota secret add \(name.plain)") : error
             }
-            // Reading would swallow what a script's loop has on its standard input.
+            // Reading a value here would consume the standard input of a calling script's loop.
             if !session.world.terminal.isTerminal(.input) {
                 session.warn("No value was read; for that, give the name alone.")
             }
@@ -83,14 +83,14 @@ extension SecretSpec: CommandedSpec {
         }
         let name = session.invocation.word(noun.name)
         guard ObjectKey.isValid(name: name) else {
-            // It may be NAME=VALUE, or the value.
+            // Do not echo the argument: it may be NAME=VALUE, or the secret value itself.
             throw .usage("that cannot be a name. Write a-z 0-9 . _ / -", next: noun.exampleOf(.set))
         }
         let present = try await session.objectIfAny(.secret, name)
         return try await store(present?.spec ?? [:], as: name, replacing: present, session)
     }
 
-    /// The words behind the name; none of them may be a value, and no refusal repeats one.
+    /// Returns the arguments after the name, rejecting any possible secret without echoing it.
     private static func edits(of noun: ObjectNoun, _ session: Session) throws(Failure) -> [String] {
         let words = session.invocation.words(noun.edits)
         let description = name(of: \.description) + "="
@@ -159,9 +159,9 @@ extension SecretSpec: CommandedSpec {
 }
 
 extension Session {
-    /// Refuses a channel among `manifests` that names a secret, if the master has none.
+    /// Throws if a channel in `manifests` references a secret and the master does not support them.
     ///
-    /// One of release 0.2.0 would seal the name, and send it as the password.
+    /// A master of release 0.2.0 would encrypt the reference itself, and send it as the password.
     func demandSecrets(for manifests: [Value]) async throws(Failure) {
         let channels = manifests.filter { Manifest.Subject(of: $0) == .object(.channel) }
         guard

@@ -1,4 +1,4 @@
-// Finding objects of any kind, and telling what has become of them.
+// Fetches objects of any kind, and reports changes to them.
 
 internal import API
 internal import Manifests
@@ -11,14 +11,14 @@ extension Session {
         do throws(Failure) {
             return try await api.get(Endpoints.objects(of: kind).show(name))
         } catch  where kind == .pool && error.code == .failed {
-            // Masters of release 0.2.0 show no single pool.
+            // Masters of release 0.2.0 have no endpoint for a single pool.
             let pools = try await api.objects(of: kind)
             if let pool = pools.first(where: { $0.head.name == name }) { return pool }
             throw Noun.object(kind).missing(name)
         }
     }
 
-    /// The same; `nil` if there is none.
+    /// Fetches the object of `kind` called `name`, or returns `nil` if it does not exist.
     func objectIfAny(
         _ kind: ManifestKind,
         _ name: String
@@ -31,7 +31,7 @@ extension Session {
         }
     }
 
-    /// Says what is `done` to the object called `title`.
+    /// Reports a change to the object `title`, described by `done`.
     func report(_ title: String, _ done: String, _ change: Changed<some Payload>) {
         report(
             "\(title) \(done)",
@@ -49,7 +49,7 @@ extension Session {
 }
 
 extension ChangeReport {
-    /// Adds what is `done` to the object called `title`.
+    /// Adds a change to the object `title`, described by `done`.
     mutating func add(_ title: String, _ done: String, _ change: Changed<some Payload>) {
         add("\(title) \(done)", revision: change.revision, object: change.answer.value, as: title)
     }

@@ -6,11 +6,11 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Makes merge patches (RFC 7396) of documents that have these `fields`.
+/// Builds merge patches (RFC 7396) for documents with the given `fields`.
 ///
-/// It refuses no name and no value: a newer master may know more, and says what was meant.
+/// Unknown names and values pass through: a newer master may accept them, or will suggest a fix.
 struct SpecPatch {
-    /// Quotas and defaults stand beside a tenant's other fields.
+    /// The patch builder for tenants, which treats quotas and defaults as top-level keys.
     static let ofTenants = Self(
         fields: TenantSpec.table.descriptions.flatMap {
             $0.shape.fields.isEmpty ? [$0] : $0.shape.fields
@@ -21,10 +21,10 @@ struct SpecPatch {
     private static let depthLimit = 8
 
     let fields: [FieldDescription]
-    /// A command line with edits, for whoever has mistyped one.
+    /// An example command line, shown when an edit is malformed.
     private(set) var example = ""
 
-    /// A value that an edit puts at one path; a mapping counts as its members, unless it is empty.
+    /// A value that an edit assigns to one path; a nonempty mapping expands to its leaves.
     private struct Assignment {
         let edit: String
         let path: [String]
@@ -37,7 +37,7 @@ struct SpecPatch {
         }
     }
 
-    /// Dotted keys go into mappings; an empty value removes the member.
+    /// Returns the patch for `edits`; dots address nested fields, and an empty value removes one.
     func make(_ edits: [String], warn: (String) -> Void = { _ in }) throws(Failure) -> Value {
         var all: [Assignment] = []
         for edit in edits { all += try assignment(of: edit, warn: warn).leaves }
@@ -75,7 +75,7 @@ struct SpecPatch {
         return Assignment(edit: edit, path: path, value: text.isEmpty ? .null : value)
     }
 
-    /// `{file: PATH}` would become the file's text, which nobody means.
+    /// Rejects `{file: PATH}`, which would otherwise be stored literally as the file's contents.
     private static func refuseFileReference(_ text: String, at path: [String]) throws(Failure) {
         guard text.hasPrefix("{"), let value = ifValid({ try YAML.parse(Array(text.utf8)).first })
         else {
@@ -95,9 +95,9 @@ struct SpecPatch {
         )
     }
 
-    /// Where a value belongs when another edit goes into the same field.
+    /// Returns the full path for a shorthand value when another edit sets a key in the same field.
     ///
-    /// So `retries=3 retries.backoff=5s` sets both; a patch has no way to say the other cases.
+    /// This lets `retries=3 retries.backoff=5s` set both; a patch cannot express other overlaps.
     private func place(ofShort short: Assignment) throws(Failure) -> [String] {
         guard short.path.count == 1, case .field(let inner) = shortForm(of: short.path[0]),
             short.value != .null
@@ -110,19 +110,19 @@ struct SpecPatch {
         return short.path + [inner]
     }
 
-    /// What the field `name` stands for where it is not written as its mapping.
+    /// Returns the shorthand that the field `name` accepts in place of its mapping, if any.
     func shortForm(of name: String) -> ShortForm? { fields.first { $0.name == name }?.shortForm }
 
-    /// The `patch` of these `edits` as it is sent for the `present` document.
+    /// Completes the `patch` built from `edits`, so that it applies correctly to `present`.
     ///
-    /// Masters of release 0.2.0 drop a short form that a patch goes into, so it is written out here
-    /// too. `after.b=failed` adds to a name or a list, which `after={…}` replaces.
+    /// Masters of release 0.2.0 drop a shorthand value when a patch sets a key inside it, so the
+    /// client expands it too. `after.b=failed` adds to a name or list; `after={…}` replaces it.
     func completing(_ patch: Value, by edits: [String], of present: Value?) -> Value {
         let whole = fields.filter { field in edits.contains { $0.hasPrefix(field.name + "=") } }
         return Shape.mapping(fields).completing(patch, of: whole.outlasting(patch, of: present))
     }
 
-    /// The texts that release 0.2.0 has read as JSON: there `null` removes, and quotes go.
+    /// Parses `null` (removal) and quoted strings in the text fields that 0.2.0 read as JSON.
     private static func formerValue(of text: String, at path: [String]) -> Value? {
         let paths = [
             ["message", "key"], ["message", "attach"], ["shell", "shell"], ["http", "tls"],
@@ -134,7 +134,7 @@ struct SpecPatch {
         return value
     }
 
-    /// Every key as far as the tables know it, for a shell to offer.
+    /// All keys in the field tables, for shell completion.
     var keys: [CompletionWord] {
         fields.flatMap { field in
             let inner = Self(fields: field.shape.withoutFileReferences.fields).keys
@@ -147,17 +147,17 @@ struct SpecPatch {
 }
 
 extension SpecPatch {
-    /// For the specs of a kind of object.
+    /// Creates a patch builder for the spec of an object kind.
     init(of noun: ObjectNoun) {
         self.init(fields: noun.kind.shape.fields, example: noun.exampleOf(.set))
     }
 }
 
 extension Shape {
-    /// The names in a dotted `key`, and the shape there: anything, where no table knows it.
+    /// Splits a dotted `key` into a path and returns its shape, which is `.data` if unknown.
     fileprivate func member(at key: Substring) -> (path: [String], shape: Shape) {
         let entry = choices.lazy.compactMap(\.mapEntry).first
-        // Nothing can stand below a text, so the dots are part of its name: `files.run.sh`.
+        // A string entry has no nested fields, so the dots are part of its name: `files.run.sh`.
         if let entry, entry.fields.isEmpty { return ([String(key)], entry) }
         let name = String(key.prefix { $0 != "." })
         let shape = entry ?? fields.first { $0.name == name }?.shape.withoutFileReferences ?? .data
@@ -166,13 +166,13 @@ extension Shape {
         return ([name] + rest.path, rest.shape)
     }
 
-    /// What somebody means by `text` here: JSON where it reads as such, but text stays text.
+    /// Parses `text` for this shape: as JSON if it is valid JSON, except in string fields.
     fileprivate func value(typedAs text: String) -> Value {
         if choices.allSatisfy({ $0.typing == .freeText || $0.typing == .null }) {
             return .string(text)
         }
         if let word = word(typedAs: text) { return .string(word) }
-        // Documents have no weeks.
+        // Durations in documents cannot use weeks, so convert them.
         if text.contains("w"), let length = DurationText.parseTyped(text),
             choices.contains(where: { if case .duration = $0 { true } else { false } })
         {
@@ -182,12 +182,13 @@ extension Shape {
         if let literal, literal == .null || literal.array != nil || literal.object != nil {
             return literal
         }
-        // `mon,tue` is two of a list's words.
+        // Split a comma-separated list of keywords, such as `mon,tue`.
         let parts = text.split(separator: ",").map(String.init)
         if parts.count > 1, parts.allSatisfy({ Shape.oneOf(entries).word(typedAs: $0) != nil }) {
             return .of(parts)
         }
-        // What begins like a list is a mistyped one, which the master will refuse.
+        // Leave text that starts with `[` unwrapped: it is a malformed list for the master to
+        // reject.
         if case .list(let entry, count: _) = self, !text.hasPrefix("[") {
             return [entry.value(typedAs: text)]
         }
@@ -196,16 +197,16 @@ extension Shape {
         return literal
     }
 
-    /// How a scalar of a shape is typed.
+    /// How a scalar typed on the command line is parsed.
     private enum Typing {
-        /// As it is, quotes and all.
+        /// Taken verbatim, including any quotes.
         case freeText
-        /// As text, even if it is all digits.
+        /// Parsed as a string, even if it is all digits.
         case phrase
-        /// As in JSON.
+        /// Parsed as a JSON literal.
         case literal
         case null
-        /// It has no scalars.
+        /// The shape is not a scalar.
         case collection
     }
 
@@ -219,10 +220,10 @@ extension Shape {
         }
     }
 
-    /// Tells the reader of JSON where `2.0` has to keep its letters.
+    /// The JSON parsing context, which decides whether a literal such as `2.0` keeps its spelling.
     private var placeOfLiterals: TextFields.Place {
         if case .data = self { return .data }
-        // The names in a map are its writer's, and must not be taken for those of fields.
+        // A map's keys are chosen by the user, and must not be mistaken for field names.
         return mapEntry != nil || entries.contains { $0.typing == .freeText } ? .texts : .other
     }
 
@@ -232,14 +233,14 @@ extension Shape {
 }
 
 extension Value {
-    /// This mapping with the member at `path` set, mappings on the way made.
+    /// Sets the value at `path`, creating intermediate mappings as needed.
     fileprivate mutating func set(_ path: ArraySlice<String>, to value: Value) {
         guard let first = path.first else {
             self = value
             return
         }
         var members = object ?? [:]
-        // So that the mapping has one owner, and is changed without a copy.
+        // Make `members` uniquely referenced, so that it is mutated without a copy.
         self = .null
         members[first, default: [:]].set(path.dropFirst(), to: value)
         self = .object(members)

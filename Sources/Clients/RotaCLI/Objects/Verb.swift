@@ -1,8 +1,8 @@
-// A command together with the code that answers it.
+// Pairs a command with its implementation.
 
 internal import CommandTable
 
-/// One entry of the table, and what carries it out.
+/// A command table entry and the action that implements it.
 struct Verb: Sendable {
     typealias Action = @Sendable (Session) async throws(Failure) -> ExitCode
 

@@ -1,4 +1,4 @@
-// Who did what.
+// Lists and follows the audit log.
 
 internal import API
 internal import CommandTable
@@ -48,14 +48,14 @@ enum Audit {
         return .done
     }
 
-    /// The newest entry's number; a list that is asked for afterwards has all up to there.
+    /// When following, returns the newest entry's id; a later query covers all entries up to it.
     private static func newest(_ session: Session) async throws(Failure) -> Int64 {
         guard session.invocation.has(follow) else { return 0 }
         let query = AuditQuery { $0.page.limit = 1 }
         return try await session.api.get(Endpoints.audit(query: query)).more.head
     }
 
-    /// Oldest first, like a log.
+    /// Prints the entries oldest first, like a log.
     private static func print(_ entries: [Written<AuditEntryView>], _ session: Session) {
         let isLines = session.settings.format == .json && session.invocation.has(follow)
         let format = isLines ? .jsonl : session.settings.format
@@ -76,7 +76,7 @@ enum Audit {
 }
 
 extension Session {
-    /// One line that says who did what, and below it the difference.
+    /// Prints one line that describes a change and its author, followed by the diff.
     func printChange(at time: Instant, _ words: String, aside: String, diff: [String]) {
         let styler = settings.styler
         let head = [

@@ -43,7 +43,7 @@ enum Tenants {
         if let zone = fields.removeValue(forKey: "zone") {
             fields[JobSpec.name(of: \.timeZone)] = zone
         }
-        // A slip such as `runing` is the quota's to be told of.
+        // Treat a typo such as `runing` as a quota, so that the error refers to quotas.
         let limits = fields.filter {
             quotas.contains($0.key) || $0.key.nearest(among: quotas) != nil
         }
@@ -75,7 +75,7 @@ enum Tenants {
             "tenant/\(name)",
             with: "its \(plurals(of: .tenantsSetup)), messages and runs",
             by: Endpoints.removeTenant(name),
-            // A tenant may have many messages.
+            // Use the long timeout, because the tenant may have many messages to delete.
             at: session.patientAPI
         )
         return .done
@@ -90,7 +90,7 @@ enum Tenants {
 
     private static func columns(for tenants: [Written<TenantView>]) -> [ListColumn<TenantView>] {
         let set = Set(tenants.flatMap { $0.spec.read().quotas.keys })
-        // The earliest always have a column, and the others once a tenant has them.
+        // Always show the quotas in `Quota.earliest`, and the others only if a tenant sets them.
         let shown = Quota.allCases.filter { Quota.earliest.contains($0) || set.contains($0) }
         let uses = shown.map { quota in
             ListColumn<TenantView>(.fixed(quota.rawValue.uppercased())) { tenant in
@@ -106,6 +106,6 @@ enum Tenants {
 extension TenantView {
     fileprivate var title: String { "\(kind)/\(name)" }
 
-    /// As they were written, with those that this release does not know.
+    /// The tenant's defaults as written, including any that this release does not support.
     fileprivate var defaults: Value? { spec.value[TenantSpec.name(of: \.defaults)] }
 }

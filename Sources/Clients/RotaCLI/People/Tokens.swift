@@ -1,4 +1,4 @@
-// What programs sign in with.
+// Commands for API tokens.
 
 internal import API
 internal import CommandTable

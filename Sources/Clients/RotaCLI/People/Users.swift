@@ -1,10 +1,10 @@
-// The people who sign in.
+// Commands for user accounts.
 
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// Commands about users, and about whoever types them.
+/// Commands that manage users and identify the caller.
 enum Users {
     static func whoami(_ session: Session) async throws(Failure) -> ExitCode {
         let me = try await session.api.get(Endpoints.whoami())
@@ -124,7 +124,7 @@ enum Users {
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        // Nobody is asked to confirm what cannot be.
+        // Check that the user exists before asking for confirmation.
         if !session.invocation.has(RotaTable.confirmed) {
             _ = try await session.api.get(Endpoints.user(name(session)))
         }
@@ -154,7 +154,7 @@ enum Users {
         return .done
     }
 
-    /// The user's roles beyond the tenant of `--tenant`, in words; `nil` without either.
+    /// Describes the user's roles outside `--tenant`; `nil` without that option or such roles.
     private static func rightsElsewhere(_ session: Session) async throws(Failure) -> String? {
         guard let tenant = session.invocation.text(GlobalOption.tenant) else { return nil }
         var rights = try await session.api.get(Endpoints.user(name(session))).rights
@@ -171,7 +171,7 @@ enum Users {
     private static func title(_ session: Session) -> String { "user/\(name(session))" }
 
     private static func fields(_ session: Session) -> UserChangeRequest {
-        /// `none` removes what the option sets.
+        /// Returns the option's value, mapping `none` to a request to clear the field.
         func said(_ option: String) -> String?? {
             session.invocation.text(option).map { $0 == "none" ? nil : $0 }
         }

@@ -1,16 +1,16 @@
-// Finding an attempt that may be a run, a start that waits, or neither.
+// Finds an attempt, which may be a run, a pending start, or neither.
 
 internal import API
 internal import Vocabulary
 
-/// Looks for an attempt at one instant of a job, or a later one.
+/// Searches for a given attempt, or a later attempt, at one scheduled time of a job.
 struct AttemptSearch {
     enum Finding {
         case run(RunID)
         case start(TriggerView)
-        /// The masters have said that there is neither.
+        /// The masters confirmed that there is no such run or start.
         case nothing
-        /// A question got no answer, or one that leaves it open.
+        /// A request got no response, or the response was inconclusive.
         case unknown
     }
 
@@ -27,7 +27,7 @@ struct AttemptSearch {
     ///
     /// - Throws: `notFound` if the job is deleted, or the master is too old to list starts.
     func everywhere(_ asking: inout RetryingPoller) async throws(Failure) -> Finding {
-        // A start becomes a run between two looks: who has seen neither looks once more.
+        // A start can become a run between the two requests, so check again if neither is found.
         for _ in 1...2 {
             guard let runs = try await runs(&asking) else { return .unknown }
             if let run = firstRun(in: runs) { return run }
@@ -49,7 +49,7 @@ struct AttemptSearch {
         runs.items.first { $0.attempt >= attempt }.map { .run($0.id) }
     }
 
-    /// Whether a page of starts, which go by their instants, has all those of this instant.
+    /// Whether a page of starts, sorted by scheduled time, includes all starts for `instant`.
     private func covers(_ page: TriggerListing) -> Bool {
         !page.more.isThere || page.items.last.map { $0.instant > instant } == true
     }

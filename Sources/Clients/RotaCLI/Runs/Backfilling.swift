@@ -1,10 +1,10 @@
-// Runs for instants of the past.
+// Starts runs for past scheduled times.
 
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
-/// The command `job backfill`: shows what it would do, asks, and does it part by part.
+/// The `job backfill` command: shows the plan, asks for confirmation, and submits it in batches.
 enum Backfilling {
     static let start = TimeOption("from", looking: .back, "The first instant, or a day")
     static let end = TimeOption(
@@ -14,7 +14,7 @@ enum Backfilling {
     )
     static let parallel = Option.flag("parallel", "Let several instants be in its chain at once")
 
-    /// Instants in one request, so that there is progress to tell of.
+    /// The number of scheduled times per request, limited so that progress can be reported.
     private static let part = 500
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
@@ -33,7 +33,7 @@ enum Backfilling {
         options.isPlan = true
         let plan = try await send(options, for: name, session)
         session.noteWarnings(plan.warnings.map(\.text), about: "job/\(name)")
-        // Even where nothing is due, these options are in their place and get no note.
+        // Mark these options as read, so they are not reported as unused when nothing is due.
         if !given.flag("plan"), given.has(Backfills.wait) { _ = given.has(Running.timeout) }
         if given.flag("plan") || plan.starts == 0 {
             let text = session.settings.format.text(of: plan.value, as: ["job/\(name)"])
@@ -46,8 +46,8 @@ enum Backfilling {
         return try await write(options, instants: plan.items.count, for: name, session)
     }
 
-    /// Sends `all` instants part by part; what was sent stays if a later part fails, and the same
-    /// command again goes on from there.
+    /// Submits `all` scheduled times in batches; if one fails, the earlier ones stay, and rerunning
+    /// the command continues from there.
     private static func write(
         _ options: BackfillRequest,
         instants all: Int,
@@ -77,7 +77,7 @@ enum Backfilling {
             sum = total
             let count = total.items.count
             if all > part { session.note("\(count) of \(all) instants") }
-            // An answer without an instant would be asked for over and over.
+            // Stop on a response with no scheduled times, to avoid an endless loop.
             if let next = total.next, count < all, count > done {
                 options.from = next
                 continue
@@ -107,7 +107,7 @@ enum Backfilling {
         ).answer
     }
 
-    /// How many instants have which outcome, and from when to when they reach.
+    /// Summarizes the plan: its time range, and the number of scheduled times per outcome.
     private static func table(_ plan: BackfillView, _ session: Session) -> String {
         guard let first = plan.items.first?.instant, let last = plan.items.last?.instant else {
             return "job/\(plan.job.plain): nothing was due then\n"
@@ -139,7 +139,7 @@ enum Backfilling {
 }
 
 extension BackfillView.Outcome {
-    /// What is said behind a number of instants.
+    /// The description printed after this outcome's count.
     fileprivate var meaning: String {
         switch self {
         case .start: "will run"
@@ -153,6 +153,6 @@ extension BackfillView.Outcome {
 }
 
 extension String {
-    /// Without its last line break.
+    /// The string without its trailing newline.
     fileprivate var trimmed: String { hasSuffix("\n") ? String(dropLast()) : self }
 }

@@ -1,18 +1,18 @@
-// A run that is no longer running, and of which something may still be at work.
+// Warnings for a run that is no longer open but whose task may still be running.
 
 internal import API
 internal import Vocabulary
 
-/// What a master says of a run whose end nobody has confirmed.
+/// A master's report on a run whose termination is unconfirmed.
 struct EndInDoubt {
     let id: String
     let state: String
     let detail: String
     let hint: String
 
-    /// `nil` if `run`, as `GET /v1/runs/ID` answers it, runs or is known to be over.
+    /// Returns `nil` if `run`, from `GET /v1/runs/ID`, is still running or confirmed to have ended.
     init?(_ run: RunView) {
-        // A master of release 0.2.0 does not tell which lost runs are confirmed.
+        // A master of release 0.2.0 does not report which lost runs are confirmed.
         let legacy = run.ending == nil ? LegacyEndings.doubt(notedIn: run.reason) : nil
         let noted = legacy ?? (run.state == .lost ? .nodeSilent : nil)
         let told: RunView.Doubt? = run.doubt ?? noted.map { RunView.Doubt($0, on: run.node) }
@@ -23,10 +23,10 @@ struct EndInDoubt {
         hint = doubt.hint.plain
     }
 
-    /// For a command that has not promised to wait for the end.
+    /// The warning for a command that does not wait for the run to end.
     var warning: String { "! \(detail)\n  Try: \(hint)" }
 
-    /// For one that has; `others` is how many more runs are in doubt.
+    /// Returns the error for a command that waits; `others` counts further unconfirmed runs.
     func failure(andOthers others: Int = 0) -> Failure {
         Failure(
             .unconfirmed,

@@ -1,11 +1,11 @@
-// Ending runs, and taking back starts before they are any.
+// Kills runs and cancels pending starts.
 
 internal import API
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary
 
-/// Commands after which something runs no longer, or never will.
+/// The commands `run kill` and `job cancel`.
 enum Ending {
     static let grace = Option.duration(
         "grace",
@@ -13,7 +13,7 @@ enum Ending {
         "Between TERM and KILL, instead of the job's own"
     )
 
-    /// With `--wait` it answers ``ExitCode/done`` only for an end that is proven.
+    /// Kills a run; with `--wait`, it returns ``ExitCode/done`` only if the end is confirmed.
     static func kill(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let id = given.run
@@ -61,7 +61,8 @@ enum Ending {
         return .done
     }
 
-    /// A lost run is open until another node takes it over; a kill then forbids its next attempt.
+    /// Whether `run` is open, as a lost run is until takeover; a kill then prevents its next
+    /// attempt.
     private static func isOpen(_ run: RunView) -> Bool {
         run.state == .open || run.state == .lost && run.finished == nil
     }
@@ -80,7 +81,7 @@ enum Ending {
         ).answer
     }
 
-    /// Prints `run` for programs; people get sentences instead.
+    /// Prints `run` if the output format is machine-readable.
     private static func print(_ run: Written<RunView>, _ session: Session) {
         if let text = session.settings.format.text(of: run.value, as: [run.title]) {
             session.print(text)
@@ -150,7 +151,7 @@ enum Ending {
         return .done
     }
 
-    /// Takes back a job's starts batch by batch, and answers the last batch with all of them.
+    /// Cancels a job's starts in batches, and returns the last response with all cancelled starts.
     private static func cancelStarts(
         of name: String,
         _ session: Session
@@ -160,7 +161,7 @@ enum Ending {
             query: BatchQuery { $0.limit = PageLimits.items }
         )
         var taken: [Written<TriggerView>] = []
-        // Starts that come meanwhile could keep this going for ever.
+        // Stop at the initial total: new starts could otherwise keep this loop going forever.
         var total: Int?
         var hasShownProgress = false
         defer { if hasShownProgress { session.showProgress("") } }
@@ -169,7 +170,7 @@ enum Ending {
             do throws(Failure) {
                 answer = try await session.api.change(batch).answer
             } catch {
-                // Masters of release 0.2.0 refuse `limit`, and take back all at once.
+                // Masters of release 0.2.0 reject `limit`, and cancel all starts at once.
                 guard error.why.hasPrefix("There is no parameter") else { throw error }
                 answer = try await session.api.change(Endpoints.cancelTriggers(name)).answer
             }

@@ -1,4 +1,4 @@
-// Lists of runs, and single ones.
+// Commands that list runs and show a single run.
 
 internal import API
 internal import CommandTable
@@ -32,7 +32,7 @@ enum RunReading {
             return try await WaitingStarts.list(session)
         }
         var trimming: Set<String> = []
-        // A state or a node is one part's, and programs get every run.
+        // State and node filters apply to single shards, and machine output lists every run.
         let foldsParts =
             session.settings.format.isForPeople
             && ![eachPart, states, failed, nodes].contains(where: given.has)
@@ -53,7 +53,7 @@ enum RunReading {
             },
             atEnd: { if let setting = $0.setting { trimming.insert(setting) } }
         )
-        // An id begins with its time, so that this is the order in which the API lists them.
+        // Ids begin with a timestamp, so this matches the order in which the API lists runs.
         let runs = Array(found.sorted { $0.id > $1.id }.prefix(limit))
         session.print(runs, as: \.title, orSay: "There are no such runs.") { rows($0) }
         if runs.isEmpty, session.settings.format.isForPeople {
@@ -71,7 +71,7 @@ enum RunReading {
         return .done
     }
 
-    /// One for each job and node that is named, since the API takes one of each.
+    /// Returns one query per combination of job and node, since the API accepts one of each.
     private static func queries(_ session: Session) throws(Failure) -> [RunsQuery] {
         let given = session.invocation
         var query = RunsQuery()
@@ -81,7 +81,7 @@ enum RunReading {
             .varying(\.filter.node, over: given.texts(nodes).map(NodeName.init))
     }
 
-    /// What `--state`, `--failed` and the options of time ask for.
+    /// Returns the filter for `--state`, `--failed` and the time options.
     static func statesAndTimes(_ session: Session) throws(Failure) -> RunFilterQuery {
         let given = session.invocation
         let troubles = given.has(failed) ? RunState.troubles.map(\.word).sorted() : []
@@ -94,7 +94,7 @@ enum RunReading {
         return query
     }
 
-    /// The earliest time at which the runs were due.
+    /// Returns the earliest scheduled time to include, from `--since` or `--from`.
     static func beginning(_ session: Session) throws(Failure) -> Instant? {
         guard !session.invocation.has(since.option) || !session.invocation.has(start.option) else {
             throw .usage("--since and --from exclude each other. Give one of them")
@@ -112,7 +112,8 @@ enum RunReading {
         return .done
     }
 
-    /// `foldingParts`: A part stands for its instant, and its line leads to one that has failed.
+    /// Returns a table of `runs`; with `foldingParts`, a shard's row summarizes all shards of its
+    /// scheduled time and shows the id of a failed one.
     static func table(
         _ runs: [RunView],
         foldingParts: Bool = false,
@@ -205,10 +206,10 @@ enum RunReading {
 }
 
 extension RunView {
-    /// As `-o name` prints it.
+    /// The name that `-o name` prints.
     var title: String { "run/\(id)" }
 
-    /// Its duration, or a dash.
+    /// The run's duration, or a dash.
     var took: String { durationMilliseconds.map { TimeText.took(milliseconds: $0) } ?? "-" }
 
     /// `exit 1`, `signal 9`, `HTTP 503`, or a dash.
@@ -224,6 +225,6 @@ extension RunView {
 }
 
 extension CauseView {
-    /// Such as `manual ada`.
+    /// The cause with its detail, such as `manual ada`.
     var words: String { detail.isEmpty ? word : "\(word) \(detail)" }
 }
