@@ -1,4 +1,4 @@
-// A part of a log on its way into a backup and out of it.
+// The format of log parts in a backup.
 
 package import Vocabulary
 
@@ -8,10 +8,10 @@ package import Vocabulary
 package struct SavedLog: Sendable {
     package let run: RunID
     package let job: UID
-    /// The node that ran it; its name says where members look for the log.
+    /// The node that ran the run; its name determines where members look for the log.
     package let node: NodeName
     package let part: LogPart
-    /// What the run said of itself; only the first part has it.
+    /// The run's progress and results; only the first part has them.
     package var facts = RunFacts()
 
     package init(of run: RunRecord, _ part: LogPart) {
@@ -42,7 +42,7 @@ package struct SavedLog: Sendable {
         ]
     }
 
-    /// Reads a list of what ``value`` wrote, or `nil` for anything else.
+    /// Parses a list of documents that ``value`` wrote; returns `nil` for anything else.
     package static func all(in list: Value) -> [Self]? {
         guard let items = list.array else { return nil }
         let logs = items.compactMap { Self($0) }
@@ -64,7 +64,7 @@ package struct SavedLog: Sendable {
         self.facts = facts
     }
 
-    /// `nil` unless the stretches are in order and lie before `end`.
+    /// Decodes `stretches`; returns `nil` unless they are in order and lie before `end`.
     private static func pieces(of stretches: [Value], before end: Int64) -> [LogPart.Piece]? {
         var pieces: [LogPart.Piece] = []
         var reached: Int64 = 0

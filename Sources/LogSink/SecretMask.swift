@@ -1,16 +1,17 @@
-// Secrets that are not to be seen in a log, and how they are found in what a task prints.
+// Detection and masking of secrets in a task's output.
 
 internal import Vocabulary
 
-/// A set of secrets, made ready to be found in one pass over any number of bytes.
+/// A set of secrets, compiled so that one pass over any number of bytes finds them all.
 ///
-/// An automaton by Aho and Corasick, "Efficient string matching" (1975): the cost of a byte does
-/// not depend on how many secrets there are or how they overlap. Bytes of which two in a row begin
-/// no secret, nearly all of them, cost a nanosecond each. Memory: 24 bytes for each of a secret's.
+/// It is the automaton of Aho and Corasick, "Efficient string matching" (1975): the cost per byte
+/// does not depend on how many secrets there are or how they overlap. Positions whose next two
+/// bytes start no secret, which is nearly all, cost a nanosecond each. Memory: 24 bytes per byte of
+/// secret.
 package struct SecretMask: Sendable {
     package static let shortest = 4
     package static let longest = 4_096
-    /// How many bytes of secrets a mask is made of at most; who makes one looks after that.
+    /// The maximum total size of the secrets in one mask; the caller must enforce it.
     package static let byteLimit = 1 << 20
 
     /// Why a run with these `secrets` is not started; `nil` if they can be masked.
@@ -23,7 +24,7 @@ package struct SecretMask: Sendable {
             """
     }
 
-    /// What stands for a secret.
+    /// The text that replaces a secret.
     static let cover = Array("***".utf8)
 
     private struct Node {
@@ -32,23 +33,23 @@ package struct SecretMask: Sendable {
         var nextSibling: Int32 = 0
         /// The node of the longest proper suffix that begins a secret.
         var fallback: Int32 = 0
-        /// How many bytes from the root.
+        /// The length in bytes of the path from the root.
         var depth: Int32 = 0
         /// The length of the longest secret that ends here; 0: none.
         var found: Int32 = 0
     }
 
     private var nodes = [Node()]
-    /// Whether two bytes in a row begin a secret, a bit for each pair.
+    /// A bitmap of the byte pairs with which a secret begins.
     private var beginnings: [UInt64] = []
 
     /// Masks nothing.
     package static let none = SecretMask([])
 
-    /// Masks `secrets`; one of several lines counts as one for each of its lines, and a line longer
-    /// than ``longest`` as one for each piece of it.
+    /// Creates a mask for `secrets`.
     ///
-    /// What is shorter than ``shortest`` would cover half a log and is left out.
+    /// Each line of a secret is masked separately, and a line longer than ``longest`` is split into
+    /// pieces. Lines shorter than ``shortest`` are ignored, since they would mask much of a log.
     package init(_ secrets: [[UInt8]]) {
         let lines = secrets.flatMap { $0.split { $0 == LogLine.newline || $0 == 0x0D } }
         let distinct = Set(lines.filter { $0.count >= Self.shortest }.flatMap(Self.pieces))
@@ -64,7 +65,7 @@ package struct SecretMask: Sendable {
 
     package var isEmpty: Bool { nodes.count == 1 }
 
-    /// Pieces that together are the whole of `line`; the last one is long enough to be masked.
+    /// Splits `line` into pieces that cover all of it; the last is made long enough to be masked.
     private static func pieces(of line: ArraySlice<UInt8>) -> [[UInt8]] {
         stride(from: 0, to: line.count, by: longest).map { start in
             let rest = line.dropFirst(start)
@@ -90,7 +91,7 @@ package struct SecretMask: Sendable {
         nodes[Int(node)].found = Int32(secret.count)
     }
 
-    /// Finds each node's fallback, the shallow ones first.
+    /// Computes each node's fallback, breadth first.
     private mutating func connect() {
         var queue: [Int32] = [0]
         var next = 0
@@ -122,7 +123,7 @@ package struct SecretMask: Sendable {
 
     // MARK: For filters
 
-    /// Where `byte` leads from `node`.
+    /// Returns the automaton's next node after reading `byte` at `node`.
     func step(_ node: Int32, _ byte: UInt8) -> Int32 {
         var node = node
         while true {
@@ -137,7 +138,8 @@ package struct SecretMask: Sendable {
     /// How many of the last bytes are a secret; 0: none.
     func found(at node: Int32) -> Int { Int(nodes[Int(node)].found) }
 
-    /// The first place from `start` on where a secret may begin; its last byte always may.
+    /// Returns the first index from `start` where a secret may begin; the last index always
+    /// qualifies.
     func nextBeginning(in bytes: [UInt8], from start: Int) -> Int {
         unsafe bytes.withUnsafeBytes { bytes in
             unsafe beginnings.withUnsafeBufferPointer { beginnings in
@@ -154,25 +156,25 @@ package struct SecretMask: Sendable {
     }
 }
 
-/// Replaces secrets in one stream of bytes by `***`, in whatever pieces it comes.
+/// Replaces secrets in a stream of bytes with `***`, however the stream is split up.
 ///
-/// Secrets that overlap are covered as one. What may yet turn out to be a secret is held back, at
-/// most ``SecretMask/longest`` bytes and never beyond the end of a line.
+/// Overlapping secrets are masked as one. Bytes that may begin a secret are held back, at most
+/// ``SecretMask/longest`` of them and never beyond the end of a line.
 package struct SecretFilter: Sendable {
     private let mask: SecretMask
     private var node: Int32 = 0
-    /// Bytes that have not been let go: those that may begin a secret, at least.
+    /// The bytes not yet emitted, including all that may begin a secret.
     private var held: [UInt8] = []
-    /// How many of the held bytes are covered already by what was let go.
+    /// The number of leading held bytes that an already emitted `***` covers.
     private var covered = 0
-    /// Which of the held bytes are secrets, further back.
+    /// The ranges of secrets among the held bytes after the covered ones.
     private var finds: [Range<Int>] = []
 
     package init(_ mask: SecretMask) {
         self.mask = mask
     }
 
-    /// Filters what comes next; answers what can be let go.
+    /// Filters the next bytes of the stream; returns the output that is safe to emit.
     package mutating func redact(_ bytes: [UInt8]) -> [UInt8] {
         guard !mask.isEmpty else { return bytes }
         var output: [UInt8] = []
@@ -196,7 +198,7 @@ package struct SecretFilter: Sendable {
         return output
     }
 
-    /// What is left at the end of the stream.
+    /// Returns the remaining output at the end of the stream.
     package mutating func end() -> [UInt8] {
         var output: [UInt8] = []
         release(into: &output, keeping: 0)
@@ -217,7 +219,7 @@ package struct SecretFilter: Sendable {
         }
     }
 
-    /// Lets all go but the last `count` of the held bytes.
+    /// Emits all but the last `count` held bytes, with secrets masked.
     private mutating func release(into output: inout [UInt8], keeping count: Int) {
         let end = held.count - count
         guard end > 0 else { return }

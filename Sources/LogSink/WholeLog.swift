@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// All of a short run's log, to be stored in one commit with others.
 package struct WholeLog: Equatable, Sendable {
-    /// The most bytes of text that make a log short.
+    /// The maximum size, in bytes of text, of a log that is stored this way.
     package static let byteLimit = 16_384
 
     package let run: RunID
@@ -20,14 +20,14 @@ package struct WholeLog: Equatable, Sendable {
         self.lines = lines
     }
 
-    /// `nil` unless `page` is all that a complete log has ever had.
+    /// Converts `page`; returns `nil` unless it holds a complete log with nothing dropped.
     package init?(_ page: LogPage, of run: RunID, job: UID, keep: Retention) {
         guard page.isComplete, let lines = page.pieces?.first?.batch, lines.size == page.end
         else { return nil }
         self.init(lines, of: run, job: job, keep: keep)
     }
 
-    /// What its limit leaves of it.
+    /// The log's layout after its size limit is applied.
     var layout: LogLayout {
         var layout = LogLayout(limit: keep.logBytes)
         layout.add(lines)
@@ -36,7 +36,7 @@ package struct WholeLog: Equatable, Sendable {
 }
 
 extension WholeLog {
-    /// As a neighbour gets it: run, job, bytes and seconds to keep, and its stretches.
+    /// The document sent to a neighbour: run, job, bytes and seconds to keep, and the stretches.
     package var value: Value {
         var rest = lines.text[...]
         let stretches = lines.stretches.map { stretch -> Value in
@@ -53,7 +53,7 @@ extension WholeLog {
         ]
     }
 
-    /// Reads what ``value`` wrote, or `nil` for anything else.
+    /// Parses the output of ``value``; returns `nil` for anything else.
     package init?(_ value: Value) {
         guard let parts = value.array, parts.count == 5, let run = parts[0].string,
             let job = parts[1].string, let bytes = parts[2].integer, let age = parts[3].integer,
@@ -76,12 +76,12 @@ extension WholeLog {
 }
 
 extension LogSink {
-    /// For a sink whose commits cost nothing.
+    /// Stores the logs one at a time; the default for sinks whose commits cost nothing.
     package func add(_ logs: [WholeLog]) async throws(LogError) {
         for log in logs { try await addInSteps(log) }
     }
 
-    /// Also goes on with a log that is there in part.
+    /// Opens, writes and closes `log` in separate calls, resuming it if it is partly stored.
     func addInSteps(_ log: WholeLog) async throws(LogError) {
         try await open(log.run, job: log.job, keep: log.keep)
         do throws(LogError) {

@@ -3,12 +3,12 @@
 internal import SQLite
 internal import Vocabulary
 
-/// Knows for each job how many bytes its logs take, and when one of them can next expire.
+/// Tracks for each job how many bytes its logs take, and when one of them can next expire.
 ///
-/// The table is in memory, so the file stays as earlier releases know it. Temporary triggers keep
-/// it up to date. It is rebuilt when the policy changes or another process has written the file.
+/// The table is in memory, so the file stays compatible with earlier releases. Temporary triggers
+/// keep it current. It is rebuilt when the policy changes or another process has written the file.
 struct SQLiteLogInventory {
-    /// What the table was built for.
+    /// The file version and policy that the table was built for.
     private struct Basis: Equatable {
         let dataVersion: Int64?
         let runsPerJob: Int
@@ -23,7 +23,7 @@ struct SQLiteLogInventory {
         try connection.execute(Self.table)
     }
 
-    /// A batch of the closed logs that `policy` and the jobs themselves give up by age and count.
+    /// Returns a batch of closed logs that exceed the age or count limit of `policy` or their job.
     mutating func surplus(under policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
         let present = Basis(
             dataVersion: try number("PRAGMA data_version"),
@@ -44,9 +44,10 @@ struct SQLiteLogInventory {
         return found
     }
 
-    /// A batch of the closed logs that exceed the total of `policy`, after ``surplus(under:)``.
+    /// Returns a batch of closed logs over the size limit of `policy`; call ``surplus(under:)``
+    /// first.
     func surplus(beyondTotalOf policy: LogRetention) throws(SQLiteError) -> [ExpiredLog] {
-        // The next query sorts all logs.
+        // Checks the total first, because the next query sorts all logs.
         guard try number("SELECT sum(kept) FROM job_logs") ?? 0 > policy.totalBytes else {
             return []
         }
@@ -95,7 +96,7 @@ struct SQLiteLogInventory {
         INSERT OR IGNORE INTO job_logs(job, kept) SELECT job, 0 FROM log_tenant;
         """
 
-    /// What a job's newest run was opened with holds for all of them.
+    /// Selects the expired logs of due jobs; the retention of a job's newest run applies to all.
     private static let surplusOfDueJobs = """
         SELECT id, run FROM (
             SELECT id, run, closed_at, row_number() OVER runs AS place,
@@ -108,7 +109,7 @@ struct SQLiteLogInventory {
         LIMIT ?4
         """
 
-    /// `due` becomes null for a job without logs.
+    /// Sets when each due job must next be examined; `due` becomes null for a job without logs.
     private static let reschedule = """
         UPDATE job_logs SET due =
             (SELECT min(coalesce(closed_at, ?1)) FROM log WHERE job = job_logs.job) +

@@ -4,15 +4,15 @@ internal import Platform
 internal import SQLite
 package import Vocabulary
 
-/// Reads logs from a SQLite file that somebody else writes, on a thread of its own.
+/// Reads logs from a SQLite file that another process writes, on a thread of its own.
 ///
-/// The file need not be there yet: until its writer has made it, there is no log in it. Readers do
-/// not hold up the writer, nor it them (write-ahead logging). While somebody waits, the file is
-/// looked at every 20 ms, once for all who wait; when nobody does, it is not touched.
+/// A file that does not exist yet is treated as having no logs. Readers and the writer do not block
+/// each other (write-ahead logging). While any reader waits, the file is polled every 20 ms, once
+/// for all readers; otherwise it is not polled.
 package actor SQLiteLogReader: LogReader {
-    /// How often the file is looked at while somebody waits.
+    /// The polling interval while any reader waits.
     private static let interval = Duration.milliseconds(20)
-    /// Of how many logs one statement asks where they stand.
+    /// The maximum number of logs whose lengths one statement queries.
     private static let standsAtOnce = 500
 
     private let loop: EventLoop
@@ -20,7 +20,7 @@ package actor SQLiteLogReader: LogReader {
     private var opened: SQLiteLogTables?
     private var waiters = LogWaiters()
     private var isLooking = false
-    /// Changes whenever another connection has changed the file.
+    /// The last `data_version` read, which changes whenever another connection writes the file.
     private var seen: Int64 = 0
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -44,7 +44,7 @@ package actor SQLiteLogReader: LogReader {
     ) async throws(LogError) -> LogPage {
         guard let tables = try tables() else { throw .noSuchLog(run) }
         let page = try LogError.translating { () throws(SQLiteError) -> LogPage? in
-            // The row and its chunks of one moment.
+            // Reads the row and its chunks from one snapshot.
             try tables.reading { () throws(SQLiteError) -> LogPage? in
                 guard let row = try tables.row(of: run) else { return nil }
                 return try tables.page(of: row, from: offset, limit: limit)
@@ -92,7 +92,7 @@ package actor SQLiteLogReader: LogReader {
         return stands
     }
 
-    /// The logs with text that were closed last and have not expired, newest first.
+    /// Returns the most recently closed logs that are not empty or expired, newest first.
     package func lastClosed(
         _ reach: ClosedLog.Reach,
         at now: Instant
@@ -105,7 +105,7 @@ package actor SQLiteLogReader: LogReader {
 
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
         guard let tables = ifSuccessful({ try tables() }) else { return }
-        // Before the row, so that what comes after it is seen as a change.
+        // Reads the version before the row, so that any later write is detected as a change.
         if !isLooking { seen = ifSuccessful { try Self.dataVersion(tables) } ?? 0 }
         guard let row = ifSuccessful({ try tables.row(of: run) }), !row.isClosed, row.end <= offset
         else { return }
@@ -118,7 +118,7 @@ package actor SQLiteLogReader: LogReader {
         }
     }
 
-    /// The file's tables, once they are there.
+    /// Returns the file's tables, or `nil` until the writer has created them.
     private func tables() throws(LogError) -> SQLiteLogTables? {
         if let opened { return opened }
         do throws(SQLiteError) {
@@ -150,7 +150,7 @@ package actor SQLiteLogReader: LogReader {
                 for run in waiters.runs { try settle(run, tables) }
             }
         } catch {
-            // Whoever waits finds out by reading.
+            // The waiting readers get the error from their next read.
             for run in waiters.runs { waiters.ended(run) }
         }
         armLook()

@@ -1,15 +1,15 @@
-// The tables of the embedded log store, and how a file comes to hold them.
+// The tables of the embedded log store, and their creation and migration.
 
 internal import SQLite
 internal import Vocabulary
 
-/// Tables and their number, which the file itself bears.
+/// The tables and their schema version, which is recorded in the file.
 enum SQLiteLogSchema {
-    /// The number of the tables below; 0 is that of the first releases, and of a new file.
+    /// The current schema version; new files and those of the first releases have 0.
     static let version: Int64 = 2
 
-    /// What each connection that writes is set to; `auto_vacuum` only takes effect before the
-    /// first table.
+    /// The settings of each writing connection; `auto_vacuum` works only before the first table
+    /// exists.
     private static let settings = """
         PRAGMA auto_vacuum = INCREMENTAL;
         PRAGMA journal_mode = WAL;
@@ -42,7 +42,8 @@ enum SQLiteLogSchema {
         );
         """
 
-    /// What a job says of its logs; what says nothing leaves it to the policy of all.
+    /// The migration to version 1, which adds per-job retention; its defaults defer to the sink's
+    /// policy.
     private static let first = """
         ALTER TABLE log ADD COLUMN keep_runs INTEGER NOT NULL DEFAULT 9223372036854775807;
         ALTER TABLE log ADD COLUMN keep_age INTEGER NOT NULL DEFAULT 9223372036854775807;
@@ -51,15 +52,15 @@ enum SQLiteLogSchema {
         PRAGMA user_version = 1;
         """
 
-    /// What runs say of themselves.
+    /// The migration to version 2, which adds the column for progress and results.
     private static let second = """
         ALTER TABLE log ADD COLUMN facts TEXT;
         PRAGMA user_version = 2;
         """
 
-    /// Makes the file one of this release's.
+    /// Creates or migrates the tables for this release.
     ///
-    /// - Throws: A file of a newer release is ``SQLiteError/cannotOpen``, and left as it is.
+    /// - Throws: ``SQLiteError/cannotOpen`` for a file of a newer release, which is left unchanged.
     static func prepare(_ connection: Connection) throws(SQLiteError) {
         try connection.execute(settings)
         try connection.execute("BEGIN IMMEDIATE")
@@ -76,7 +77,7 @@ enum SQLiteLogSchema {
         }
     }
 
-    /// Whether a reader will find its tables in the file: not before its writer has made them.
+    /// Whether the writer has created the tables that a reader needs.
     static func isReady(_ connection: Connection) throws(SQLiteError) -> Bool {
         try connection.execute("PRAGMA busy_timeout = 2000")
         let found = try number(of: connection)

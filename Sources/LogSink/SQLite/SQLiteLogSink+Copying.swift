@@ -1,9 +1,9 @@
-// A log that was written elsewhere, added part by part.
+// Incremental copying of a log that was written elsewhere.
 
 package import Vocabulary
 
 extension SQLiteLogSink {
-    /// Adds `part` to the copy of a log; answers where the copy ends now.
+    /// Appends `part` to the copy of a log; returns the copy's new end.
     ///
     /// A part that starts beyond the end of the copy adds nothing, and neither does one that was
     /// added before. The last part closes the copy.

@@ -6,11 +6,11 @@ package import Vocabulary
 
 /// Writes logs to one SQLite file, on a thread of its own.
 ///
-/// One process writes; others read the same file meanwhile through ``SQLiteLogReader``. Should two
-/// write the same log after all, each notices that the other has, and goes on behind it. A power
-/// cut loses at most the last seconds (`synchronous=NORMAL`). Memory: per open log at most one
-/// stretch of lines, 16 KB, and of one that is printed to faster than makes sense to store, what
-/// its limit keeps of the last 40 ms, at most 1 MB.
+/// One process writes; others read the file meanwhile through ``SQLiteLogReader``. If two processes
+/// do write the same log, each detects the other's lines and appends after them. A power failure
+/// loses at most the last few seconds (`synchronous=NORMAL`). Memory: at most one 16 KB chunk per
+/// open log. A log that grows too fast to store every batch also buffers what its limit keeps of
+/// the last 40 ms, at most 1 MB.
 package actor SQLiteLogSink: LogSink {
     private let loop: EventLoop
     private let path: String
@@ -29,8 +29,9 @@ package actor SQLiteLogSink: LogSink {
     ///
     /// - Parameters:
     ///   - path: The file; SQLite puts two more beside it.
-    ///   - clock: Stamps the opening and closing of logs, which retention goes by.
-    /// - Throws: ``LogError/unavailable(_:)`` naming the file, also if it is no database of ours.
+    ///   - clock: Supplies the opening and closing times of logs, on which retention is based.
+    /// - Throws: ``LogError/unavailable(_:)`` naming the file, also if it is not a Rota log
+    ///   database.
     package init(
         path: String,
         clock: @escaping @Sendable () -> Instant = { SystemClock.wall }
@@ -78,7 +79,7 @@ package actor SQLiteLogSink: LogSink {
         let now = SystemClock.monotonic
         var end: Int64
         if open[run]?.mayWait(for: offset, at: now) == true {
-            // In place, and without a copy of what is there.
+            // Mutates in place to avoid copying the buffer.
             open[run]?.add(batch)
             end = open[run]?.layout.end ?? 0
             armFlush()
@@ -134,10 +135,10 @@ package actor SQLiteLogSink: LogSink {
         waiters.ended(run)
     }
 
-    /// Has the log of `run` go on at `offset`; nothing happens if it reaches as far already.
+    /// Advances the end of the log of `run` to `offset`, unless it is already that long.
     ///
-    /// What lies between is missing, and with it what was kept of the tail: for copies of logs
-    /// that have lost their middle.
+    /// The skipped range and the current tail become missing. This is for copying logs whose middle
+    /// was dropped.
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``, ``LogError/closed(_:)``.
     package func skip(_ run: RunID, to offset: Int64) async throws(LogError) {
@@ -151,13 +152,13 @@ package actor SQLiteLogSink: LogSink {
                 open[run] = buffer
                 return waiters.grew(run, to: offset)
             }
-            // Somebody else has written: once more, on what is there now.
+            // Another process has written to the log, so reload it and retry.
             open[run] = try reloaded(run, with: known)
         }
         throw .unavailable("another process keeps writing the log of \(run)")
     }
 
-    /// Closes what was opened before `instant` and is open still, so that retention takes it.
+    /// Closes the logs opened before `instant` that are still open, so that retention applies.
     package func close(openedBefore instant: Instant) async throws(LogError) {
         let runs = try LogError.translating { () throws(SQLiteError) in
             try tables.connection.query(
@@ -217,7 +218,7 @@ package actor SQLiteLogSink: LogSink {
         }
     }
 
-    /// Gives the jobs whose logs are about to expire at `now` the `ages` that they want by now.
+    /// Extends retention to the current `ages` of the jobs whose logs would expire at `now`.
     package func extendRetention(
         at now: Instant,
         ages: @Sendable ([UID]) async throws -> [UID: Duration]
@@ -237,7 +238,7 @@ package actor SQLiteLogSink: LogSink {
         }
     }
 
-    /// Removes logs until `find` finds none; answers how many went.
+    /// Removes logs until `find` returns none; returns how many were removed.
     private func removeAll(
         _ find: () throws(SQLiteError) -> [ExpiredLog]
     ) async throws(LogError) -> Int {
@@ -249,7 +250,7 @@ package actor SQLiteLogSink: LogSink {
                 let step = surplus[start..<min(start + ExpiredLog.step, surplus.count)]
                 try LogError.translating { () throws(SQLiteError) in
                     try inTransaction { () throws(SQLiteError) in try tables.remove(step) }
-                    // Gives back what the removed logs took, a bounded piece at a time.
+                    // Releases the disk space of the removed logs, a bounded amount at a time.
                     try tables.connection.execute("PRAGMA incremental_vacuum(4096)")
                 }
                 for log in step { waiters.ended(log.run) }
@@ -262,7 +263,7 @@ package actor SQLiteLogSink: LogSink {
     // MARK: Storing
 
     private func demandRoom(for bytes: Int) throws(LogError) {
-        // They are written twice: first ahead, then into the database.
+        // The bytes are written twice: to the write-ahead log, then to the database.
         let owed = DiskSpace.owed(by: path) + 2 * Int64(bytes)
         guard !DiskSpace.isScarce(at: path, owing: owed) else {
             throw .full("what is left of it is kept for the list")
@@ -285,10 +286,10 @@ package actor SQLiteLogSink: LogSink {
         return row
     }
 
-    /// Adds `batch` and stores it with all that waited; answers the log's end.
+    /// Appends `batch` and stores it with all buffered lines; returns the log's end.
     ///
-    /// Of `batch` only what is stored stays in the buffer: a failed write must not leave it ahead
-    /// of what its caller knows.
+    /// The buffer keeps `batch` only if the write succeeds, so that a failure does not leave the
+    /// buffer ahead of the caller's offset.
     private func appendAtOnce(
         _ batch: LogBatch,
         to run: RunID,
@@ -303,7 +304,7 @@ package actor SQLiteLogSink: LogSink {
         try demandRoom(for: news.size)
         buffer.add(news)
         if try !store(buffer) {
-            // Somebody else has written: once more, behind what is there now.
+            // Another process has written to the log, so retry after its lines.
             buffer = try reloaded(run, with: buffer)
             guard try store(buffer) else {
                 throw .unavailable("another process keeps writing the log of \(run)")
@@ -314,14 +315,14 @@ package actor SQLiteLogSink: LogSink {
         return buffer.layout.end
     }
 
-    /// The log of `run` as the file has it now, with what waits in `buffer` behind it.
+    /// Reloads the log of `run` from the file, and appends the unstored lines of `buffer`.
     private func reloaded(_ run: RunID, with buffer: LogBuffer) throws(LogError) -> LogBuffer {
         let row: LogRow
         do throws(LogError) {
             row = try self.row(of: run)
             if row.isClosed { throw .closed(run) }
         } catch {
-            // Nothing of it can ever be stored.
+            // The buffered lines can never be stored.
             open[run] = nil
             throw error
         }
@@ -332,7 +333,7 @@ package actor SQLiteLogSink: LogSink {
         return fresh
     }
 
-    /// Stores what waited of one log; what cannot be stored goes on waiting.
+    /// Stores the buffered lines of one log; on failure they stay buffered.
     private func flush(_ run: RunID) throws(LogError) {
         guard let buffer = open[run], !buffer.layout.isStored else { return }
         _ = try appendAtOnce(LogBatch(), to: run, at: nil, SystemClock.monotonic)
@@ -341,7 +342,7 @@ package actor SQLiteLogSink: LogSink {
     private func armFlush() {
         guard !isFlushArmed else { return }
         isFlushArmed = true
-        // Holds on to the sink: what waits is stored also if nobody else does.
+        // Captures the sink strongly, so that buffered lines are stored even if it is released.
         loop.call(at: SystemClock.monotonic.advanced(by: LogBuffer.patience)) {
             self.assumeIsolated { $0.flushAll() }
         }
@@ -353,7 +354,8 @@ package actor SQLiteLogSink: LogSink {
             do throws(LogError) {
                 try flush(run)
             } catch {
-                // It goes with the next batch, whose caller is told if it fails again.
+                // The next batch retries the write, and its caller gets the error if it fails
+                // again.
             }
         }
     }
@@ -366,7 +368,7 @@ package actor SQLiteLogSink: LogSink {
         }
     }
 
-    /// Runs `body` as one commit; there is no `await` in it, so nobody gets in between.
+    /// Runs `body` in one transaction; it has no `await`, so no other call can interleave.
     private func inTransaction(
         _ body: () throws(SQLiteError) -> Void
     ) throws(SQLiteError) {

@@ -1,4 +1,4 @@
-// What is asked of and written to the tables of the embedded log store.
+// The SQL statements that read and write the embedded log store.
 
 internal import Documents
 internal import SQLite
@@ -10,7 +10,7 @@ struct SQLiteLogTables {
 
     // MARK: Reading
 
-    /// The row of `run`, or nothing.
+    /// Returns the row of `run`, or `nil` if it has no log.
     func row(of run: RunID) throws(SQLiteError) -> LogRow? {
         try connection.query(
             """
@@ -31,9 +31,9 @@ struct SQLiteLogTables {
         }.first
     }
 
-    /// Where the logs of `runs` stand, those that are there.
+    /// Returns the length of each existing log of `runs`.
     func stands(of runs: ArraySlice<RunID>) throws(SQLiteError) -> [RunID: LogLength] {
-        // One statement, however many there are.
+        // A JSON array lets one statement handle any number of runs.
         let names = JSON.bytes(.array(runs.map { .string($0.text) }))
         let found = try connection.query(
             """
@@ -47,7 +47,7 @@ struct SQLiteLogTables {
         return Dictionary(found) { $1 }
     }
 
-    /// The logs with text that were closed last and have not expired, newest first.
+    /// Returns the most recently closed logs that are not empty or expired, newest first.
     func lastClosed(_ reach: ClosedLog.Reach, at now: Instant) throws(SQLiteError) -> [ClosedLog] {
         try connection.query(
             """
@@ -74,14 +74,14 @@ struct SQLiteLogTables {
         }
     }
 
-    /// What `run` has said of itself, or nothing if there is no such log.
+    /// Returns the progress and results of `run`, or `nil` if it has no log.
     func facts(of run: RunID) throws(SQLiteError) -> RunFacts? {
         try connection.query("SELECT facts FROM log WHERE run = ?", [.text(run.text)]) { row in
             RunFacts(stored: row.isNull(0) ? nil : row.text(0))
         }.first
     }
 
-    /// The log that `row` is of as it can be appended to.
+    /// Returns a buffer for appending to the log that `row` describes.
     func buffer(of row: LogRow) throws(SQLiteError) -> LogBuffer {
         let starts = try connection.query(
             "SELECT start FROM chunk WHERE log = ? AND start >= ? ORDER BY start",
@@ -90,7 +90,7 @@ struct SQLiteLogTables {
         return row.buffer(tailChunks: starts)
     }
 
-    /// A page of the log that `row` is of.
+    /// Reads a page of the log that `row` describes.
     func page(
         of row: LogRow,
         from offset: Int64,
@@ -122,7 +122,7 @@ struct SQLiteLogTables {
         ) { LogChunk(start: $0.integer(0), packed: $0.blob(1)) }
     }
 
-    /// Does `body` on one unchanging state of the file.
+    /// Runs `body` on one consistent snapshot of the file.
     func reading<Result>(
         _ body: () throws(SQLiteError) -> Result
     ) throws(SQLiteError) -> Result {
@@ -133,9 +133,9 @@ struct SQLiteLogTables {
 
     // MARK: Writing
 
-    /// Stores what is new in `buffer`; answers whether the log is still as the buffer knew it.
+    /// Stores the changes in `buffer`; returns `false` if the stored log has changed meanwhile.
     ///
-    /// To be called within a transaction, which is to be undone if not.
+    /// Call it within a transaction, which should be rolled back in that case.
     func store(_ buffer: LogBuffer) throws(SQLiteError) -> Bool {
         let layout = buffer.layout
         let isExpected = try connection.run(
@@ -163,7 +163,7 @@ struct SQLiteLogTables {
         return true
     }
 
-    /// Stores `log`, closed; answers `false`, and does nothing, if its run has a log.
+    /// Inserts `log` as closed; does nothing and returns `false` if its run already has a log.
     func insert(_ log: WholeLog, at now: Instant) throws(SQLiteError) -> Bool {
         let layout = log.layout
         let count = try connection.run(
@@ -224,7 +224,7 @@ extension LogError {
             ? .full(error.message) : .unavailable("\(error)")
     }
 
-    /// Does `body`, in the words of the log.
+    /// Runs `body`, converting SQLite errors to log errors.
     static func translating<Result>(
         _ body: () throws(SQLiteError) -> Result
     ) throws(LogError) -> Result {

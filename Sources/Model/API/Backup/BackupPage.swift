@@ -1,4 +1,5 @@
-// The pages of a backup; files keep them, so what they say has to stay readable.
+// The pages of a backup; they are saved in files, so later releases must still be able to read
+// them.
 
 package import Fields
 package import Vocabulary
@@ -13,7 +14,7 @@ package struct BackupPage: Payload {
     package static let table = FieldTable<Self>(.fields(of: \.head), .fields(of: \.contents))
 }
 
-/// Names a backup.
+/// Identifies a backup.
 package struct BackupMarkView: Payload {
     package var id = ""
     package var made = Instant.epoch
@@ -30,7 +31,8 @@ package struct BackupMarkView: Payload {
 
 /// The first page of a backup.
 package struct BackupHead: Payload {
-    /// A tree, since only ``pageFormat`` says whether this release can read it.
+    /// The backup's identity, left undecoded until ``pageFormat`` shows that this release can read
+    /// it.
     package var mark: Value?
     package var pageFormat: Int64?
     package var release: String?
@@ -49,7 +51,7 @@ package struct BackupHead: Payload {
     ])
 }
 
-/// A further page of a backup; only masters know what is in its texts and logs.
+/// A backup page after the first; its strings and logs are opaque to all but masters.
 package struct BackupContents: Payload {
     /// A log that could not be fetched, or only in part.
     package struct MissingLog: Payload {
@@ -79,7 +81,7 @@ package struct BackupContents: Payload {
 
     package init() {}
 
-    /// A `null` in place of what is to be restored is damage, and is refused.
+    /// The fields; a `null` in place of data to restore indicates corruption, and is rejected.
     package static let table = FieldTable<Self>([
         Field.optional("objects", \.objects, "Objects of the list, packed.", as: "").readingNull,
         Field.optional("ledger", \.ledger, "Entries of the ledger, packed.", as: "").readingNull,

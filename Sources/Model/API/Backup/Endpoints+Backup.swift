@@ -1,4 +1,4 @@
-// A backup of the whole cluster, page by page, and its way back.
+// The endpoints that back up and restore a whole cluster, page by page.
 
 package import Fields
 package import Vocabulary
@@ -33,7 +33,7 @@ extension Endpoints {
 
 /// Which page of a backup is asked for.
 package struct BackupQuery: Payload {
-    /// Empty: the first.
+    /// The pagination cursor; empty for the first page.
     package var cursor = ""
 
     package init() {}
@@ -43,7 +43,7 @@ package struct BackupQuery: Payload {
     ])
 }
 
-/// One page of a backup, and where it goes on.
+/// One page of a backup, and the cursor of the next.
 package struct BackupView: Payload {
     package var page = Written<BackupPage>(reading: .null)
     package var next: String?
@@ -56,7 +56,7 @@ package struct BackupView: Payload {
     ])
 }
 
-/// What of a page the store cannot take.
+/// The items of a backup page that are too large for the store.
 package struct OversizeView: Payload {
     /// An object, or an entry of the ledger.
     package struct Piece: Payload {
@@ -87,7 +87,7 @@ package struct OversizeView: Payload {
     ])
 }
 
-/// What has become of a page.
+/// The result of restoring one page.
 package struct RestoredPageView: Payload {
     package var taken: [String] = []
 
@@ -103,7 +103,7 @@ package struct RestoredPageView: Payload {
     ])
 }
 
-/// The end of a restore.
+/// The response to finishing a restore.
 package struct RestoredView: Payload {
     package var revision = Revision.zero
 

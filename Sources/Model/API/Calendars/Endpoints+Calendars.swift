@@ -1,4 +1,4 @@
-// Calendars: list, show, change, and their days before they are saved.
+// The endpoints that list, show and change calendars, and preview the days of unsaved ones.
 
 package import Fields
 package import Manifests
@@ -33,10 +33,10 @@ extension Endpoints {
     >(.post, "/v1/calendars:read", "Reads the days of an iCalendar text, or of one at an address")
 }
 
-/// A page of calendars; the one behind the last is empty.
+/// A page of calendars; the page after the last is empty.
 package typealias CalendarListing = Listing<CalendarView, ListRevisionView>
 
-/// Which calendars a list is to show.
+/// The query parameters for listing or watching calendars.
 package struct CalendarsQuery: Payload {
     package var page = PageQuery()
     package var watch = WatchQuery()
@@ -48,7 +48,7 @@ package struct CalendarsQuery: Payload {
 
 /// One calendar.
 package struct CalendarView: Payload {
-    /// Who goes by it.
+    /// The jobs that use the calendar.
     package struct Status: Payload {
         private static let namedJobs = 5
 
@@ -76,7 +76,7 @@ package struct CalendarView: Payload {
 
     package init() {}
 
-    /// Without a status; of one that cannot be read, what is stored, and why not.
+    /// Creates a view without a status; an unreadable calendar shows its stored spec and the error.
     package init(_ record: ObjectRecord) {
         head = ObjectHead(record)
         do throws(DocumentFaults) {
@@ -125,7 +125,7 @@ package struct DaysView: Payload {
     )
 }
 
-/// What the events of an iCalendar file stand for.
+/// Query parameters that say whether the events of an iCalendar file add or remove days.
 package struct ICalendarQuery: Payload {
     package var areDaysOff = false
 

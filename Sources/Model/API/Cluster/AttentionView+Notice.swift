@@ -1,10 +1,10 @@
-// Who was told of a trouble, and who is next.
+// The recipients who have been notified of an incident, and those who are next.
 
 package import Fields
 package import Messages
 package import Vocabulary
 
-/// How far the news of an incident has come for one recipient.
+/// The delivery state of an incident's notification to one recipient.
 package enum NoticeState: Worded {
     case message(Message.State)
     /// No message is written yet.
@@ -21,7 +21,7 @@ package enum NoticeState: Worded {
 }
 
 extension AttentionView {
-    /// The newest alert to one recipient, or one that is to come.
+    /// The newest alert to one recipient, or a planned one.
     package struct Notice: Payload {
         package var channel = ""
         package var recipient = ""

@@ -1,4 +1,4 @@
-// Is all well, and what needs somebody.
+// The endpoints for the cluster summary and for the problems that need attention.
 
 package import Fields
 package import Gossip
@@ -20,7 +20,7 @@ extension Endpoints {
     )
 }
 
-/// The cluster at a glance, as one tenant has it.
+/// A summary of the cluster, as one tenant sees it.
 package struct ClusterView: Payload {
     package var tenant = ""
     package var revision = Revision.zero
@@ -37,7 +37,7 @@ package struct ClusterView: Payload {
     package init() {}
 
     package var aliveNodes: Int { nodesByState[MemberState.alive.word] ?? 0 }
-    /// Also those in a state that only a later release knows.
+    /// The number of nodes, including those in states that a later release added.
     package var allNodes: Int { nodesByState.values.reduce(0, &+) }
 
     package static let table = FieldTable<Self>([
@@ -60,9 +60,9 @@ package struct ClusterView: Payload {
     ])
 }
 
-/// One thing that needs somebody.
+/// One problem that needs attention.
 package struct AttentionView: Payload {
-    /// What sort of trouble it is.
+    /// The category of a problem.
     package enum Kind: String, Worded {
         case failing, homeless, blocking, unreadable, member, messages, restore, sealed
         case waiting, approval, worker, store, timers
@@ -99,7 +99,7 @@ package struct AttentionView: Payload {
     package var member: NodeName?
     package var memberState: Word<MemberState>?
     package var failuresInARow: Int?
-    /// `.some(nil)`: the line was not fetched, or there is none.
+    /// The failed run's last log line; `.some(nil)` if it was not fetched, or there is none.
     package var lastLine: String??
     package var lastRun: RunView?
     package var tenant: String?
@@ -116,7 +116,7 @@ package struct AttentionView: Payload {
 
     package init() {}
 
-    /// `job`: Empty for what is of no job.
+    /// Creates an item; `job` is empty for a problem that concerns no job.
     package init(_ kind: Kind, job: String = "", _ reason: Reason, hint: String) {
         self.kind = Word(kind)
         self.job = job
@@ -169,7 +169,7 @@ package struct AttentionView: Payload {
     )
 }
 
-/// How much of what needs somebody is asked for.
+/// The query parameters for listing the problems that need attention.
 package struct AttentionQuery: Payload {
     package var limit: Int?
     package var incident: String?
@@ -187,7 +187,7 @@ package struct AttentionQuery: Payload {
     ])
 }
 
-/// The first of the things that need somebody.
+/// The first problems that need attention, and their total number.
 package struct AttentionListView: Payload {
     package var items: [AttentionView] = []
     package var total = 0

@@ -19,10 +19,10 @@ package struct FindingView: Payload {
         case certificate, session, runner, cgroups, disk, notifier = "courier", traces, background
     }
 
-    /// How bad it is; the worst comes last.
+    /// The severity of a finding, from best to worst.
     package enum Status: String, Worded {
         case ok = "OK"
-        /// Jobs run, but somebody should look.
+        /// Jobs run, but an operator should investigate.
         case warn = "WARN"
         case fail = "FAIL"
     }
@@ -53,7 +53,7 @@ package struct FindingView: Payload {
     ])
 }
 
-/// What a member has found on its own host, as it tells masters and `rota doctor --local`.
+/// A member's findings on its own host, as reported to masters and `rota doctor --local`.
 package struct HostFindingsView: Payload {
     package var items: [Written<FindingView>] = []
 

@@ -1,4 +1,4 @@
-// How hosts come into a cluster.
+// The endpoints that invite hosts and admit them to a cluster.
 
 package import Fields
 package import Vocabulary
@@ -14,7 +14,7 @@ extension Endpoints {
         "Invites a host",
         statuses: [201]
     )
-    /// Anybody may call it, so its size is looked at before it is read.
+    /// Admits a host; anyone may call this, so the body's size is checked before it is parsed.
     package static let join = Endpoint<Nothing, Nothing, JoinRequest, AdmissionView>(
         .post,
         "/v1/cluster/members:join",
@@ -23,17 +23,17 @@ extension Endpoints {
     )
 }
 
-/// What an invited host becomes.
+/// The role that an invited host gets.
 package enum InvitedRole: String, Worded {
     case node, master, client
 }
 
-/// Whom to invite, and for how long.
+/// A request for an invitation, with its role and lifetime.
 package struct InvitationRequest: Payload {
-    /// Of an invitation that names none.
+    /// The default lifetime of an invitation.
     package static let usualLifetime = Duration.seconds(15 * 60)
 
-    /// `nil`: a node.
+    /// The host's role; `nil` means a node.
     package var role: Word<InvitedRole>?
     package var lifetime: Duration?
 
@@ -72,7 +72,7 @@ package struct InvitationView: Payload {
     ])
 }
 
-/// What an invited host shows.
+/// An invited host's request to join the cluster.
 package struct JoinRequest: Payload {
     package var ticket = ""
     package var names: [NodeName] = []
@@ -85,9 +85,9 @@ package struct JoinRequest: Payload {
     ])
 }
 
-/// What a host needs to be a member.
+/// The response to a join request: the data that a host needs to become a member.
 package struct AdmissionView: Payload {
-    /// They are in the clear, and so go by HTTPS only.
+    /// The cluster's secrets, which are not encrypted and so are sent only over HTTPS.
     package struct Secrets: Payload {
         package var keys = ""
         package var storeURL = ""

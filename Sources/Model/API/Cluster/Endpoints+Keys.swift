@@ -1,4 +1,4 @@
-// The keys that gossip is sealed with; no answer has a key itself.
+// The endpoints for the keys that encrypt gossip; no response contains a key itself.
 
 package import Fields
 package import Vocabulary
@@ -30,7 +30,7 @@ extension Endpoints {
 /// All keys of a cluster.
 package typealias KeyListing = Listing<KeyView, KeyRingView>
 
-/// What holds for all keys together.
+/// The properties of the key ring as a whole.
 package struct KeyRingView: Payload {
     package var cluster = ""
     package var version: Int64 = 0
@@ -43,9 +43,9 @@ package struct KeyRingView: Payload {
     ])
 }
 
-/// What every answer says of a key; its fields stand among theirs.
+/// The fields common to every response about a key, inlined into that response.
 package struct KeyHead: Payload {
-    /// Where a key is in its life.
+    /// A key's stage in the rotation.
     package enum State: String, Worded { case waiting, used, retired }
 
     package var id = 0
@@ -61,7 +61,7 @@ package struct KeyHead: Payload {
     ])
 }
 
-/// A key, and who has it among the members that are there.
+/// A key, and which of the present members have it.
 package struct KeyView: Payload {
     package var head = KeyHead()
     package var added: Instant?
@@ -84,7 +84,7 @@ package struct KeyView: Payload {
     )
 }
 
-/// How a key is to be added.
+/// The options for adding a key.
 package struct KeyRequest: Payload {
     package var forgotten: [NodeName] = []
 
@@ -100,7 +100,8 @@ package struct KeyRequest: Payload {
         .readingNull
     ])
 
-    /// Takes all or nothing, since a name that is passed over would hand the key to a thief.
+    /// Rejects the list if any name is invalid, since ignoring one could hand the key to an
+    /// attacker.
     private static let names = Format<[NodeName]>([NodeName].wireFormat.shape) { value, place in
         guard let names = value.array?.compactMap(\.string), names.count == value.array?.count
         else {
@@ -130,7 +131,7 @@ package struct ChangedKeyView: Payload {
     )
 }
 
-/// A key that is gone.
+/// The response to removing a key.
 package struct RemovedKeyView: Payload {
     package var id = 0
     package var version: Int64 = 0

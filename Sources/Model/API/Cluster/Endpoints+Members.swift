@@ -1,4 +1,4 @@
-// What every member answers about itself, be it a master or a node.
+// The endpoints at which masters and nodes report on themselves.
 
 package import Fields
 package import Vocabulary
@@ -16,26 +16,26 @@ extension Endpoints {
         "Describes the API",
         media: ["application/json"]
     )
-    /// Of masters only.
+    /// Returns the release; served by masters only.
     package static let release = Endpoint<Nothing, Nothing, Nothing, ReleaseView>(
         .get,
         "/version",
         "Tells the release"
     )
-    /// Of masters only.
+    /// Lists routes and limits; served by masters only.
     package static let index = Endpoint<Nothing, Nothing, Nothing, IndexView>(
         .get,
         "/v1",
         "Lists routes and limits"
     )
-    /// Of nodes only.
+    /// Returns a node's status; served by nodes only.
     package static let nodeStatus = Endpoint<Nothing, Nothing, Nothing, NodeStatusView>(
         .get,
         "/v1/node",
         "Tells what this node is doing"
     )
 
-    /// One that takes nothing, and answers plain text.
+    /// Creates a GET endpoint that takes no input and returns plain text.
     static func text(
         _ pattern: String,
         _ summary: String
@@ -55,7 +55,7 @@ package struct ReleaseView: Payload {
 
 /// All routes of a master, and its limits.
 package struct IndexView: Payload {
-    /// What may be said to one route.
+    /// The parameters and body fields that one route accepts.
     package struct Input: Payload {
         package var parameters: [String] = []
         package var body: [String]?
@@ -90,7 +90,7 @@ package struct IndexView: Payload {
     ])
 }
 
-/// A node as it sees itself.
+/// A node's status, as reported by the node itself.
 package struct NodeStatusView: Payload {
     package var name = NodeName("")
     package var version = rotaVersion

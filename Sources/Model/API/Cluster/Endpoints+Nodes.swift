@@ -45,12 +45,12 @@ extension NodeName: PathSteps {
     package var steps: [String] { [text] }
 }
 
-/// A page of members, with what they are measured against.
+/// A page of members, with the reference values of the master that lists them.
 package typealias MemberListing = Listing<MemberView, ObserverView>
-/// A page of what members believe of one another.
+/// A page of the members' views of each other's states.
 package typealias ViewpointListing = Listing<ViewpointView, Nothing>
 
-/// The master that tells of the members.
+/// The master that reports on the members.
 package struct ObserverView: Payload {
     /// How far clocks may be off.
     package struct Limits: Payload {
@@ -90,7 +90,7 @@ package struct ObserverView: Payload {
     ])
 }
 
-/// What one member believes of all.
+/// The state of every member, as one member sees it.
 package struct ViewpointView: Payload {
     package var name = NodeName("")
     package var states: [String: Word<MemberState>]?
@@ -119,7 +119,7 @@ package struct DrainRequest: Payload {
     ])
 }
 
-/// What is now wished of a node.
+/// A node's desired drain state after a request.
 package struct DrainView: Payload {
     package var name = NodeName("")
     package var isDraining = false
@@ -136,7 +136,7 @@ package struct DrainView: Payload {
     ])
 }
 
-/// What the removal of a member has done.
+/// The result of removing a member.
 package struct RemovedMemberView: Payload {
     package var name = NodeName("")
     private var isRemoved = true

@@ -12,7 +12,7 @@ extension MemberState: Worded {
     package var word: String { "\(self)" }
 }
 
-/// What gossip says of a member, so that all others see it alike.
+/// The properties of a member that gossip spreads, and that all members therefore see alike.
 package struct MemberNewsView: Payload {
     package var name = NodeName("")
     package var role = Word<MemberRole>(text: "")
@@ -27,7 +27,7 @@ package struct MemberNewsView: Payload {
 
     package init() {}
 
-    /// `tags`: Those of its tags that the reader may see.
+    /// Creates the view; `tags` are the member's tags that the caller may see.
     package init(_ member: Member, tags: [String: String]) {
         name = member.name
         role = Word(member.role)
@@ -55,16 +55,16 @@ package struct MemberNewsView: Payload {
     ])
 }
 
-/// One member with what is wrong with it.
+/// One member and its problems.
 @dynamicMemberLookup
 package struct MemberView: Payload {
-    /// How well a clock goes.
+    /// The accuracy of a member's clock.
     package enum Clock: String, Worded {
         case ok, skewed, out
         case unknown = ""
     }
 
-    /// How busy a node says that it is.
+    /// The load that a node reports.
     package struct Load: Payload {
         package var running = 0
         package var slots = 0
@@ -100,7 +100,7 @@ package struct MemberView: Payload {
 
     package init() {}
 
-    /// What gossip says of it.
+    /// Forwards to the member's gossiped properties.
     package subscript<Property>(dynamicMember path: KeyPath<MemberNewsView, Property>) -> Property {
         news[keyPath: path]
     }
@@ -137,7 +137,7 @@ package struct MemberView: Payload {
         ]
     )
 
-    /// A master's way to itself is a plain `0`.
+    /// The format of round-trip times, which writes a master's time to itself as a plain `0`.
     private static let roundTrip = Format(Double.wireFormat.shape, read: Double.wireFormat.read) {
         $0 == 0 ? 0 : .number($0)
     }

@@ -10,7 +10,7 @@ struct Components {
 
     private(set) var schemas: [String: Value] = [:]
 
-    /// A reference, if `shape` has a name.
+    /// Returns the schema of `shape`, or a reference to it if the shape has a name.
     mutating func schema(of shape: Shape) -> Value {
         switch shape {
         case .named(let name, let shape):
@@ -31,7 +31,7 @@ struct Components {
         }
     }
 
-    /// With its help and its example.
+    /// Returns the schema of `field`, with its help text and example.
     mutating func schema(of field: FieldDescription) -> Value {
         schema(of: field.shape)
             .with(["description": .string(field.help)])
