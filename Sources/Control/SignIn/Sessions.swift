@@ -1,4 +1,4 @@
-// Who asks a master: by a token, or by the cookie of a session.
+// Authenticates requests to a master by token or session cookie.
 
 internal import API
 package import HTTPService
@@ -11,14 +11,14 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Recognises callers, and opens their sessions.
+/// Authenticates callers and opens their sessions.
 package final class Sessions: Sendable {
     /// How browsers reach this master.
     package struct Site: Sendable {
         let master: String
-        /// Where it listens, as in `https://10.0.0.1:8470`.
+        /// The master's listening address, as in `https://10.0.0.1:8470`.
         let ownURL: String
-        /// What the owner says that browsers call instead.
+        /// The configured URL that browsers use instead, if any.
         let publicURL: String?
 
         package init(master: String, ownURL: String, publicURL: String?) {
@@ -27,7 +27,7 @@ package final class Sessions: Sendable {
             self.publicURL = publicURL
         }
 
-        /// The start of every address, for whoever has sent `request`.
+        /// The base URL as seen by the sender of `request`.
         func url(for request: HTTPRequest?) -> String {
             guard publicURL == nil, let request, !request.host.isEmpty else {
                 return publicURL ?? ownURL
@@ -37,13 +37,14 @@ package final class Sessions: Sendable {
             return "\(isSecure ? "https" : "http")://\(request.host)\(request.prefix)"
         }
 
-        /// The link that signs in once by `code`.
+        /// The one-time sign-in link for `code`.
         package func link(_ code: LoginSecret, for request: HTTPRequest? = nil) -> String {
             "\(url(for: request))/welcome?code=\(PercentCoding.encode(code.text))"
         }
     }
 
-    /// The prefix binds it to this host and to HTTPS (RFC 6265bis, 4.1.3.2).
+    /// The session cookie's name, whose prefix binds it to this host and HTTPS (RFC 6265bis,
+    /// 4.1.3.2).
     static let cookie = "__Host-rota"
 
     package let site: Site
@@ -52,7 +53,7 @@ package final class Sessions: Sendable {
     let log: DaemonLog
     private let authorizer: Authorizer
     private let throttle = Mutex(AttemptThrottle())
-    /// Of entries in the audit log: anybody with an account at the provider can be refused.
+    /// Throttles audit entries for refusals, which any user of the provider can cause.
     let refusalThrottle = Mutex(AttemptThrottle())
 
     package init(
@@ -76,9 +77,9 @@ package final class Sessions: Sendable {
         SessionRoutes(sessions: self).routes + PageRoutes(sessions: self).routes
     }
 
-    /// The caller of `request`; a token goes before a cookie, and without both they are anonymous.
+    /// Authenticates `request` by its token, or else its cookie; with neither it is anonymous.
     ///
-    /// - Throws: That token or session do not hold, or that another site has forged the request.
+    /// - Throws: If the token or session is invalid, or another site forged the request.
     package func principal(of request: HTTPRequest) async throws(Problem) -> Principal {
         let hasToken = request.header("authorization")?.lowercased().hasPrefix("bearer ") == true
         guard !hasToken, let cookie = request.cookie(Self.cookie) else {
@@ -107,7 +108,7 @@ package final class Sessions: Sendable {
         return principal
     }
 
-    /// Who makes `call`, for operations.
+    /// The `Caller` to pass to operations for `call`.
     package func caller(of call: Call) -> Caller {
         call.principal.caller(in: call.tenant, from: call.request.peer, at: NodeName(site.master))
     }
@@ -183,7 +184,7 @@ package final class Sessions: Sendable {
 }
 
 extension HTTPResponse {
-    /// The same with the cookie of `session`, or with the cookie removed.
+    /// Returns the response with the cookie set to `session`, or removed if that is `nil`.
     func holding(_ session: LoginSecret?) -> Self {
         setting(
             Sessions.cookie,

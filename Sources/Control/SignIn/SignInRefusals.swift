@@ -1,4 +1,4 @@
-// Why somebody is not signed in.
+// Error messages for failed sign-ins.
 
 package import Vocabulary
 

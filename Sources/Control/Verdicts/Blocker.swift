@@ -1,25 +1,25 @@
-// What keeps every node from a start that is due.
+// Conditions that prevent every node from taking a due start.
 
 package import Manifests
 package import Vocabulary
 
-/// Why no node can take a start of a job now, whichever start it is.
+/// The reason why no node can currently take any start of a job.
 package enum Blocker: Equatable, Sendable {
-    /// With what keeps each node out; `nil` if there is no node at all.
+    /// No node is eligible; the value gives each node's reason, or is `nil` if there are no nodes.
     case noNode(Reason?)
     case noWorker(app: String)
-    /// Its chain has one instant at a time, and has this one now.
+    /// The job's serial chain is busy with this scheduled time.
     case busyChain(Instant)
     case cooldown(until: Instant)
     case fullPool(String, limit: Int)
-    /// Nothing else is in its way, and its pool has a rate.
+    /// The job's pool is rate-limited, and nothing else blocks the job.
     case pacedPool(String, rate: String)
     case usedUp(Quota, limit: Int)
 
-    /// The quotas for which starts wait.
+    /// The quotas that can delay a start.
     package static let quotas = [Quota.running, .starts]
 
-    /// As a start's reason for waiting.
+    /// The blocker, phrased as a start's reason for waiting.
     package var wait: Reason {
         switch self {
         case .noNode(let nodes): Reasons.waits.awaitsAbleNode(nodes)

@@ -1,4 +1,4 @@
-// What holds up the starts of jobs, as this member sees pools, quotas and nodes.
+// Finds what blocks job starts, from this member's view of pools, quotas and nodes.
 
 package import Gossip
 package import JobList
@@ -8,7 +8,7 @@ package import Vocabulary
 internal import API
 internal import Manifests
 
-/// Finds the blockers of many jobs, and looks at each job, pool and tenant once.
+/// Finds the blockers of many jobs, caching the result for each job, pool and tenant.
 package struct BlockerFinder {
     private let store: any LeaseStore
     private let replica: Replica
@@ -29,7 +29,7 @@ package struct BlockerFinder {
         self.members = members
     }
 
-    /// What keeps all nodes from the job; `nil` also for one that is gone or cannot be read.
+    /// The job's blocker, or `nil` if there is none or the job is deleted or unreadable.
     package mutating func blocker(of job: ObjectKey) async throws(Problem) -> Blocker? {
         if let known = ofJobs[job] { return known }
         let found = try await find(job)
@@ -37,7 +37,7 @@ package struct BlockerFinder {
         return found
     }
 
-    /// What the timers of a job wait for that are due, or why that is not known.
+    /// The reason why a job's due timers are waiting, or the error that prevented finding it.
     package mutating func wait(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason? {
         do { return try await findWait(ofTimersOf: key, at: later) } catch { return error.reason }
     }
@@ -48,14 +48,14 @@ package struct BlockerFinder {
     ) async throws(Problem) -> Reason? {
         guard let job = try await job(key)?.job else { return nil }
         if job.isPaused(at: later ?? editor.clock.now) { return Reasons.waits.awaitsResume() }
-        // Of a time to come only the pauses are known.
+        // For a future time, only pauses are known.
         guard later == nil else { return nil }
         if let full = try await timerShare(of: key.tenant) { return full }
         if let blocker = try await blocker(of: key) { return blocker.wait }
         return try await rate(of: job.spec, in: key.tenant)?.wait ?? Reasons.waits.awaitsNode()
     }
 
-    /// Whether a start that the store does not offer yet has only other starts before it.
+    /// Whether a start that the store does not offer yet is waiting only behind other starts.
     package mutating func isNextInLine(_ trigger: Trigger) async throws(Problem) -> Bool {
         if case .backfill = trigger.cause { return false }
         guard trigger.notBefore <= editor.clock.now else { return false }
@@ -83,7 +83,7 @@ package struct BlockerFinder {
         return .pacedPool(name, rate: rate.description)
     }
 
-    /// `nil` for one that is gone or cannot be read.
+    /// Loads a job through the cache, or returns `nil` if it is deleted or unreadable.
     package mutating func job(_ key: ObjectKey) async throws(Problem) -> (uid: UID, job: Job)? {
         if let known = jobs[key] { return known }
         guard let record = try await replica.object(key), !record.isDeleted,

@@ -1,12 +1,13 @@
-// What a job's calendars say of one instant, in words.
+// Explains how a job's calendars affect one scheduled time.
 
 package import CronEval
 package import Operations
 package import Vocabulary
 
-/// One sentence for each calendar that a job goes by.
+/// Produces one sentence for each calendar that a job uses.
 package enum CalendarWords {
-    /// What the calendars in force in `span` make of `instant`, as due without them.
+    /// Explains how the calendars of `span` affect `instant`, a time that would be due without
+    /// them.
     package static func lines(
         on instant: Instant,
         in span: JobTimeline.Span,
@@ -17,7 +18,7 @@ package enum CalendarWords {
             return [Reasons.why.calendarsMissing(use.names)]
         }
         guard let bare = span.bare, let zone = zones.rules(named: bare.zoneName) else { return [] }
-        // Calendars go by the day that the schedule names; jitter comes after them.
+        // Calendars apply to the scheduled day, before jitter is added.
         let named = instant.advanced(by: .zero - bare.delay(at: instant))
         let allowed = use.rule(calendars.map(\.calendar)).allowed
         return calendars.enumerated().map { index, entry in
@@ -55,7 +56,7 @@ package enum CalendarWords {
 }
 
 extension CalendarUse {
-    /// `on days of cn-workdays, except freeze, else the next`.
+    /// A description such as `on days of cn-workdays, except freeze, else the next day`.
     package var words: String {
         var parts: [String] = []
         if let only { parts.append("on days of \(only)") }

@@ -1,10 +1,10 @@
-// What holds a chain or a start up.
+// Explains why a chain or a start is waiting.
 
 package import LockLease
 package import Vocabulary
 
 extension FlowStep {
-    /// What holds it up or has stopped it, and how far its parts are.
+    /// The reasons why the step is waiting or has stopped, or the progress of its shards.
     package func reasons(under flow: FlowSpec) -> [Reason] {
         if let stop { return [stop] }
         if parts.count > 0 {
@@ -40,7 +40,7 @@ extension FlowSpec {
 }
 
 extension RunRecord {
-    /// For whom an open approval waits, and until when.
+    /// The approvers and deadline of an open approval, as a reason for waiting.
     package func approvalWait(_ job: JobSpec) -> Reason? {
         guard state.isOpen, case .approval(let task) = job.task else { return nil }
         return Reasons.waits.awaitsApproval(
@@ -52,7 +52,9 @@ extension RunRecord {
 }
 
 extension Trigger {
-    /// What it waits for; `isDue`: whether it is its turn, so that only a `blocker` can hold it.
+    /// The reason why the trigger is waiting.
+    ///
+    /// `isDue` means that it is the trigger's turn, so that only a `blocker` can delay it.
     package func wait(
         at now: Instant,
         isDue: Bool = true,

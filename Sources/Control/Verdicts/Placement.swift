@@ -1,27 +1,28 @@
-// On which node a job would run, as this master sees the members.
+// Predicts which node would run a job, from this master's view of the members.
 
 internal import Membership
 package import Gossip
 package import Vocabulary
 
-/// The nodes in the order in which they go first for a job, each with what keeps it out.
+/// The nodes in order of preference for a job, each with the reason if it is ineligible.
 package struct Placement: Equatable, Sendable {
     package struct Place: Equatable, Sendable {
         package let node: NodeName
-        /// What keeps it out, as in `n1 is draining`; `nil`: it may run the job.
+        /// Why the node is ineligible, as in `n1 is draining`, or `nil` if it may run the job.
         package let obstacle: Reason?
     }
 
-    /// The obstacles that have a subject of their own, and so need a colon behind a node's name.
+    /// The obstacles that are worded as full clauses, and so need a colon after the node's name.
     private static let clauses = [
         Reasons.obstacles.routeNamesOther.code, Reasons.obstacles.nodeClockOff.code,
         Reasons.obstacles.listTooOld.code, Reasons.obstacles.nodeRunnerSilent.code,
     ]
 
-    /// Those that may run it in their order, then the others.
+    /// The eligible nodes in order of preference, followed by the others.
     package let places: [Place]
-    /// All nodes, whatever is the matter with them, in the order that the job's shard gives them;
-    /// empty where the order changes from run to run.
+    /// All nodes, eligible or not, as ranked by the job's virtual shard.
+    ///
+    /// It is empty if the route changes the order from run to run.
     let ranking: [NodeName]
 
     package init(_ places: [Place], ranking: [NodeName] = []) {
@@ -29,7 +30,7 @@ package struct Placement: Equatable, Sendable {
         self.ranking = ranking
     }
 
-    /// `members` may hold masters, which run nothing, and nodes that are gone.
+    /// Computes a job's placement; `members` may include masters and departed nodes.
     package init(of job: UID, _ spec: JobSpec, tenant: String = "default", among members: [Member])
     {
         let nodes = members.filter { $0.role == .node }
@@ -59,14 +60,14 @@ package struct Placement: Equatable, Sendable {
         }
     }
 
-    /// Those that may run it, in the order in which they try.
+    /// The eligible nodes, in the order in which they try to claim.
     package var able: [NodeName] { places.filter { $0.obstacle == nil }.map(\.node) }
 
     package func obstacle(of node: NodeName) -> Reason? {
         places.first { $0.node == node }?.obstacle
     }
 
-    /// As in `n2 (first of 2), then n3`; `nil` if no node may run it.
+    /// Describes the eligible nodes, as in `n2 (first of 2), then n3`; `nil` if there are none.
     package var who: Reason? {
         let able = able
         guard let first = able.first else { return nil }
@@ -80,7 +81,8 @@ package struct Placement: Equatable, Sendable {
         )
     }
 
-    /// As in `n1 is draining; n4 has left`; `nil` if nothing keeps any node out.
+    /// Describes the ineligible nodes, as in `n1 is draining; n4 has left`; `nil` if there are
+    /// none.
     package var whoNot: Reason? {
         let unable = places.compactMap { place in
             place.obstacle.map { obstacle in

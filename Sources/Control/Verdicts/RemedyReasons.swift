@@ -1,4 +1,4 @@
-// What an offered command does.
+// Descriptions of the commands that a verdict suggests.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// Why an instant was not run.
+// Messages that explain why a scheduled time was not run.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let skips = SkipReasons()
 }
 
-/// One for each ``SkipReason``, and its parts.
+/// A sentence for each ``SkipReason``, and the fragments that they are built from.
 package final class SkipReasons: Catalogue {
     package let skippedOne = Sentence<Reason, Instant>("skipped-one", "{why} (1 at {at})")
     package let skippedMany = Sentence<Reason, Int?, Instant, Instant>(

@@ -1,17 +1,17 @@
-// Why an instant was skipped, by which setting, and what to write to have it otherwise.
+// Explains a skip: its reason, the responsible setting, and how to avoid it.
 
 internal import API
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// One skip in words.
+/// The explanation of one skip.
 struct SkipWords: Equatable, Sendable {
     let verdict: WhyVerdict
     let reason: Reason
-    /// The member of the spec that decided it, with its value, as in `overlap=forbid`.
+    /// The spec field that caused the skip, with its value, as in `overlap=forbid`.
     var setting: String?
-    /// What to write so that the next one is not skipped.
+    /// A command that prevents the next skip.
     var remedy: VerdictView.Remedy?
 
     static func of(_ skip: SkipRange, _ facts: WhyFacts) -> Self {
@@ -77,7 +77,7 @@ struct SkipWords: Equatable, Sendable {
         return Self(verdict: .skipped, reason: reason, setting: setting, remedy: remedy)
     }
 
-    /// That what stood in the instant's way had not begun, for want of a place in its pool.
+    /// The explanation if the overlapping run had not begun because it was waiting for a pool slot.
     private static func poolWait(_ facts: WhyFacts) -> Reason? {
         guard let pool = facts.job.spec.flow.pool, !facts.job.spec.flow.isSerial else { return nil }
         let due =
@@ -90,7 +90,7 @@ struct SkipWords: Equatable, Sendable {
     }
 
     private static func paused(_ facts: WhyFacts) -> Self {
-        // A chain's instant is passed over when its turn comes, and has its first job's clock.
+        // A downstream job is skipped when its turn comes, and uses its first job's schedule.
         let isCut = facts.job.spec.isFollower
         let time = facts.step?.cutAt ?? facts.at
         var reason = Reasons.skips.skippedInPause(nil, isCut ? nil : facts.clock.until, "")
@@ -110,7 +110,7 @@ struct SkipWords: Equatable, Sendable {
             switch policy {
             case .latest: Reasons.skips.misfireLatest()
             case .skip: Reasons.skips.misfireSkip()
-            // Edited since: one of the other two decided.
+            // The job was edited since; one of the other two policies caused the skip.
             case .all: Reasons.skips.misfireEdited()
             }
         let setting: String? = if case .all = policy { nil } else { "misfire=\(policy.text)" }
@@ -139,7 +139,7 @@ struct SkipWords: Equatable, Sendable {
 
     private static func limit(_ facts: WhyFacts) -> Self {
         let misfire = facts.job.spec.misfire
-        // If it is another by now, it was still all(…) that decided then.
+        // Even if the policy has changed since, only all(…) can have caused this skip.
         let policy = if case .all = misfire { misfire.text } else { "all(…)" }
         return Self(
             verdict: .missed,

@@ -1,4 +1,4 @@
-// What a start, a chain or an approval waits for.
+// Messages that explain why a start, a chain or an approval is waiting.
 
 package import Vocabulary
 

@@ -1,25 +1,25 @@
-// The commands that a verdict offers for its job and instant.
+// The commands that a verdict suggests for its job and scheduled time.
 
 internal import API
 internal import Vocabulary
 
 extension WhyFacts {
-    /// Runs the instant, which has not run.
+    /// The command that backfills a scheduled time that has not run.
     var backfill: VerdictView.Remedy {
         .init(.backfill, backfillCommand, Reasons.remedies.runAfterAll())
     }
 
-    /// Runs the instant, of which nobody knows whether it has run.
+    /// The command that backfills a scheduled time that may already have run.
     var backfillAgain: VerdictView.Remedy {
         .init(.backfillAgain, backfillCommand + " --again", Reasons.remedies.runOnceMore())
     }
 
-    /// `change`: As in `overlap=queue`.
+    /// The command that applies `change`, such as `overlap=queue`, to the job.
     func setting(_ change: String, _ effect: Reason) -> VerdictView.Remedy {
         .init(.edit, "rota job set \(name) \(change)", effect)
     }
 
-    /// For a job whose handler has gone with its declaration.
+    /// The command that removes a job whose declaration and handler are gone from the code.
     var removing: VerdictView.Remedy {
         .init(.look, "rota job rm \(name)", Reasons.remedies.removeUndeclared())
     }
@@ -31,7 +31,7 @@ extension WhyFacts {
         return .init(.look, "rota job resume \(name) --planned", effect)
     }
 
-    /// Ends the pause, and starts the steps of chains that it has kept back.
+    /// The command that ends the pause and starts the chain steps that it held back.
     var continuing: VerdictView.Remedy {
         .init(.retry, "rota job resume \(name) --continue", Reasons.remedies.goOnWithCut())
     }

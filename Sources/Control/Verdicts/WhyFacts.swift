@@ -1,31 +1,31 @@
-// What a verdict is told from.
+// The inputs from which a verdict is derived.
 
 package import LockLease
 package import Vocabulary
 
-/// All that is known of one instant of one job.
+/// Everything known about one scheduled time of one job.
 package struct WhyFacts: Sendable {
-    /// How the instant stands to the job's schedule of the time.
+    /// How the time relates to the schedule that the job had then.
     package enum Calling: Equatable, Sendable {
         case due
-        /// Calendars took it out, or moved it away.
+        /// A calendar excluded or moved the time.
         case takenOut
         /// An edit took it off the schedule while it was waiting out its jitter.
         case withdrawn(editedAt: Instant)
         /// Nothing was due then.
         case notDue
-        /// The job runs only by hand or by triggers.
+        /// The job runs only manually or by triggers.
         case noSchedule
     }
 
-    /// The schedule in force at the instant.
+    /// The schedule in effect at the time in question.
     package struct Clock: Equatable, Sendable {
         package var schedule: String?
         package var zone: String
         package var words: String
-        /// When an edit ended it; `nil`: it is the present one.
+        /// The time when an edit replaced this schedule, or `nil` if it is current.
         package var until: Instant?
-        /// Whether an older edit may have come in between that is not kept.
+        /// Whether an older edit that is no longer retained may have intervened.
         package var isGuessed: Bool
         package var isPaused: Bool
 
@@ -51,59 +51,59 @@ package struct WhyFacts: Sendable {
     package var name: String
     package var job: Job
     package var createdAt: Instant
-    /// The last edit, and by whom.
+    /// The time and author of the last edit.
     package var updatedAt: Instant
     package var author: String
     package var isDeleted = false
     package var calling = Calling.due
     package var clock: Clock
-    /// What the calendars in force then say of it.
+    /// How the calendars then in effect treat the time.
     package var calendars: [Reason] = []
-    /// The nearest instants around it that were or are due.
+    /// The nearest scheduled times before and after `at`.
     package var before: Instant?
     package var after: Instant?
-    /// The next one from now on, pauses left out.
+    /// The next scheduled time from now that is not paused.
     package var next: Instant?
-    /// Every attempt at it, oldest first.
+    /// All attempts for the scheduled time, oldest first.
     package var runs: [RunRecord] = []
     package var skip: SkipRange?
-    /// A run that was under way when the instant was skipped for overlap.
+    /// The run in progress that caused a skip for overlap.
     package var rival: RunRecord?
-    /// The oldest of its timers that is at a further attempt, and how the last one has ended.
+    /// Describes the job's oldest timer that is being retried, and how its last attempt ended.
     package var timerRetry: Reason?
-    /// What was refused to its webhook, its pings or its app.
+    /// The refused requests to the job's webhook, pings or app.
     package var refusals: [Reason] = []
     package var cursor: Instant?
-    /// How many records of later runs there are, where nothing is known of this instant.
+    /// The number of later run records, set only if nothing is recorded for this time.
     package var newerRuns: Int?
-    /// Whether it has no run, but may have had one in a backfill.
+    /// Whether the time has no run record, but may have run in a backfill.
     package var mayBeBackfilled = false
-    /// The id of the window that will catch it up, if a pause takes it out.
+    /// The id of the window that will catch up this time if a pause skips it.
     package var window: String?
     /// Triggers that wait for this job.
     package var waiting: [Trigger] = []
     /// Sessions that are alive; an open run of any other is lost.
     package var living: Set<SessionID> = []
-    /// The quotas of runs that its tenant has now, with their use.
+    /// The tenant's current run quotas, with their usage.
     package var quotas: [Reason] = []
-    /// Of a job that follows others: its first job, and whether that has begun this instant.
+    /// For a downstream job, its chain's first job and whether that has begun this scheduled time.
     package var first: (name: String, hasBegun: Bool)?
     package var step: FlowStep?
-    /// What the Pod of its open run waits for.
+    /// The reason why the open run's Pod is waiting.
     package var podWait: Reason?
-    /// How full its pool is.
+    /// The usage of the job's pool.
     package var pool: Reason?
-    /// What keeps all nodes from a start of it that is due.
+    /// The condition that prevents all nodes from taking a due start.
     package var blocker: Blocker?
-    /// Its timers, if it takes any and the question names no time.
+    /// The job's timer summary, if it takes timers and the query names no time.
     package var timers: TimerSummary.Job?
-    /// What those of them wait for that are due.
+    /// The reason why the job's due timers are waiting.
     package var timerWait: Reason?
     package var placement = Placement([])
 }
 
 extension WhyFacts {
-    /// What the job itself tells; the rest is filled in as it is found.
+    /// Initializes the facts that come from the job itself; the rest are filled in later.
     package init(
         of record: ObjectRecord,
         _ job: Job,

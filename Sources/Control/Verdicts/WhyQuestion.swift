@@ -1,22 +1,23 @@
-// Which instant somebody asks about.
+// Resolves which scheduled time a `rota why` query refers to.
 
 package import Operations
 package import Vocabulary
 
-/// The instant that a question is about, found along a job's timeline.
+/// The scheduled time that a query refers to, resolved against a job's timeline.
 package struct WhyQuestion: Equatable, Sendable {
-    /// A time is given in seconds, and an instant may lie behind one.
+    /// The tolerance for a time given in whole seconds, since scheduled times can have
+    /// milliseconds.
     private static let second = Duration.milliseconds(999)
 
     package let at: Instant
     package let calling: WhyFacts.Calling
-    /// The nearest instants around it that were or are due.
+    /// The nearest scheduled times before and after `at`.
     package let before: Instant?
     package let after: Instant?
 
-    /// Without `asked`, the newest instant so far; the first one to come if there was none.
+    /// Resolves `asked`, defaulting to the latest scheduled time, or else the first future one.
     ///
-    /// `others` are instants of runs and triggers that no schedule names.
+    /// `others` are the times of runs and triggers that no schedule produced.
     package init(
         _ asked: Instant?,
         at now: Instant,
@@ -31,15 +32,15 @@ package struct WhyQuestion: Equatable, Sendable {
         after = timeline.instant(after: at)
     }
 
-    /// Whether no schedule names its instant, so that only a start by hand can have one.
+    /// Whether the time is on no schedule, so that only a manual start can have it.
     package var isAboutNothing: Bool { calling == .noSchedule || calling == .notDue }
 
-    /// When an edit took its instant off the schedule, if one did.
+    /// The time of the edit that took this time off the schedule, if any.
     package var withdrawnAt: Instant? {
         if case .withdrawn(let time) = calling { time } else { nil }
     }
 
-    /// What `asked` may stand for.
+    /// The range of times that `asked` may refer to.
     package static func reach(of asked: Instant) -> ClosedRange<Instant> {
         guard asked.unixMilliseconds % 1_000 == 0 else { return asked...asked }
         return asked...asked.advanced(by: second)
@@ -79,7 +80,7 @@ package struct WhyQuestion: Equatable, Sendable {
         _ timeline: JobTimeline
     ) -> (Instant, WhyFacts.Calling) {
         let due = timeline.instant(atOrBefore: now)
-        // Later than anything due: a calendar took it out, or moved it away.
+        // If this is later than the last due time, a calendar excluded or moved it.
         if let bare = timeline.bareInstant(atOrBefore: now), due.map({ $0 < bare }) ?? true {
             return (bare, .takenOut)
         }

@@ -6,7 +6,7 @@ extension Reasons {
     package static let why = WhyReasons()
 }
 
-/// What is said of one instant of a job.
+/// The sentences that describe one scheduled time of a job.
 package final class WhyReasons: Catalogue {
     package let dueWithChain = Sentence<Instant, [Reason], String>(
         "due-with-chain",

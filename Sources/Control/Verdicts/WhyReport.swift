@@ -1,24 +1,24 @@
-// The answer to "why", from facts: pure, so that each sentence has a test.
+// Builds the `rota why` report from facts; pure, so that each sentence has a test.
 
 package import API
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// Explains what became, or will become, of one instant of one job.
+/// Explains what happened, or will happen, at one scheduled time of one job.
 package struct WhyReport: Equatable, Sendable {
-    /// Up to this, a start is on time: less than it takes until the second in the ranking tries.
+    /// The longest delay that counts as on time, shorter than the second-ranked node's wait.
     static let punctual = Duration.milliseconds(200)
 
     package private(set) var verdict = WhyVerdict.pending
-    /// By how much its first run missed its time.
+    /// How late the first run started.
     package private(set) var lateness: Duration?
-    /// The setting that decided against a run, as in `overlap=forbid`.
+    /// The setting that prevented a run, as in `overlap=forbid`.
     package private(set) var setting: String?
-    /// What to write to have it otherwise, or to run it after all.
+    /// Suggested commands that change the behavior or make up for the run.
     package private(set) var remedies: [VerdictView.Remedy] = []
     package private(set) var findings: [VerdictView.Line] = []
-    /// Then no handler is left, and nothing that would start the job is advised.
+    /// Whether the job's handler is gone, in which case no remedy that starts the job is suggested.
     private var isUndeclared = false
 
     package init(_ facts: WhyFacts) {
@@ -45,7 +45,7 @@ package struct WhyReport: Equatable, Sendable {
         if case .cooldown(let end)? = facts.blocker, verdict != .waiting {
             say(.waiting, Reasons.waits.awaitsCooldown(end))
         }
-        // An instant that is still to be claimed has said so already.
+        // An unclaimed scheduled time has already reported its placement.
         if !facts.waiting.isEmpty, facts.placement.able.isEmpty,
             !findings.contains(where: { $0.topic == .place })
         {
@@ -54,7 +54,7 @@ package struct WhyReport: Equatable, Sendable {
         if let next = facts.next, verdict != .toCome { say(.next, Reasons.why.nextDue(next)) }
     }
 
-    /// All of it for people; the remedies stand before the next instant.
+    /// The report as text, with the remedies before the next scheduled time.
     package var lines: [String] {
         let found = findings.filter { $0.topic != .next }.map {
             $0.text + ($0.topic == .paused && !isUndeclared ? "    mend: rota job resume" : "")
@@ -113,7 +113,7 @@ package struct WhyReport: Equatable, Sendable {
             say(.notRun, Reasons.why.caughtUpLater(window))
             return remedies.append(.init(.look, "rota window show \(window)"))
         }
-        // A range of skips may reach over what a calendar or an edit took out.
+        // A skip range may span times that a calendar or an edit removed.
         let skip: SkipRange? =
             switch facts.calling {
             case .takenOut, .withdrawn: nil
@@ -152,7 +152,7 @@ package struct WhyReport: Equatable, Sendable {
         }
     }
 
-    /// Decides about a past instant of a chain of which this job has no record.
+    /// Decides the verdict for a chain's past scheduled time for which this job has no record.
     private mutating func follows(
         _ first: (name: String, hasBegun: Bool),
         _ facts: WhyFacts
@@ -211,7 +211,7 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func undecided(_ facts: WhyFacts) {
         if facts.at > facts.now {
             verdict = .toCome
-            // A follower has its first job's clock, and its own pauses.
+            // A downstream job has its first job's schedule, but its own pauses.
             if facts.clock.isPaused || facts.job.isPaused(at: facts.at) {
                 verdict = .paused
                 say(.notRun, Reasons.why.unlessResumed())
@@ -260,7 +260,7 @@ package struct WhyReport: Equatable, Sendable {
         }
     }
 
-    /// Its record would still be there: it became due when nobody was to look at it any more.
+    /// Reports a time that became due after the cursor passed it; pruning cannot explain the gap.
     private mutating func passed(_ facts: WhyFacts) {
         verdict = .missed
         say(.missed, Reasons.why.passedByClock())
@@ -275,7 +275,7 @@ package struct WhyReport: Equatable, Sendable {
         verdict = words.verdict
         setting = words.setting
         say(words.verdict == .missed ? .missed : .skipped, Self.range(skip, words.reason))
-        // The store keeps what was skipped, not the policies of the time.
+        // The store records the skip, but not the policies in effect then.
         if words.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt), !facts.isDeleted
         {
             say(.more, Reasons.why.jobEditedSince(facts.updatedAt))
@@ -283,7 +283,7 @@ package struct WhyReport: Equatable, Sendable {
         guard !facts.isDeleted else { return }
         if let remedy = words.remedy { remedies.append(remedy) }
         guard facts.runs.isEmpty, facts.first == nil else { return }
-        // The start that waits stands in for it.
+        // The pending start replaces the skipped one.
         if skip.reason == .overlap, facts.job.spec.flow.cooldown != nil { return }
         guard !facts.mayBeBackfilled else { return forgotten(facts) }
         remedies.append(skip.reason == .history ? facts.backfillAgain : facts.backfill)
@@ -291,14 +291,14 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func ran(_ facts: WhyFacts) {
         for run in facts.runs { say(.attempt, Self.attempt(run, facts)) }
-        // An attempt that was given back has not begun, unless it has left a Pod at work.
+        // A returned attempt has not begun, unless it left a Pod running.
         let begun = facts.runs.first { $0.state != .returned || $0.values.pod?.successor != nil }
         guard let first = facts.runs.first, let last = facts.runs.last else { return }
         if let wait = facts.podWait { say(.waiting, wait) }
         if let wait = last.approvalWait(facts.job.spec) { say(.approval, wait) }
         let delay = facts.at.duration(to: (begun ?? last).claimedAt)
         switch first.cause {
-        // Asked for afterwards: the instant keeps the verdict it had, if that is known.
+        // A later backfill does not change the original verdict, if that is known.
         case .backfill where facts.skip != nil: return
         case .backfill, .catchUp: verdict = .late
         case .after, .part: verdict = .ran
@@ -346,8 +346,7 @@ package struct WhyReport: Equatable, Sendable {
         )
     }
 
-    /// Why somebody else than the first in the ranking started it, as far as that can still be
-    /// seen.
+    /// Explains why the top-ranked node did not start `run`, as far as the current state shows.
     private static func turn(_ run: RunRecord, _ facts: WhyFacts) -> Reason? {
         let placement = facts.placement
         guard let first = placement.ranking.first, first != run.node,
@@ -375,7 +374,7 @@ package struct WhyReport: Equatable, Sendable {
 }
 
 extension VerdictView.Line {
-    /// With its topic in the first ten columns.
+    /// The line as text, with its topic in the first ten columns.
     fileprivate var text: String {
         guard topic != .attempt else { return "attempt \(reason)" }
         guard topic != .ran else { return "ran: \(reason)" }

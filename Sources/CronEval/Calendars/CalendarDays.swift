@@ -9,9 +9,10 @@ package enum CalendarDays: Hashable, Sendable {
     /// `12-25` or `12-24..01-02`, in every year; 29 February in leap years only.
     case yearly(from: MonthDay, through: MonthDay)
 
-    /// Reads one of the four forms.
+    /// Parses one of the four forms.
     ///
-    /// - Throws: With the text, if it is none of them, names no date, or runs backward.
+    /// - Throws: An error that quotes `text` if it is malformed, is no valid date, or runs
+    ///   backward.
     package init(parsing text: String) throws(CalendarError) {
         let parts = text.split(separator: "..", omittingEmptySubsequences: false)
         guard let first = parts.first, parts.count <= 2 else { throw .noDays(text) }
@@ -40,7 +41,7 @@ package enum CalendarDays: Hashable, Sendable {
         case .once(let dates):
             body(dates)
         case .yearly(let from, let through):
-            // One year earlier than any, for what reaches over New Year's Eve.
+            // Start a year early, for ranges that span New Year's Eve.
             for year in 1969...YearSet.last {
                 guard let first = from.first(in: year),
                     let last = through.last(in: through < from ? year + 1 : year), first <= last
@@ -52,7 +53,7 @@ package enum CalendarDays: Hashable, Sendable {
 }
 
 extension CalendarDays: CustomStringConvertible {
-    /// As it is read.
+    /// The entry in the syntax that the parser accepts.
     package var description: String {
         switch self {
         case .once(let dates):
@@ -63,12 +64,12 @@ extension CalendarDays: CustomStringConvertible {
     }
 }
 
-/// A day of every year.
+/// A month and day without a year.
 package struct MonthDay: Hashable, Comparable, Sendable {
     package let month: Int
     package let day: Int
 
-    /// A date of leap years, or `nil`.
+    /// Returns `nil` unless the date exists in a leap year.
     package init?(month: Int, day: Int) {
         guard CivilDate(year: 2000, month: month, day: day) != nil else { return nil }
         self.month = month
@@ -80,13 +81,13 @@ package struct MonthDay: Hashable, Comparable, Sendable {
         self.init(month: date.month, day: date.day)
     }
 
-    /// In `year`, or the day after if it is a 29 February that the year does not have.
+    /// The date in `year`, with a nonexistent 29 February moved to 1 March.
     fileprivate func first(in year: Int) -> CivilDate? {
         CivilDate(year: year, month: month, day: day)
             ?? CivilDate(year: year, month: month + 1, day: 1)
     }
 
-    /// In `year`, or the day before.
+    /// The date in `year`, with a nonexistent 29 February moved to 28 February.
     fileprivate func last(in year: Int) -> CivilDate? {
         CivilDate(year: year, month: month, day: day)
             ?? CivilDate(year: year, month: month, day: day - 1)
@@ -102,7 +103,7 @@ extension MonthDay: CustomStringConvertible {
 }
 
 extension CivilDate {
-    /// Reads `2026-02-17`, exactly so written.
+    /// Parses exactly the format `2026-02-17`.
     fileprivate init?(text: some StringProtocol) {
         let bytes = Array(text.utf8)
         guard bytes.count == 10, bytes[4] == UInt8(ascii: "-"), bytes[7] == UInt8(ascii: "-"),

@@ -1,8 +1,8 @@
-// What is wrong with an entry of a calendar.
+// Parse errors for calendar entries.
 
-/// A day or period that could not be understood.
+/// A day or period that could not be parsed.
 package struct CalendarError: Error, Hashable, Sendable {
-    /// What is wrong, with the text, and what to write instead.
+    /// The error message, which quotes the input and suggests a correction.
     package let message: String
 
     private init(_ message: String) {

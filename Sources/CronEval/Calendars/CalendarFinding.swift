@@ -1,4 +1,4 @@
-// What a calendar says of one instant, for people who ask why.
+// Classifies a time against a calendar, for `rota why`.
 
 package import Vocabulary
 
@@ -8,7 +8,7 @@ package enum CalendarFinding: Equatable, Sendable {
     case day(CivilDate)
     /// It lies in one of the calendar's periods.
     case period(CalendarPeriod)
-    /// Its date, which is none of the calendar's.
+    /// Its date is not one of the calendar's days.
     case outside(CivilDate)
 }
 

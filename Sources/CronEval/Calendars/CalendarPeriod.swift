@@ -1,17 +1,17 @@
-// A stretch of time in a calendar: a blackout.
+// Blackout periods in calendars.
 
-/// From one moment to another, on the wall of whoever asks or, with an offset, the same everywhere.
+/// A time range, either in each job's local time or absolute with a UTC offset.
 package struct CalendarPeriod: Hashable, Sendable {
     private let text: String
     private let from: Moment
     private let until: Moment
 
-    /// Reads `2026-12-20T18:00..2027-01-03T06:00`; both times may have an offset, as in `@at`.
+    /// Parses `2026-12-20T18:00..2027-01-03T06:00`; both times may have an offset, as in `@at`.
     ///
-    /// - Throws: With the text, if it is anything else or its end is not after its beginning.
+    /// - Throws: An error that quotes `text` if it is malformed or does not end after it begins.
     package init(parsing text: String) throws(CalendarError) {
         let parts = text.split(separator: "..", omittingEmptySubsequences: false)
-        // Of two clocks it would depend on the zone which of the times is the earlier.
+        // With one local and one absolute time, their order would depend on the zone.
         guard parts.count == 2, let from = Moment(parts[0]), let until = Moment(parts[1]),
             from.isOnWall == until.isOnWall
         else { throw .noPeriod(text) }
@@ -21,7 +21,7 @@ package struct CalendarPeriod: Hashable, Sendable {
         self.until = until
     }
 
-    /// The UTC seconds of the period where `zone` is kept; empty if a clock change swallowed it.
+    /// The period in UTC seconds, as interpreted in `zone`; empty if a clock change skips it.
     func seconds(in zone: TimeZoneRules) -> Range<Int64> {
         let start = from.seconds(in: zone)
         return start..<max(start, until.seconds(in: zone))
@@ -29,13 +29,13 @@ package struct CalendarPeriod: Hashable, Sendable {
 }
 
 extension CalendarPeriod: CustomStringConvertible {
-    /// As it was written.
+    /// The original text.
     package var description: String { text }
 }
 
 /// Periods in which nothing fires, in UTC seconds.
 struct Closures: Equatable, Sendable {
-    /// In order, apart from each other.
+    /// Sorted, disjoint ranges.
     private var ranges: [Range<Int64>] = []
 
     init() {}
@@ -44,7 +44,7 @@ struct Closures: Equatable, Sendable {
         add(periods.map { $0.seconds(in: zone) })
     }
 
-    /// Closes these UTC seconds too.
+    /// Adds ranges of UTC seconds, merging overlaps.
     mutating func add(_ more: [Range<Int64>]) {
         let sorted = (exchange(&ranges, with: []) + more).filter { !$0.isEmpty }
             .sorted { $0.lowerBound < $1.lowerBound }

@@ -2,19 +2,19 @@
 
 package import Vocabulary
 
-/// On which days a schedule may fire.
+/// The days on which a schedule may fire.
 package struct CalendarRule: Equatable, Sendable {
-    /// The days on which it may.
+    /// The permitted days.
     package let allowed: DaySet
-    /// The periods in which it may not.
+    /// The periods in which the schedule must not fire.
     package let blackouts: [CalendarPeriod]
-    /// What becomes of fires on other days; `nil`: they are left out.
+    /// Where fire times on other days move to; `nil` drops them.
     package let shift: CalendarShift?
 
     /// - Parameters:
-    ///   - only: The days to keep; `nil` for all. Its periods mean nothing here.
-    ///   - except: The days and periods to leave out.
-    ///   - shift: Where fires go whose day is not kept or is left out. Periods do not move them.
+    ///   - only: The days to keep, or `nil` for all. Its periods are ignored.
+    ///   - except: The days and periods to exclude.
+    ///   - shift: Where fire times on excluded days move to. Periods do not move them.
     package init(
         only: DayCalendar? = nil,
         except: [DayCalendar] = [],

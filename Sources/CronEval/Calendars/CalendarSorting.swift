@@ -1,33 +1,33 @@
-// Which days of an iCalendar file are in a calendar and which are out, in as few words as possible.
+// Converts the events of an iCalendar file to compact lists of included and excluded days.
 
 package import Vocabulary
 
-/// Sorts the events of one file.
+/// Classifies the events of one file as included or excluded days.
 package struct CalendarSorting {
-    /// So far ahead days are listed that move from year to year.
+    /// How many years ahead movable dates are listed.
     private static let years = 50
-    /// With more different descriptions than this they are no kinds.
+    /// The maximum number of distinct descriptions that are still treated as categories.
     private static let kindLimit = 8
-    /// What a calendar may have; its days, ranges and periods together.
+    /// The limit on a calendar's days, ranges and periods combined.
     private static let entryLimit = 5_000
 
     private let isWorkCalendar: Bool
     private let texts: [String]
-    /// What days off have in their summary or description; none: all are days off.
+    /// Strings that mark a day off in a summary or description; if empty, every event is a day off.
     private let daysOff: [String]
     private let today: CivilDate
     private var met: Set<String> = []
     private var included: [AllDayEvent] = []
     private var excluded: [AllDayEvent] = []
-    /// How many events begin their description with the same line: `Public holiday`.
+    /// Event counts by the first line of the description, such as `Public holiday`.
     private var kinds: [String: Int] = [:]
 
     /// - Parameters:
-    ///   - events: Those of the file.
-    ///   - isWorkCalendar: Whether events take days out; otherwise they are the calendar's days.
-    ///   - texts: Events with one of these in their summary are in the calendar in any case.
-    ///   - daysOff: If there are any, only events with one of these take days out.
-    ///   - today: From when on days that move are listed.
+    ///   - events: The file's events.
+    ///   - isWorkCalendar: Whether events exclude days; otherwise they are the calendar's days.
+    ///   - texts: Events with one of these in their summary are always included.
+    ///   - daysOff: If not empty, only events that contain one of these exclude days.
+    ///   - today: The date from which movable dates are listed.
     package init(
         _ events: [AllDayEvent],
         isWorkCalendar: Bool,
@@ -43,10 +43,10 @@ package struct CalendarSorting {
     }
 
     package var isEmpty: Bool { included.isEmpty && excluded.isEmpty }
-    /// Texts that no event has, as after a slip of the keyboard.
+    /// The search strings that matched no event, possibly because of a typo.
     package var unmet: [String] { (texts + daysOff).filter { !met.contains($0) } }
 
-    /// The kinds of days that the file tells apart, where it does: `12 of "Public holiday"`.
+    /// The file's categories of days with their counts, if any, as in `12 of "Public holiday"`.
     package var told: [String] {
         guard (2...Self.kindLimit).contains(kinds.count), daysOff.isEmpty else { return [] }
         return kinds.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { kind, count in
@@ -60,7 +60,7 @@ package struct CalendarSorting {
         if let kind = event.remark.split(whereSeparator: \.isNewline).first {
             kinds[String(kind), default: 0] += 1
         }
-        // Worked although it is a weekend: in among workdays, no day off among those.
+        // A make-up workday is included in a work calendar, but not in a calendar of days off.
         let isWorked = !found.isEmpty || event.mark == .workday && isWorkCalendar
         let isIn = isWorked || (!isWorkCalendar && event.mark != .workday)
         if isIn {
@@ -76,13 +76,13 @@ package struct CalendarSorting {
         return daysOff.isEmpty || !found.isEmpty
     }
 
-    /// The lists of a spec, and the last year of days that move, if they end.
+    /// The day lists for a spec, and the last year listed if movable dates were cut off.
     package struct Days {
         package let members: [String: Value]
         package let lastYear: Int?
     }
 
-    /// In order of date and without repetitions; `count` entries are there already.
+    /// The sorted, deduplicated day lists, leaving room for `count` existing entries.
     package func days(besides count: Int) -> Days {
         let hasEndless = (included + excluded).contains { $0.recurrence == .endless }
         guard hasEndless else { return Days(members: members(through: nil), lastYear: nil) }
@@ -110,7 +110,7 @@ package struct CalendarSorting {
 
     private func entries(of event: AllDayEvent, through last: Int?) -> [CalendarDays] {
         switch event.recurrence {
-        // Before its first year it would be too early.
+        // Use a yearly entry only once the event has begun, or it would apply too early.
         case .yearly(let days, since: let first) where first <= today: return [days]
         case .endless:
             let ranges = event.days.filter { $0.lowerBound.year <= last ?? .max }

@@ -1,8 +1,8 @@
-// A calendar across its edits: which instants existed is decided by what it said at the time.
+// A calendar with its edit history, since past scheduled times depend on its content then.
 
 package import Vocabulary
 
-/// A calendar with what it said before its last edits.
+/// A calendar together with its versions before its latest edits.
 package struct DatedCalendar: Hashable, Sendable {
     /// One past state, in force up to and including `until`.
     package struct Era: Hashable, Sendable {
@@ -15,14 +15,14 @@ package struct DatedCalendar: Hashable, Sendable {
         }
     }
 
-    /// What it says now.
+    /// The current version.
     package let present: DayCalendar
-    /// What it said before, oldest first, each era later than the one before.
+    /// The earlier versions, in strictly ascending order of time.
     package let eras: [Era]
-    /// Up to and including this instant there was no such calendar.
+    /// The last instant at which the calendar did not exist yet.
     package let since: Instant
 
-    /// Eras out of order are passed over.
+    /// Creates a dated calendar, dropping eras that are out of order.
     package init(present: DayCalendar, eras: [Era] = [], since: Instant) {
         self.present = present
         self.since = since
@@ -31,26 +31,27 @@ package struct DatedCalendar: Hashable, Sendable {
         self.eras = kept
     }
 
-    /// A number for the state in force at `instant`, or `nil` if there was no such calendar.
+    /// The index of the version in effect at `instant`, or `nil` if the calendar did not exist.
     ///
-    /// Equal bodies have equal numbers, whenever their calendars were made.
+    /// Equal bodies give equal indexes, regardless of when their calendars were created.
     package func place(at instant: Instant) -> Int? {
         guard instant > since else { return nil }
         return eras.firstIndex { instant <= $0.until } ?? eras.count
     }
 
-    /// The state of a number that ``place(at:)`` gave.
+    /// The version at an index returned by ``place(at:)``.
     package subscript(place: Int) -> DayCalendar {
         place < eras.count ? eras[place].calendar : present
     }
 
-    /// The instants after which it says something else, oldest first.
+    /// The instants after which the calendar's content changed, oldest first.
     fileprivate var changes: [Instant] { [since] + eras.map(\.until) }
 }
 
-/// A stretch of time in which the calendars of a use did not change.
+/// A time span in which none of the calendars of a `CalendarUse` changed.
 package struct CalendarPiece: Equatable, Sendable {
-    /// The state of each calendar, in the order of ``CalendarUse/names``; `nil`: one was not there.
+    /// Each calendar's version index, in the order of ``CalendarUse/names``; `nil` if one was
+    /// missing.
     package let places: [Int]?
     /// The last instant of the stretch.
     package let through: Instant
@@ -62,9 +63,9 @@ package struct CalendarPiece: Equatable, Sendable {
 }
 
 extension CalendarUse {
-    /// Cuts `(after, through]` wherever one of `calendars` was changed, oldest first.
+    /// Splits `(after, through]` at each change of one of `calendars`, oldest first.
     ///
-    /// `calendars` are those of ``names``, in their order.
+    /// `calendars` must match ``names`` in order.
     package func pieces(
         after: Instant,
         through: Instant,
@@ -80,7 +81,7 @@ extension CalendarUse {
         }
     }
 
-    /// The rule that this use comes to with one state of each calendar, in the order of ``names``.
+    /// Builds the rule from one version of each calendar, given in the order of ``names``.
     package func rule(_ calendars: [DayCalendar]) -> CalendarRule {
         let hasOnly = only != nil && !calendars.isEmpty
         return CalendarRule(
@@ -92,9 +93,9 @@ extension CalendarUse {
 }
 
 extension Schedule {
-    /// A job's schedule: under all its rules, spread by its uid.
+    /// Parses a job's schedule and applies all its rules, with the job's uid as the seed.
     ///
-    /// `calendar` is what ``ScheduleRules/calendar`` comes to.
+    /// `calendar` is the resolved form of ``ScheduleRules/calendar``.
     package init(
         parsing text: String,
         zone: String,

@@ -1,18 +1,17 @@
 // A calendar: which days count, such as the workdays of a country.
 
-/// A set of days and periods, as a person keeps it: workdays, holidays, a freeze.
+/// A user-maintained set of days and periods, such as workdays, holidays or a freeze.
 ///
-/// A day is in if `included` names it; otherwise it is out if `excluded` names it; otherwise it is
-/// in if it falls on one of `weekdays`. So China's workdays are Monday to Friday, without the
-/// holidays, with the make-up workdays.
+/// `included` takes precedence over `excluded`, which takes precedence over `weekdays`. So China's
+/// workdays are Monday to Friday, without the holidays, with the make-up workdays.
 package struct DayCalendar: Hashable, Sendable {
     /// Bits 0 for Sunday to 6 for Saturday.
     package var weekdays: UInt8
-    /// Days in, whatever else names them.
+    /// Days that always belong to the calendar, even if `excluded` lists them.
     package var included: [CalendarDays]
-    /// Days out.
+    /// Days removed from the calendar.
     package var excluded: [CalendarDays]
-    /// Stretches of time in: blackouts, in a calendar that schedules leave out.
+    /// Time ranges that belong to the calendar; they are blackouts for schedules that exclude it.
     package var periods: [CalendarPeriod]
 
     package static let workweek: UInt8 = 0b011_1110
@@ -29,7 +28,7 @@ package struct DayCalendar: Hashable, Sendable {
         self.periods = periods
     }
 
-    /// The days that are in.
+    /// The days that belong to the calendar.
     ///
     /// - Complexity: About 30 µs, plus 10 ns for each month of each entry.
     package var days: DaySet {
