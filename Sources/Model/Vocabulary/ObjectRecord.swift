@@ -1,6 +1,6 @@
-// Entries of the replicated list: what a job, calendar, token or pool is to gossip and store.
+// Entries of the replicated job list: the form in which objects are gossiped and stored.
 
-/// What an object is.
+/// The type of an object in the job list.
 package enum ObjectKind: String, CaseIterable, Hashable, Comparable, Sendable {
     case job
     case calendar
@@ -9,13 +9,13 @@ package enum ObjectKind: String, CaseIterable, Hashable, Comparable, Sendable {
     case pool
     case token
     case node
-    /// What members know one another by: addresses and public halves of identities.
+    /// A member's addresses and public key, by which other members identify it.
     case member
-    /// The cluster's keys, sealed to each member's identity.
+    /// The cluster's keys, encrypted with each member's public key.
     case keyring
-    /// Who hears of which incidents.
+    /// A rule for which recipients are notified of which incidents.
     case policy
-    /// A tenant's password or key, sealed.
+    /// A tenant's encrypted password or key.
     case secret
 
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
@@ -23,7 +23,7 @@ package enum ObjectKind: String, CaseIterable, Hashable, Comparable, Sendable {
 
 /// The name of an object: `(tenant, kind, name)`.
 package struct ObjectKey: Hashable, Comparable, Sendable {
-    /// The tenant of whoever names none.
+    /// The tenant used when none is specified.
     package static let standardTenant = "default"
 
     package let tenant: String
@@ -40,11 +40,11 @@ package struct ObjectKey: Hashable, Comparable, Sendable {
         (lhs.tenant, lhs.kind, lhs.name) < (rhs.tenant, rhs.kind, rhs.name)
     }
 
-    /// Whether `name` can name a new object: `[a-z0-9][a-z0-9._/-]{0,126}`, with something else
-    /// than dots alone between slashes.
+    /// Whether `name` is valid for a new object: `[a-z0-9][a-z0-9._/-]{0,126}`, with no empty, `.`
+    /// or `..` segment.
     ///
-    /// Clients and proxies take `.`, `..` and nothing out of addresses (RFC 3986, 6.2.2.3), and
-    /// would reach another object.
+    /// Clients and proxies remove such segments from URLs (RFC 3986, 6.2.2.3), and would reach
+    /// another object.
     package static func isValid(name: String) -> Bool {
         let letters = Set("abcdefghijklmnopqrstuvwxyz0123456789".utf8)
         guard let first = name.utf8.first, letters.contains(first), name.utf8.count <= 127 else {
@@ -74,7 +74,7 @@ package struct ObjectRecord: Equatable, Sendable {
     package var digest: Digest
     package var createdAt: Instant
     package var updatedAt: Instant
-    /// Who made the edit, for people.
+    /// The author of the edit, for display.
     package var author: String
 
     package init(
@@ -106,7 +106,7 @@ package struct ObjectRecord: Equatable, Sendable {
 package struct ChangeBatch: Equatable, Sendable {
     package var previous: Position
     package var position: Position
-    /// At least one; all carry `position.revision`.
+    /// The changed records; there is at least one, and all carry `position.revision`.
     package var records: [ObjectRecord]
 
     package init(previous: Position, position: Position, records: [ObjectRecord]) {

@@ -1,10 +1,10 @@
 // The encoding of paths and queries, RFC 3986 section 2.1.
 
-/// Decodes `%41`.
+/// Encodes and decodes percent escapes, such as `%41`.
 package enum PercentCoding {
-    /// `text` with every `%` and two hexadecimal digits replaced by the byte they name.
+    /// Returns `text` with every `%` and two hexadecimal digits replaced by the byte they encode.
     ///
-    /// Anything else stays as it is; bytes that are no UTF-8 become U+FFFD.
+    /// Anything else is unchanged; invalid UTF-8 becomes U+FFFD.
     package static func decode(_ text: some StringProtocol) -> String {
         guard text.utf8.contains(UInt8(ascii: "%")) else { return String(text) }
         let source = [UInt8](text.utf8)

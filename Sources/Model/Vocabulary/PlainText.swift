@@ -1,7 +1,8 @@
-// What others wrote, as it may be shown on a terminal.
+// Sanitizing of untrusted text for display on a terminal.
 
 extension String {
-    /// The text without control characters: what others wrote must not steer the terminal.
+    /// The string with control characters replaced, so that untrusted text cannot control the
+    /// terminal.
     package var plain: String {
         guard unicodeScalars.contains(where: \.isControl) else { return self }
         var text = ""
@@ -13,7 +14,7 @@ extension String {
 }
 
 extension Unicode.Scalar {
-    /// Whether it is of C0 or C1, or turns the direction of what follows.
+    /// Whether this is a C0 or C1 control character, or changes the text direction.
     ///
     /// - SeeAlso: ECMA-48, section 5; Unicode Standard Annex 9, section 2.
     package var isControl: Bool {

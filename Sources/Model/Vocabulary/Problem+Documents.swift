@@ -1,9 +1,7 @@
-// What is wrong with a document, as a refusal.
+// Conversion of a document's validation errors to a refusal.
 
 extension Problem {
-    /// The refusal of a document.
-    ///
-    /// `pointer`: Where the document stands in the request; `#/spec` by itself.
+    /// Creates the refusal of an invalid document, which is located at `pointer` in the request.
     package init(_ faults: DocumentFaults, pointer: String = "#/spec") {
         let placed = faults.faults.map { fault in
             let start = fault.pointer.hasPrefix("#/spec") ? 6 : 1

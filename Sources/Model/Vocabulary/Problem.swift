@@ -1,4 +1,4 @@
-// Why something that was asked for cannot be done, in words for whoever asked.
+// The error type that explains to a caller why its request was refused.
 
 /// A refusal: what is wrong, where, and what to do instead.
 package struct Problem: Error, Equatable, Sendable {
@@ -26,7 +26,7 @@ package struct Problem: Error, Equatable, Sendable {
         case rateLimited = "rate-limited"
     }
 
-    /// One fault in what was sent.
+    /// One fault in a request.
     package struct Fault: Equatable, Sendable {
         /// A JSON pointer, such as `#/spec/schedule`.
         package let pointer: String
@@ -40,22 +40,22 @@ package struct Problem: Error, Equatable, Sendable {
         package var detail: String { reason.text }
     }
 
-    /// So many faults are told; whoever looks for faults stops at one more.
+    /// The maximum number of faults reported; validation stops after finding one more.
     package static let faultLimit = 100
-    /// The most bytes of each text of a refusal, which may quote what was sent.
+    /// The size limit in bytes for each string of a refusal, since it may quote the request.
     package static let textBytes = 4_096
     private static let moreFaults = Fault(pointer: "#", Reasons.faults.moreFaults(faultLimit))
 
     package let kind: Kind
-    /// What happened, with the value.
+    /// The explanation of the refusal, including the values involved.
     package let reason: Reason
-    /// What to type or write next; empty if nothing helps.
+    /// A suggested command or fix; empty if there is none.
     package let hint: String
     package let faults: [Fault]
-    /// Members beyond the standard ones, such as the current version of what has changed.
+    /// Extension members, such as the current version of an object that has changed.
     package let extra: [String: Value]
 
-    /// For a reason whose kind of refusal varies; all others are made by a ``Refusal``.
+    /// Creates a problem for a reason whose kind varies; otherwise use a ``Refusal``.
     package init(
         _ kind: Kind,
         _ reason: Reason,
@@ -72,27 +72,28 @@ package struct Problem: Error, Equatable, Sendable {
         self.extra = extra
     }
 
-    /// The sentence of its reason.
+    /// The reason's message.
     package var detail: String { reason.text }
 }
 
 extension Problem {
-    /// The same with these faults in place of its own.
+    /// Returns a copy with its faults replaced.
     package func with(faults: [Fault]) -> Self {
         Self(kind, reason, hint: hint, faults: faults, extra: extra)
     }
 
-    /// The same with one fault at `pointer`, which without a `fault` says what the refusal says.
+    /// Returns a copy with one fault at `pointer`; `fault` defaults to the refusal's own reason.
     package func at(_ pointer: String, _ fault: Reason? = nil) -> Self {
         with(faults: [Fault(pointer: pointer, fault ?? reason)])
     }
 
-    /// The same with these members beyond the standard ones.
+    /// Returns a copy with its extension members replaced.
     package func with(extra: [String: Value]) -> Self {
         Self(kind, reason, hint: hint, faults: faults, extra: extra)
     }
 
-    /// The same with the pointers below `place` below `other`: where the caller has what is wrong.
+    /// Returns a copy with fault pointers rebased from `place` to `other`, to match the caller's
+    /// input.
     package func moved(from place: String, to other: String) -> Self {
         with(
             faults: faults.map { fault in
@@ -107,7 +108,7 @@ extension Problem {
         Self(.fieldInvalid, Reasons.faults.atField(name, fault)).at("#/\(name)", fault)
     }
 
-    /// The refusal that says one fault as a whole sentence.
+    /// Returns a refusal whose message is one fault, written as a full sentence.
     package static func fault(
         _ fault: Reason,
         at pointer: String,
@@ -116,13 +117,13 @@ extension Problem {
         Self(kind, Reasons.faults.oneFault(fault)).at(pointer, fault)
     }
 
-    /// The refusal of somebody who asks too often, and has to `wait`.
+    /// Returns a rate limit refusal that asks the caller to retry after `wait`.
     package static func tooOften(_ why: Reason, wait: Duration) -> Self {
         let seconds = Int(max(1, (wait.milliseconds + 999) / 1_000))
         return Refusals.general.tooOften(why, seconds).with(extra: ["retry_after": .of(seconds)])
     }
 
-    /// The refusal of what is not there; `kind` is a noun of `rota`, such as `job` or `run`.
+    /// Returns a not-found refusal; `kind` is a noun of `rota`, such as `job` or `run`.
     package static func noSuch(_ kind: String, _ name: String) -> Self {
         Refusals.general.noSuchObject(kind, name, nil, nil)
     }

@@ -1,6 +1,6 @@
 // What commands, containers and Pods have in common.
 
-/// A task that has variables, and ends with an exit code.
+/// A task that has environment variables and ends with an exit code.
 package protocol ProgramTask: Sendable {
     var environment: [String: String] { get set }
     /// Exit codes that count as success; empty: 0.
@@ -9,11 +9,11 @@ package protocol ProgramTask: Sendable {
     var skipCodes: [Int] { get set }
 }
 
-/// A program that is a process on its node.
+/// A program that runs as a process on its node.
 package protocol ProcessTask: ProgramTask {
     /// Text for standard input; `nil`: none.
     var input: String? { get set }
-    /// A user of the host; `nil`: the node's task user.
+    /// The host user to run as; `nil` for the node's task user.
     var user: String? { get set }
     var limits: TaskLimits { get set }
 }

@@ -1,6 +1,6 @@
-// How two programs of different releases find words that both know.
+// Protocol version negotiation between programs of different releases.
 
-/// The versions of some protocol that one side speaks, all from the oldest to the newest.
+/// The contiguous range of protocol versions that one side supports.
 package struct ProtocolVersions: Equatable, Sendable, CustomStringConvertible {
     package let oldest: Int64
     package let newest: Int64
@@ -9,12 +9,12 @@ package struct ProtocolVersions: Equatable, Sendable, CustomStringConvertible {
         (oldest, newest) = (versions.lowerBound, versions.upperBound)
     }
 
-    /// What the other side says of itself; one that names only its oldest speaks no other.
+    /// Creates the range that a peer reports; without `newest`, it supports only `oldest`.
     package init(oldest: Int64, newest: Int64?) {
         self.init(oldest...max(oldest, newest ?? oldest))
     }
 
-    /// The newest version that both speak; `nil`: they have none in common.
+    /// Returns the newest version that both sides support, or `nil` if there is none.
     package func common(with other: Self) -> Int64? {
         let version = min(newest, other.newest)
         return version >= max(oldest, other.oldest) ? version : nil

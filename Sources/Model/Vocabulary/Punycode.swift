@@ -1,4 +1,4 @@
-// Names of domains beyond ASCII, in the letters that DNS and every mail server take.
+// Encoding of non-ASCII domain names in the ASCII form that DNS and all mail servers accept.
 
 /// Writes `bücher` as `xn--bcher-kva`.
 ///
@@ -7,10 +7,10 @@ package enum Punycode {
     private static let digits = Array("abcdefghijklmnopqrstuvwxyz0123456789")
     private static let base = 36
     private static let thresholds = 1...26
-    /// The most bytes of a label in DNS.
+    /// The maximum size of a DNS label in bytes.
     private static let labelLimit = 63
 
-    /// One part of a domain in ASCII; `nil` if it cannot be one.
+    /// Encodes one domain label as ASCII; returns `nil` if it is not a valid label.
     package static func label(_ text: Substring) -> String? {
         guard !text.allSatisfy(\.isASCII) else { return String(text) }
         let scalars = text.lowercased().unicodeScalars
@@ -19,7 +19,7 @@ package enum Punycode {
         return label.utf8.count <= labelLimit ? label : nil
     }
 
-    /// What would have to be normalised first is refused, since it would name another domain.
+    /// Whether `scalar` is valid in a label; one that needs normalising would name another domain.
     private static func isAllowed(_ scalar: Unicode.Scalar) -> Bool {
         if "-ßς".unicodeScalars.contains(scalar) { return true }
         let isLooseAccent =
@@ -57,7 +57,7 @@ package enum Punycode {
         return text
     }
 
-    /// A number whose last digit is told by being below its threshold.
+    /// Encodes a variable-length integer, which ends at the first digit below its threshold.
     private static func number(_ value: Int, bias: Int) -> String {
         var text = ""
         var rest = value

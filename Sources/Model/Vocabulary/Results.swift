@@ -1,12 +1,12 @@
-// What a run hands on, and what it is kept with.
+// The results that a run passes on, and the values stored with a run.
 
 /// The names that a task may give its results.
 package enum ResultName {
     package static let byteLimit = 64
-    /// Before a name in `{{after.JOB.NAME}}`: the values of all parts.
+    /// The prefix for the name in `{{after.JOB.NAME}}` that selects the values of all shards.
     package static let partsPrefix = "parts."
 
-    /// Whether `name` has only small letters, digits, `_`, `.` and `-`, and is not too long.
+    /// Whether `name` has only lower-case letters, digits, `_`, `.` and `-`, and is not too long.
     package static func isValid(_ name: some StringProtocol) -> Bool {
         (1...byteLimit).contains(name.utf8.count)
             && name.utf8.allSatisfy { byte in
@@ -23,14 +23,14 @@ package enum ResultLoss: String, CaseIterable, Sendable {
     case encoding
     case count
     case total
-    /// The values of all parts are too much together.
+    /// The values of all shards together exceed the size limit.
     case parts
-    /// The run that may have set it is no longer kept with its results.
+    /// The results of the run that may have set it are no longer retained.
     case forgotten
     /// The store could not take the copies for all later jobs in one commit.
     case store
 
-    /// So many dropped results of one run are named.
+    /// The maximum number of dropped results that are listed by name for one run.
     package static let namedLimit = 16
 
     package var reason: Reason {
@@ -47,16 +47,16 @@ package enum ResultLoss: String, CaseIterable, Sendable {
     }
 }
 
-/// What a run was given, and what came of it; most runs have none of this.
+/// A run's inputs and results, which are empty for most runs.
 package struct RunValues: Equatable, Sendable {
     /// Parameters and other jobs' results, by ``InputName``.
     package var inputs: [String: String] = [:]
-    /// The parameters that its chain was started with, by their own names.
+    /// The parameters that the run's chain was started with, keyed by their unprefixed names.
     package var startParameters: [String: String] = [:]
-    /// Those that travel; only of a job that others follow.
+    /// The results passed downstream; set only for a job that has followers.
     package var results: [String: String] = [:]
     package var dropped: [String: ResultLoss] = [:]
-    /// Whether nothing ran, and a person or a lost run's late report has said how it ended.
+    /// Whether nothing ran, and the outcome was set by a user or by a lost run's late report.
     package var isMark = false
     package var origin: ChainOrigin?
     package var pod: PodReference?
@@ -75,7 +75,7 @@ extension [String: String] {
     /// The bytes of all names and values.
     package var byteCount: Int { reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count } }
 
-    /// Those whose names begin with `prefix`, without it.
+    /// Returns the entries whose names begin with `prefix`, with the prefix removed.
     package func under(_ prefix: String) -> Self {
         let pairs = filter { $0.key.hasPrefix(prefix) }
         return Self(uniqueKeysWithValues: pairs.map { (String($0.dropFirst(prefix.count)), $1) })

@@ -1,6 +1,6 @@
-// When something changed in the whole list, and how a reader knows that it missed nothing.
+// Revisions of the job list, and the digests that let a reader detect missed changes.
 
-/// The place of one commit in the list's history.
+/// The position of one commit in the job list's history.
 ///
 /// `epoch` changes when the store's history does (a restored backup, a lost tail); within an epoch
 /// `sequence` only grows. The text form is `epoch.sequence`, as in `1.4172`.
@@ -45,7 +45,7 @@ package struct Version: Hashable, Comparable, Sendable, CustomStringConvertible 
     package var description: String { "\(rawValue)" }
 }
 
-/// 128 bits of BLAKE2b over something's bytes; equal digests are taken for equal contents.
+/// A 128-bit BLAKE2b hash; equal digests are assumed to mean equal contents.
 package struct Digest: Hashable, Comparable, Sendable {
     package let high: UInt64
     package let low: UInt64

@@ -1,8 +1,8 @@
-// Who may do what.
+// The roles of users and tokens.
 
-/// What a token allows, each including those before it.
+/// A permission level; each includes the permissions of those before it.
 package enum Role: Int, Comparable, CaseIterable, Sendable {
-    /// Of a token that only takes the work of one app; it can read nothing.
+    /// For tokens that may only take one app's work, and can read nothing.
     case worker = -1
     case reader
     /// May start, kill, pause and drain.
@@ -11,7 +11,7 @@ package enum Role: Int, Comparable, CaseIterable, Sendable {
     case editor
     case admin
 
-    /// Those that people can have.
+    /// The roles that users can have.
     package static let allCases: [Self] = [.reader, .operator, .editor, .admin]
     package static let ofTokens = allCases + [.worker]
 
@@ -31,7 +31,7 @@ package enum Role: Int, Comparable, CaseIterable, Sendable {
 }
 
 extension Problem {
-    /// The refusal of `name`, whose role is too small.
+    /// Returns the refusal for the caller `name`, whose role is insufficient.
     package static func needs(
         _ needed: Role,
         ofCluster isOfCluster: Bool,

@@ -1,4 +1,4 @@
 // The version of everything in this package, in one place.
 
-/// What `--version`, the API and the daemons' greetings say.
+/// The version reported by `--version`, the API and the daemons' greetings.
 package let rotaVersion = "0.4.0"

@@ -1,19 +1,19 @@
-// Who goes first for a job, among those that may run it.
+// The policies for which eligible node claims a job's runs first.
 
 /// The order in which the eligible nodes try to claim a job's runs.
 ///
-/// It says who goes first, never who may: but for ``node(_:)``, whoever is next covers for a first
-/// that is dead, full or out of the race.
+/// Except for ``node(_:)``, it affects only order, not eligibility: the next node takes over if the
+/// first is dead, full or ineligible.
 package enum RoutePolicy: Hashable, Sendable {
     /// By rendezvous hashing of the job's virtual shard: jobs spread evenly, each stays put.
     case spread
-    /// The least busy first, as far as gossip has told; equals by rendezvous hashing.
+    /// The least busy node first, according to gossip; ties are broken by rendezvous hashing.
     case leastLoaded
-    /// Where the job last ran; else as ``spread``.
+    /// The node on which the job last ran goes first; otherwise like ``spread``.
     case sticky
-    /// One after the other, instant by instant.
+    /// The first node rotates with each scheduled time.
     case roundRobin
-    /// Only this one, however long it is away.
+    /// Only this node may run the job, however long it is unavailable.
     case node(NodeName)
 }
 
@@ -21,7 +21,7 @@ package enum RoutePolicy: Hashable, Sendable {
 package struct LastNode: Hashable, Sendable {
     package let job: UID
     package let node: NodeName
-    /// Of the run that started there; the greatest of a job counts.
+    /// The fencing token of the run that started there; a job's highest token wins.
     package let fence: Fence
 
     package init(job: UID, node: NodeName, fence: Fence) {
@@ -32,6 +32,6 @@ package struct LastNode: Hashable, Sendable {
 }
 
 extension JobSpec {
-    /// Whether the job's instants, present or past, depend on time zone data.
+    /// Whether the job's current or past scheduled times depend on time zone data.
     package var isZoned: Bool { schedule != nil && timeZone != "UTC" }
 }

@@ -1,12 +1,12 @@
-// Runs: what was started, by whom, and what became of it.
+// The records of runs: their keys, causes, states and outcomes.
 
-/// Names what a run is for: never the wall time at which somebody noticed.
+/// Identifies a run by what was scheduled, never by the time at which a node noticed it.
 package struct RunKey: Hashable, Sendable, CustomStringConvertible {
     package let job: UID
-    /// The nominal due time; for a manual run, when it was asked for.
+    /// The scheduled time, or the time of the request for a manual run.
     package let instant: Instant
     package let shard: Shard
-    /// From 1; a retry is the same run's next attempt.
+    /// The attempt number, from 1; a retry is the same run's next attempt.
     package let attempt: Int
 
     package init(job: UID, instant: Instant, shard: Shard = .whole, attempt: Int = 1) {
@@ -22,7 +22,7 @@ package struct RunKey: Hashable, Sendable, CustomStringConvertible {
 /// Why a run exists.
 package enum Cause: Hashable, Sendable {
     case schedule
-    /// A missed instant that its misfire policy runs after all.
+    /// A missed scheduled time that the misfire policy runs late.
     case catchUp
     case manual(by: String)
     case retry(of: RunID)
@@ -31,18 +31,18 @@ package enum Cause: Hashable, Sendable {
     case queued
     /// Due while another run was under way, under overlap `replace`.
     case replacement
-    /// A past instant that somebody asked for.
+    /// A past scheduled time that a user requested.
     case backfill(by: String)
     /// The jobs in its `after` have ended.
     case after
-    /// Any attempt at one part of an instant; a part of a broadcast names its node.
+    /// Any attempt at one shard of a scheduled time; a broadcast shard names its node.
     case part(on: NodeName?)
     /// Any attempt at a timer.
     case timer(TimerKey)
 }
 
 extension Cause {
-    /// One word, as in the API and the store.
+    /// The cause's name in the API and the store.
     package var word: String {
         switch self {
         case .schedule: "schedule"
@@ -59,7 +59,7 @@ extension Cause {
         }
     }
 
-    /// Whom or what the cause names, or empty.
+    /// The author, run, node or timer that the cause refers to; empty if there is none.
     package var detail: String {
         switch self {
         case .manual(let author), .backfill(let author): author
@@ -70,7 +70,7 @@ extension Cause {
         }
     }
 
-    /// Whether it is a further attempt that the job's own policies have granted.
+    /// Whether this is an additional attempt under the job's retry or node loss policy.
     package var isFurtherAttempt: Bool {
         switch self {
         case .retry, .nodeLoss: true
@@ -101,9 +101,9 @@ extension Cause {
     }
 }
 
-/// Where a run stands.
+/// The state of a run.
 ///
-/// "Running" is never a flag: it is `open` and its session lives.
+/// "Running" is never stored: it means that the run is `open` and its session is alive.
 package enum RunState: String, CaseIterable, Hashable, Sendable {
     /// Claimed and not finished.
     case open
@@ -111,24 +111,24 @@ package enum RunState: String, CaseIterable, Hashable, Sendable {
     case failed
     case timedOut = "timed-out"
     case killed
-    /// Its node died or lost its session before it could report.
+    /// The run's node died or lost its session before it could report.
     case lost
-    /// Its task said that there was nothing to do.
+    /// The task reported that there was nothing to do.
     case skipped
-    /// It was given back before its task began; the next attempt counts against no limit.
+    /// The run was given back before its task began; the next attempt counts against no limit.
     case returned
 
     package var isOpen: Bool { self == .open }
     package var wentWell: Bool { self == .succeeded || self == .skipped }
 
-    /// How runs end that somebody should look at.
+    /// The end states that need attention.
     package static let troubles: Set<Self> = [.failed, .timedOut, .lost]
 
-    /// What people call an open run whose session lives.
+    /// The display name for an open run whose session is alive.
     package static let runningWord = "running"
 }
 
-/// How a task ended, in numbers.
+/// A task's exit code, signal or HTTP status.
 package enum ExitStatus: Hashable, Sendable {
     case code(Int32)
     case signal(Int32)
@@ -145,7 +145,7 @@ package enum ExitStatus: Hashable, Sendable {
 
 /// One attempt at one run, as the store records it.
 package struct RunRecord: Equatable, Sendable {
-    /// Ends the reason of a failure whose handler wants no retry.
+    /// The suffix of a failure's reason when the handler has asked for no retry.
     package static let finalNote = " (no retry)"
 
     package var id: RunID
@@ -153,7 +153,7 @@ package struct RunRecord: Equatable, Sendable {
     package var name: ObjectKey
     package var cause: Cause
     package var fence: Fence
-    /// The job's revision it was claimed under.
+    /// The job revision under which the run was claimed.
     package var revision: Revision
     package var node: NodeName
     package var session: SessionID
@@ -162,9 +162,9 @@ package struct RunRecord: Equatable, Sendable {
     package var finishedAt: Instant?
     package var exit: ExitStatus?
     package var ending: RunEnding
-    /// Set once a kill has been recorded for it.
+    /// The kill order recorded for this run, if any.
     package var kill: KillOrder?
-    /// Events leave these out.
+    /// The run's inputs and results, which events omit.
     package var values = RunValues()
 
     package init(
@@ -199,7 +199,7 @@ package struct RunRecord: Equatable, Sendable {
         self.kill = kill
     }
 
-    /// Why it ended as it did, in words; empty when the state says it all.
+    /// The message that explains the run's end; empty if the state needs no explanation.
     package var reason: String { ending.text }
 }
 
@@ -207,7 +207,7 @@ package struct RunRecord: Equatable, Sendable {
 package struct KillOrder: Equatable, Sendable {
     package var run: RunID
     package var author: String
-    /// Between TERM and KILL; `nil`: the job's own.
+    /// The time between TERM and KILL; `nil` to use the job's setting.
     package var grace: Duration?
     package var requestedAt: Instant
 
@@ -219,7 +219,7 @@ package struct KillOrder: Equatable, Sendable {
     }
 }
 
-/// Why instants were not run.
+/// Why scheduled times were not run.
 package enum SkipReason: String, CaseIterable, Hashable, Sendable {
     case overlap
     case paused
@@ -229,23 +229,23 @@ package enum SkipReason: String, CaseIterable, Hashable, Sendable {
     case window
     /// Missed, and beyond the limit of `all(limit)`.
     case limit
-    /// Due while the store was away, under `store_loss: skip`.
+    /// Due while the store was unavailable, under `store_loss: skip`.
     case store
     /// Waiting in the queue when a newer run took its place.
     case superseded
-    /// Between a restored state of the store and its acceptance: nobody knows whether it ran.
+    /// Due between a restored state of the store and its acceptance, so it may or may not have run.
     case history
     /// It waited for its tenant's quota until it was too late.
     case quota
-    /// The jobs in its `after` did not end as it wants, or not in time.
+    /// The jobs in `after` did not end in the required state, or not in time.
     case after
 }
 
-/// Instants of one job that were not run, as one row: `(from, through]`.
+/// A job's skipped scheduled times in `(from, through]`, stored as one row.
 package struct SkipRange: Hashable, Sendable {
     package var from: Instant
     package var through: Instant
-    /// How many instants it covers; 0 where nobody counted, as after a restored store.
+    /// The number of scheduled times in the range; 0 if not counted, as after a store restore.
     package var count: Int
     package var reason: SkipReason
 

@@ -1,11 +1,11 @@
 // Why a run has ended, and whether its work is known to be over.
 
-/// The reason for a run's end, and whether anybody has confirmed that its work has stopped.
+/// The reason for a run's end, and whether its work is confirmed to have stopped.
 package struct RunEnding: Hashable, Sendable {
-    /// What decisions are based on; releases up to 0.3.0 recorded only the sentence.
+    /// The structured data that decisions use; releases up to 0.3.0 recorded only the message.
     package struct Facts: Hashable, Sendable {
         package let reason: Reason
-        /// `nil` if the end is proven.
+        /// Why the end is unconfirmed; `nil` if it is confirmed.
         package let doubt: UnconfirmedEnd?
     }
 
@@ -17,7 +17,7 @@ package struct RunEnding: Hashable, Sendable {
     /// `nil` if the ending is ``unexplained``, or was recorded by an earlier release.
     package let facts: Facts?
 
-    /// An ending that is proven, unless there is a `doubt`.
+    /// Creates an ending, which is confirmed unless there is a `doubt`.
     package init(_ reason: Reason?, doubt: UnconfirmedEnd? = nil) {
         text = reason?.text ?? ""
         facts = reason.flatMap { $0.text.isEmpty ? nil : Facts(reason: $0, doubt: doubt) }
@@ -32,12 +32,12 @@ package struct RunEnding: Hashable, Sendable {
     /// `nil` if the ending is ``unexplained``.
     package var reason: Reason? { facts?.reason ?? LegacyEndings.reason(saying: text) }
 
-    /// The doubt that the author of this ending has stated.
+    /// Why the end is unconfirmed, if the ending's writer recorded that.
     package var doubt: UnconfirmedEnd? {
         if let facts { facts.doubt } else { LegacyEndings.doubt(notedIn: text) }
     }
 
-    /// How a lost run has ended by its node's word, if that came after the takeover.
+    /// The outcome that a lost run's node reported after the takeover, if any.
     package var lateState: RunState? {
         guard let note = facts?.reason.values["note"].flatMap(Reason.init(decoding:)) else {
             return nil
@@ -47,15 +47,15 @@ package struct RunEnding: Hashable, Sendable {
         return first.values["state"]?.string.flatMap(RunState.init)
     }
 
-    /// The same ending with a further remark behind its reason.
+    /// Returns a copy with `note` appended to its reason.
     package func adding(note: Reason?) -> Self {
         guard let note else { return self }
         return Self(reason?.adding(note: note) ?? note, doubt: doubt)
     }
 
-    /// The same ending with a sentence that was masked or shortened.
+    /// Returns a copy with a masked or shortened message.
     ///
-    /// If the sentence differs, the values are dropped, because they repeat what was removed.
+    /// If the message differs, the values are dropped, because they repeat what was removed.
     package func replacingText(with newText: String) -> Self {
         guard newText != text else { return self }
         return facts == nil ? Self(legacyText: newText) : Self(.relaying(newText), doubt: doubt)

@@ -1,18 +1,18 @@
-// New run ids.
+// Generation of run IDs.
 
 extension RunID {
     private static let alphabet = Array("0123456789ABCDEFGHJKMNPQRSTVWXYZ".utf8)
 
-    /// A ULID: 48 bits of milliseconds, then 80 bits of chance.
+    /// Generates a ULID: 48 bits of milliseconds, then 80 random bits.
     package static func make(
         at now: Instant,
         using random: inout some RandomNumberGenerator
     ) -> Self {
-        // Eight characters are 40 bits; a draw may be a call into the kernel.
+        // Draw once per eight characters (40 bits), since each draw may be a system call.
         Self(at: now, random.next(), random.next())
     }
 
-    /// Of `first` and `second` it takes the high 40 bits each.
+    /// Creates a ULID from the time and the high 40 bits of each of `first` and `second`.
     init(at now: Instant, _ first: UInt64, _ second: UInt64) {
         let time = UInt64(clamping: now.unixMilliseconds)
         let alphabet = Self.alphabet
@@ -31,7 +31,7 @@ extension RunID {
         self.init(text)
     }
 
-    /// What the characters at `places` spell; `nil` if this is no ULID.
+    /// Decodes the characters at `places` as a number; returns `nil` if this is not a ULID.
     func number(in places: Range<Int>) -> UInt64? {
         guard text.utf8.count == 26 else { return nil }
         var number: UInt64 = 0

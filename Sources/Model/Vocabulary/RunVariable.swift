@@ -1,6 +1,6 @@
-// What a task is told about its run.
+// The variables that describe a run to its task.
 
-/// The names that templates have, besides those of parameters, results and secrets.
+/// The built-in template variables, as opposed to parameters, results and secrets.
 package enum RunVariable: String, CaseIterable, Sendable {
     case job, tenant, run, instant, attempt, fence, shard, node
     case scheduledDay = "scheduled_day"
@@ -8,7 +8,7 @@ package enum RunVariable: String, CaseIterable, Sendable {
     case timeZone = "time_zone"
     case timer, payload
 
-    /// The environment variable that has it; a payload comes on standard input.
+    /// The corresponding environment variable; `nil` for the payload, which is on standard input.
     package var variable: String? {
         switch self {
         case .job: "ROTA_JOB"
@@ -27,10 +27,10 @@ package enum RunVariable: String, CaseIterable, Sendable {
         }
     }
 
-    /// Whether the caller of a timer or a webhook chooses it.
+    /// Whether the caller of a timer or a webhook chooses this variable's value.
     package var isOfTimer: Bool { self == .timer || self == .payload }
 
-    /// Whether release 0.3.0 refuses it in the text of a message.
+    /// Whether release 0.3.0 refuses this variable in a message template.
     package var isNewInMessages: Bool { isOfTimer || isOfLocalTime }
 
     var isOfLocalTime: Bool { [.scheduledDay, .scheduledTime, .timeZone].contains(self) }

@@ -1,16 +1,16 @@
-// Text files as people, editors and other systems save them.
+// Decoding of text files, whichever editor or operating system saved them.
 
-/// Reads every text file that a person may have written: rules, keys, lists, manifests, crontabs.
+/// Decodes all user-written text files: rules, keys, lists, manifests and crontabs.
 ///
-/// A file means the same however it was saved. Members' own files need none of this, and bytes that
-/// are data, such as what a task prints, must not come through here.
+/// The result is the same however a file was saved. Files that members write do not need this, and
+/// raw data, such as a task's output, must not pass through it.
 package enum SavedText {
-    /// The text of `bytes` with lines that end in LF, without a byte order mark.
+    /// Decodes `bytes` to a string with LF line endings and no byte order mark.
     ///
-    /// UTF-16 is known by its mark. CR LF counts as one line end, and so does CR in a file without
-    /// any LF, as some spreadsheets write it; else a CR by itself stays what it is.
+    /// UTF-16 is detected by its mark. CR LF counts as one line ending, and so does CR in a file
+    /// without any LF, as some spreadsheets write it; otherwise a lone CR is kept.
     ///
-    /// - Throws: ``SavedTextError`` if the bytes are no text, or in an unknown encoding.
+    /// - Throws: ``SavedTextError`` if the bytes are not text, or in an unknown encoding.
     /// - Complexity: O(bytes).
     /// - SeeAlso: The Unicode Standard 15.0, sections 2.6 and 23.8.
     package static func read(_ bytes: some Collection<UInt8>) throws(SavedTextError) -> String {
@@ -22,16 +22,16 @@ package enum SavedText {
         return text
     }
 
-    /// The lines of ``read(_:)``, without their ends; empty ones count, so line 3 is the third.
+    /// Returns the lines of ``read(_:)`` without endings, keeping empty ones to preserve numbering.
     package static func lines(
         of bytes: some Collection<UInt8>
     ) throws(SavedTextError) -> [Substring] {
         lines(in: try read(bytes))
     }
 
-    /// The lines each by itself, for files of which a damaged line must not take the others along.
+    /// Decodes each line separately, so that a damaged line does not invalidate the others.
     ///
-    /// - Throws: ``SavedTextError/cutUTF16`` alone; what is wrong with a line stands beside it.
+    /// - Throws: Only ``SavedTextError/cutUTF16``; other errors are returned with their lines.
     /// - Complexity: O(bytes).
     package static func eachLine(
         of bytes: some Collection<UInt8>
@@ -61,12 +61,12 @@ package enum SavedText {
         return lines
     }
 
-    /// What a file says that holds one word or address, such as a token or a store's URL.
+    /// Returns the value of a file that holds just one, such as a token or a store's URL.
     ///
-    /// Blanks and empty lines around it are no part of it, and lines that begin with `#` are
-    /// comments; blanks within it are its own.
+    /// Surrounding whitespace, empty lines and lines that begin with `#` are ignored; whitespace
+    /// within the value is kept.
     ///
-    /// - Throws: ``SavedTextError`` if it is no text, or says more than one thing.
+    /// - Throws: ``SavedTextError`` if the file is not text, or has more than one value.
     package static func oneLine(_ bytes: some Collection<UInt8>) throws(SavedTextError) -> String {
         var found: String?
         for (index, line) in try lines(of: bytes).enumerated() {
@@ -78,7 +78,7 @@ package enum SavedText {
         return found ?? ""
     }
 
-    /// The bytes with lines that end in LF, without a mark, in what should be UTF-8.
+    /// Returns the bytes as unvalidated UTF-8, with LF line endings and no byte order mark.
     private static func cleaned(
         _ bytes: some Collection<UInt8>
     ) throws(SavedTextError) -> [UInt8] {
@@ -94,9 +94,10 @@ package enum SavedText {
         return clean
     }
 
-    /// The bytes themselves, or what they are in UTF-8 if they begin with the mark of UTF-16.
+    /// Converts `bytes` to UTF-8 if they begin with a UTF-16 byte order mark, or returns them
+    /// unchanged.
     ///
-    /// For readers that have their own way with lines and damage, such as that of iCalendar.
+    /// This is for parsers that handle lines and damage themselves, such as the iCalendar parser.
     package static func utf8(
         _ bytes: some Collection<UInt8>
     ) throws(SavedTextError) -> [UInt8] {
@@ -112,7 +113,7 @@ package enum SavedText {
         return Array(text.utf8)
     }
 
-    /// Where the first bytes stand that are no UTF-8.
+    /// Returns the offset of the first invalid UTF-8 sequence.
     private static func firstFault(in bytes: [UInt8]) -> Int {
         var decoder = Unicode.UTF8.ForwardParser()
         var rest = bytes.makeIterator()
@@ -126,22 +127,22 @@ package enum SavedText {
     }
 }
 
-/// One line of a file, and what is wrong with it.
+/// One line of a file, with its decoding error if it has one.
 package struct SavedLine: Equatable, Sendable {
-    /// From 1.
+    /// The line number, from 1.
     package let number: Int
-    /// Without its end; damage is shown as U+FFFD.
+    /// The line without its ending; invalid bytes appear as U+FFFD.
     package let text: String
     package let fault: SavedTextError?
 }
 
 /// Why a file is not read as text, and what to do about it.
 package enum SavedTextError: Error, Equatable, Sendable {
-    /// Lines are counted from 1.
+    /// A line, numbered from 1, is not valid UTF-8.
     case notUTF8(line: Int)
     case hasNUL(line: Int)
     case cutUTF16
-    /// A file that says one thing says another in this line.
+    /// A file that must hold a single value has a second one on this line.
     case anotherLine(Int)
 }
 
@@ -169,12 +170,13 @@ extension StringProtocol {
         return rest[...last]
     }
 
-    /// The text between quotation marks, as errors show what somebody wrote.
+    /// The string in quotation marks, as error messages show user input.
     package var quoted: String { "\"\(showingTheInvisible)\"" }
 
-    /// The text as an error quotes it: what cannot be seen is written as its number.
+    /// The string with invisible characters replaced by their code points, for error messages.
     ///
-    /// Ordinary blanks stay; `U+00A0`, `U+FEFF` and their kin are why what looks right is not.
+    /// Ordinary spaces are kept. Characters such as `U+00A0` and `U+FEFF` make invalid input look
+    /// valid.
     package var showingTheInvisible: String {
         var shown = ""
         for scalar in unicodeScalars {
@@ -191,7 +193,7 @@ extension StringProtocol {
 }
 
 extension Unicode.Scalar {
-    /// Whether nothing, or nothing but room, is seen where it stands.
+    /// Whether the character renders as nothing or as whitespace.
     package var isInvisible: Bool {
         switch properties.generalCategory {
         case .control, .format, .spaceSeparator, .lineSeparator, .paragraphSeparator: true

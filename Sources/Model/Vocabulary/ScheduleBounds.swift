@@ -1,12 +1,12 @@
 // The first and the last day of a schedule.
 
-/// When a schedule begins and ends; both bounds are included, and go by times before jitter.
+/// When a schedule begins and ends; both bounds are inclusive, and apply to times before jitter.
 package struct ScheduleBounds: Hashable, Sendable {
-    /// One end.
+    /// The start or the end of a schedule.
     package enum Bound: Hashable, Sendable, CustomStringConvertible {
-        /// All of it, in the schedule's zone.
+        /// A whole day in the schedule's time zone.
         case day(CivilDate)
-        /// Only its whole seconds count.
+        /// A point in time, truncated to whole seconds.
         case instant(Instant)
 
         package static let form = "a date such as 2027-03-01, or a time as in 2027-03-01T09:00:00Z"
@@ -30,7 +30,7 @@ package struct ScheduleBounds: Hashable, Sendable {
         }
     }
 
-    /// From when `@every 14d` and `every 2 weeks` are counted.
+    /// The origin from which `@every 14d` and `every 2 weeks` are counted.
     package enum Anchor: String, CaseIterable, Sendable {
         case firstDay = "first-day"
         /// The beginning of 1970.
@@ -61,22 +61,22 @@ extension JobSpec {
             .compactMap { IntervalKeyword(rawValue: String($0)) }
     }
 
-    /// Whether its schedule says what releases before 0.4.0 cannot read.
+    /// Whether the schedule has a cycle or an anchor, which releases before 0.4.0 cannot parse.
     package var hasCycleOrAnchor: Bool { rules.bounds.anchor != nil || intervals.contains(.cycle) }
 
-    /// Has an interval begin at the first day, unless that would move the times of the `former`
-    /// spec.
+    /// Anchors an interval at the first day, unless that would move the times of the `former` spec.
     package mutating func chooseAnchor(replacing former: Self?) {
         guard canBeAnchored else { return }
         if let former, former.lacksAnchor, former.schedule == schedule {
-            // It counts from the epoch already, so an export that says so changes nothing.
+            // The schedule already counts from the epoch, so applying an export that says so is a
+            // no-op.
             if rules.bounds.anchor == .epoch { rules.bounds.anchor = nil }
         } else {
             rules.bounds.anchor = rules.bounds.anchor ?? former?.rules.bounds.anchor ?? .firstDay
         }
     }
 
-    /// Whether it counts from 1970 only because it was saved before there were anchors.
+    /// Whether the schedule counts from 1970 only because it was saved before anchors existed.
     package var lacksAnchor: Bool { canBeAnchored && rules.bounds.anchor == nil }
 
     package var canBeAnchored: Bool { rules.bounds.first != nil && !intervals.isEmpty }

@@ -1,19 +1,19 @@
-// What besides its text and zone decides when a job is due.
+// The settings, besides cron text and time zone, that decide when a job is due.
 
-/// The rules that a job's schedule is read under.
+/// The rules under which a job's schedule is evaluated.
 package struct ScheduleRules: Hashable, Sendable {
-    /// A jitter is no longer than this.
+    /// The maximum jitter.
     package static let jitterLimit = Duration.seconds(86_400)
 
-    /// What becomes of wall times that clocks skip or repeat.
+    /// The handling of wall times that clock changes skip or repeat.
     package var clockChanges = ClockChangePolicy.standard
-    /// The job is due later by a part of this that is its own; see ``JitterChange``.
+    /// The maximum delay, of which each job gets its own fraction; see ``JitterChange``.
     package var jitter = Duration.zero
-    /// The days on which it may be due; `nil`: any.
+    /// The days on which the job may be due; `nil` allows any day.
     package var calendar: CalendarUse?
     package var bounds = ScheduleBounds()
 
-    /// As the text says, and on time.
+    /// The default rules, which follow the cron text without any delay.
     package static let standard = Self()
 
     package init() {}

@@ -1,13 +1,14 @@
-// Several pauses as one text, which is all that manifests and releases up to 0.3.0 have.
+// The encoding of several pauses as one string, the only form in manifests and releases up to
+// 0.3.0.
 
-/// Writes the parts of a pause as the lines of one reason, and reads pauses that have only that.
+/// Encodes a pause's parts as the lines of one reason, and parses pauses stored only in that form.
 enum LegacyPauseText {
-    /// The longest reason that earlier releases read.
+    /// The size limit that earlier releases have for a reason.
     private static let byteLimit = 1_024
     private static let mark = "(until "
     private static let endless = "resumed"
 
-    /// A line for each of several `parts`; the longest reasons are shortened until all fit.
+    /// Returns one line for each of `parts`, shortening the longest reasons until all fit.
     static func text(of parts: [Pause.Part]) -> String {
         guard parts.count != 1 else { return parts[0].reason }
         var text = ""
@@ -19,7 +20,8 @@ enum LegacyPauseText {
         return text
     }
 
-    /// Keeps the words by which ``parts(of:until:)`` finds the owner.
+    /// Truncates a part's reason, keeping the words from which ``parts(of:until:)`` derives the
+    /// owner.
     private static func shortened(_ part: Pause.Part, to limit: Int) -> Pause.Part {
         var part = part
         let label = part.owner.kind == .window ? part.reason.lastIndex(of: "(") : nil
@@ -38,7 +40,7 @@ enum LegacyPauseText {
         reason.split(whereSeparator: \.isNewline).joined(separator: " ")
     }
 
-    /// One pause among several, as in `wrong amounts (until resumed)`.
+    /// Formats one of several pauses, as in `wrong amounts (until resumed)`.
     static func line(_ part: Pause.Part) -> String {
         let end = "\(mark)\(part.until?.description ?? endless))"
         return part.reason.isEmpty ? end : "\(inOneLine(part.reason)) \(end)"
@@ -52,7 +54,7 @@ enum LegacyPauseText {
         return part(String(reason.hasSuffix(" ") ? reason.dropLast() : reason), until: until)
     }
 
-    /// Earlier releases told the owner of a pause by its reason.
+    /// Creates a part whose owner is inferred from `reason`, as earlier releases did.
     private static func part(_ reason: String, until: Instant?) -> Pause.Part {
         var part = Pause.Part(reason: reason, until: until)
         if let label = ending(of: reason[...], after: "(window ") {

@@ -1,7 +1,7 @@
-// Pauses side by side, each with its owner: a job runs again when all of them have ended.
+// Concurrent pauses, each with its own owner; a job runs again when all of them have ended.
 
 extension Pause {
-    /// Who has paused a job: a user can end any pause, and every other owner only its own.
+    /// The source of a pause; a user can end any pause, and every other owner only its own.
     package struct Owner: Hashable, Sendable {
         package enum Kind: String, CaseIterable, Sendable {
             /// A person or script, through Rota's own API.
@@ -32,7 +32,7 @@ extension Pause {
     package struct Part: Hashable, Sendable {
         package var owner: Owner
         package var reason: String
-        /// `nil`: until it is resumed.
+        /// The end of this pause; `nil` if it lasts until the job is resumed.
         package var until: Instant?
         /// Whether the scheduled times that it skips are run after its end.
         package var catchesUp = false
@@ -43,12 +43,12 @@ extension Pause {
             self.until = until
         }
 
-        /// Whether its reason is `text`, apart from line breaks.
+        /// Whether the reason equals `text`, ignoring line breaks.
         package func hasReason(_ text: String) -> Bool {
             LegacyPauseText.inOneLine(reason) == LegacyPauseText.inOneLine(text)
         }
 
-        /// Whether both are the same pause, perhaps with different ends.
+        /// Whether `other` has the same owner and reason, regardless of its end.
         package func isSame(as other: Self) -> Bool {
             owner == other.owner && hasReason(other.reason)
         }
@@ -56,15 +56,15 @@ extension Pause {
 }
 
 extension Pause.Part {
-    /// A client of another scheduler's API has switched the job off.
+    /// The pause set when a client of another scheduler's API disables the job.
     package static let disabledByClient = Self(owner: .init(.client), reason: "disabled")
 
-    /// All jobs of `app` are paused.
+    /// The pause set on each job when `app` is paused as a whole.
     package static func ofApp(_ app: String) -> Self {
         Self(owner: .init(.app, name: app), reason: "the app \(app) is paused")
     }
 
-    /// The code of `app` no longer declares the job.
+    /// The pause set when the code of `app` no longer declares the job.
     package static func undeclared(by app: String) -> Self {
         Self(owner: .init(.code, name: app), reason: "the code of \(app) no longer names it")
     }
@@ -85,6 +85,6 @@ extension Pause.Part {
 }
 
 extension Job {
-    /// Whether it is paused because the code of its app no longer declares it.
+    /// Whether the job is paused because its app's code no longer declares it.
     package var isUndeclared: Bool { pause?.parts.contains { $0.owner.kind == .code } == true }
 }

@@ -1,11 +1,11 @@
-// A time in which a job does not start.
+// A period during which a job does not start.
 
-/// Why and until when a job is paused: the sum of its ``parts``, which end one by one.
+/// Why and until when a job is paused: the union of its ``parts``, which end independently.
 package struct Pause: Hashable, Sendable {
     /// The reasons of all parts, for people and for members of earlier releases.
     package var reason: String
     package var since: Instant
-    /// `nil`: until somebody resumes it.
+    /// The end of the pause; `nil` if it lasts until the job is resumed.
     package var until: Instant?
     /// The parts as they are stored; read ``parts`` instead, which also covers pauses without them.
     package var storedParts: [Part] = []
@@ -16,7 +16,7 @@ package struct Pause: Hashable, Sendable {
         self.until = until
     }
 
-    /// The pause that `parts` make together; there must be at least one.
+    /// Combines `parts`, which must not be empty, into one pause.
     package init(_ parts: [Part], since: Instant) {
         let ends = parts.compactMap(\.until)
         self.init(
@@ -28,7 +28,7 @@ package struct Pause: Hashable, Sendable {
         if parts.map(\.owner) != [.user] || self.parts != parts { storedParts = parts }
     }
 
-    /// Oldest first, and never empty.
+    /// The individual pauses, oldest first; never empty.
     package var parts: [Part] {
         storedParts.isEmpty ? LegacyPauseText.parts(of: reason, until: until) : storedParts
     }
@@ -43,7 +43,8 @@ package struct Pause: Hashable, Sendable {
     /// Whether one of the parts belongs to `owner`.
     package func isHeld(by owner: Owner) -> Bool { parts.contains { $0.owner == owner } }
 
-    /// The longest of those that hold at `instant`; one that is `present` has begun by any clock.
+    /// Returns the longest pause in force at `instant`; `present` counts as begun whatever the
+    /// clock says.
     package static func inForce(_ present: Self?, planned: [Self], at instant: Instant) -> Self? {
         var longest = present.flatMap { instant <= $0.end ? $0 : nil }
         for pause in planned.map(\.begun) where pause.since < instant && instant <= pause.end {
@@ -52,10 +53,11 @@ package struct Pause: Hashable, Sendable {
         return longest
     }
 
-    /// A planned pause as one in force, which holds after `since` and through `until`.
+    /// This planned pause converted to an active one, which applies after `since` and through
+    /// `until`.
     ///
-    /// What is due at the beginning of planned maintenance must not start, and what is due at its
-    /// end has to.
+    /// A run due at the beginning of planned maintenance must not start, and one due at its end
+    /// must.
     package var begun: Self {
         let step = Duration.milliseconds(-1)
         var pause = self
@@ -67,6 +69,6 @@ package struct Pause: Hashable, Sendable {
         return pause
     }
 
-    /// Its last instant.
+    /// The last instant of the pause.
     package var end: Instant { until ?? .endOfTime }
 }

@@ -10,7 +10,7 @@ package enum Reasons {}
 package protocol Catalogue: AnyObject, Sendable {}
 
 extension Catalogue {
-    /// All that it has, in the order of its properties.
+    /// All declarations of this catalogue, in property order.
     package var declarations: [Declaration] {
         Mirror(reflecting: self).children.compactMap { ($0.value as? any Declaring)?.declaration }
     }
@@ -54,23 +54,23 @@ package typealias PlainSentence = Sentence<>
 /// A refusal without values.
 package typealias PlainRefusal = Refusal<>
 
-/// What ``Sentence`` and ``Refusal`` have in common, whatever their values.
+/// The common interface of ``Sentence`` and ``Refusal``, regardless of their value types.
 package protocol Declaring: Sendable {
     var declaration: Declaration { get }
 }
 
 extension Declaring {
-    /// That of the reasons that it makes.
+    /// The code of the reasons that this declaration produces.
     package var code: String { declaration.code }
 }
 
-/// All that is declared of one code.
+/// The message, hint and value types of one reason code.
 package struct Declaration: Sendable {
     package let code: String
     package let wording: Wording
-    /// Empty for all but refusals.
+    /// The suggested fix; empty except for refusals.
     package let hint: Wording
-    /// In the order in which the wording and then the hint first name them.
+    /// The named values, in order of first appearance in the wording and then the hint.
     package let values: [(name: String, type: any ReasonValue.Type)]
 
     fileprivate init<each Named: ReasonValue>(
@@ -90,7 +90,7 @@ package struct Declaration: Sendable {
         values = Array(zip(names, types))
     }
 
-    /// The reason with `values`, which nothing checks: call its ``Sentence`` where you can.
+    /// Builds the reason from unchecked `values`; prefer calling its ``Sentence``.
     package func reason(with values: [String: Value]) -> Reason {
         Reason(code: code, values: values, text: wording.filled(with: values))
     }

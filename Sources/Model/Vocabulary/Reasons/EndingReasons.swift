@@ -1,10 +1,10 @@
-// Why a run has ended as it has.
+// The messages that explain how a run ended.
 
 extension Reasons {
     package static let endings = EndingReasons()
 }
 
-/// ``LegacyEndings`` recognises old records by these sentences.
+/// The reasons for a run's end; ``LegacyEndings`` recognises old records by this exact wording.
 package final class EndingReasons: Catalogue {
     package let exited = Sentence<Int>("exited", "exit {status}")
     package let noRows = PlainSentence("no-rows", "the task had nothing to do (no rows)")

@@ -1,10 +1,10 @@
-// What is wrong with a field.
+// The generic error messages for invalid fields.
 
 extension Reasons {
     package static let faults = FaultReasons()
 }
 
-/// The faults that all documents can have, and how a refusal says one.
+/// The faults that any document can have, and the wrappers that present a fault in a refusal.
 package final class FaultReasons: Catalogue {
     package let documentWrong = PlainSentence("document-wrong", "The document is wrong.")
     package let moreFaults = Sentence<Int>(

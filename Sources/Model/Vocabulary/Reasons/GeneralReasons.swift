@@ -4,7 +4,7 @@ extension Reasons {
     package static let general = GeneralReasons()
 }
 
-/// What carries other words, or other reasons.
+/// General-purpose reasons, including wrappers for external text and for other reasons.
 package final class GeneralReasons: Catalogue {
     package let relayed = Sentence<String>("relayed", "{text}")
     package let withNote = Sentence<Reason, Reason>("with-note", "{reason}; {note}")

@@ -4,7 +4,7 @@ extension Refusals {
     package static let general = GeneralRefusals()
 }
 
-/// What is not there, is asked too often, or is beyond a role.
+/// The refusals for missing objects, rate limits and insufficient roles.
 package final class GeneralRefusals: Catalogue {
     package let noSuchObject = Refusal<String, String, String?, String?>(
         "no-such-object",

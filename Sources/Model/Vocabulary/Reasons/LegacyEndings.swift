@@ -4,7 +4,8 @@
 package enum LegacyEndings {
     private static let sentences = StoredSentences(of: Reasons.endings)
 
-    /// How a runner began the reason of a lost run whose processes it had ended itself.
+    /// The reason prefixes that runners wrote for lost runs whose processes they had ended
+    /// themselves.
     private static let reasonsOfRunners = [
         "its node lost its session", "its node was stopped", "the runner of its node was ended",
         "the machine of its node was restarted",
@@ -14,14 +15,15 @@ package enum LegacyEndings {
         text.isEmpty ? nil : sentences.reason(saying: text)
     }
 
-    /// The doubt that a runner has noted in `text`, a run's reason or a line of its log.
+    /// Returns the unconfirmed end that a runner recorded in `text`, a run's reason or log line.
     package static func doubt(notedIn text: String) -> UnconfirmedEnd? {
         if text.contains("processes of this run did not end after KILL") { return .survivedKill }
         if text.contains("its handler has not confirmed the end") { return .handlerSilent }
         return text.contains("its server has not confirmed the end") ? .serverSilent : nil
     }
 
-    /// What a run with the reason `text` leaves in doubt; `task` is `nil` if its job is gone.
+    /// Infers from a run's reason `text` whether its end is unconfirmed; `task` is `nil` if the job
+    /// is gone.
     static func doubt(ofReason text: String, isLost: Bool, task: TaskSpec?) -> UnconfirmedEnd? {
         if let noted = doubt(notedIn: text) { return noted }
         guard isLost, !text.contains("its handler has stopped"), !text.hasPrefix("not started"),

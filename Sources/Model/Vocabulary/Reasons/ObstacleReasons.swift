@@ -1,10 +1,10 @@
-// What keeps a node from a job.
+// The messages that explain why a node cannot run a job.
 
 extension Reasons {
     package static let obstacles = ObstacleReasons()
 }
 
-/// Each is said of a node, whose name stands before it.
+/// The reasons why a node is ineligible, each worded to follow the node's name.
 package final class ObstacleReasons: Catalogue {
     package let nodeServesOthers = Sentence<String>(
         "node-serves-others",

@@ -1,12 +1,12 @@
-// Why something was refused, left out or waits, for programs and for people.
+// A reason, readable by programs and people, why something was refused, skipped or is waiting.
 
 /// A stable code, named values, and the English sentence that they make.
 ///
 /// A ``Sentence`` or a ``Refusal`` declares one, and is called to make it.
 package struct Reason: Hashable, Sendable, CustomStringConvertible {
-    /// Such as `no-such-object`; a release adds codes, and keeps the meaning of those it has.
+    /// A stable code, such as `no-such-object`; releases add codes but never change their meaning.
     package let code: String
-    /// What the sentence names, each bounded by ``Problem/textBytes``.
+    /// The values in the message, each limited to ``Problem/textBytes``.
     package let values: [String: Value]
     package let text: String
 
@@ -16,12 +16,12 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
         self.text = text
     }
 
-    /// Passes on words that have no code of their own, such as a database's.
+    /// Wraps a message that has no code of its own, such as a database error.
     package static func relaying(_ text: String) -> Self { Reasons.general.relayed(text) }
 
     package var description: String { text }
 
-    /// This reason with `note` behind it, and behind any notes that it has.
+    /// Returns this reason with `note` appended after any existing notes.
     package func adding(note: Self) -> Self {
         let withNote = Reasons.general.withNote
         guard code == withNote.code, let first = values["reason"].flatMap(Self.init(decoding:)),
@@ -31,12 +31,12 @@ package struct Reason: Hashable, Sendable, CustomStringConvertible {
         return Self(code: code, values: joined.values, text: withNote(self, note).text)
     }
 
-    /// The same with a text of at most `limit` bytes.
+    /// Returns a copy with its text truncated to at most `limit` bytes.
     package func cut(to limit: Int) -> Self {
         text.utf8.count > limit ? Self(code: code, values: values, text: text.cut(to: limit)) : self
     }
 
-    /// The same with `change` made to its sentence and to every text among its values.
+    /// Returns a copy with `change` applied to its message and to every string in its values.
     package func mappingTexts(_ change: (String) -> String) -> Self {
         Self(code: code, values: values.mapValues { $0.mappingTexts(change) }, text: change(text))
     }
@@ -62,7 +62,8 @@ extension Reason: ReasonValue {
 }
 
 extension Value {
-    /// With texts cut, and with as many entries of a list as a text has room for.
+    /// This value with strings truncated, and lists cut to the entries that fit the same size
+    /// limit.
     fileprivate var bounded: Value {
         switch self {
         case .string(let text): return .string(text.cut(to: Problem.textBytes))

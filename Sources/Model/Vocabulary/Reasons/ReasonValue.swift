@@ -1,17 +1,17 @@
-// What a reason can name.
+// The types of value that a reason can carry.
 
 /// A type whose values a reason carries as data.
 package protocol ReasonValue: Sendable {
-    /// As the reference calls it, such as `instant` or `list of text`.
+    /// The type's name in the reference documentation, such as `instant` or `list of text`.
     static var typeName: String { get }
-    /// As the API writes it; `null` for one that is left out.
+    /// The value's API representation; `null` if it is omitted.
     var asValue: Value { get }
-    /// The value that a stored sentence says as `words`; `nil` if that is none of this type.
+    /// Parses `words` from a stored message as this type; returns `nil` if they are invalid.
     static func value(saidAs words: String) -> Value?
 }
 
 extension ReasonValue {
-    /// The words themselves.
+    /// Returns `words` unchanged, as a string.
     package static func value(saidAs words: String) -> Value? { .string(words) }
 }
 

@@ -4,7 +4,7 @@ extension Reasons {
     package static let results = ResultReasons()
 }
 
-/// Most are said of a result, whose name stands before them.
+/// The reasons why a result was lost, most of them worded to follow the result's name.
 package final class ResultReasons: Catalogue {
     package let resultNameWrong = Sentence<Int>(
         "result-name-wrong",

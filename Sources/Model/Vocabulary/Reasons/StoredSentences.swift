@@ -1,29 +1,30 @@
-// From a sentence that lies in the store back to the reason that wrote it.
+// Parsing of stored messages back into the reasons that produced them.
 
-/// Reads the sentences of one catalogue, which members of every release store as text alone.
+/// Parses the messages of one catalogue, which members of every release store as plain text.
 ///
-/// The wording of such a catalogue has no choices, and never changes.
+/// The wording of such a catalogue has no alternatives, and never changes.
 package struct StoredSentences: Sendable {
     private static let separator = "; "
-    /// More than any member appends; a handler's words must not nest without end.
+    /// More notes than any member appends, which bounds the nesting that a handler's text can
+    /// cause.
     private static let noteLimit = 4
 
     private let declarations: [Declaration]
 
-    /// Where two declarations fit a sentence, the earlier one counts.
+    /// Creates a parser for `catalogue`; if two declarations match a message, the earlier one wins.
     package init(of catalogue: some Catalogue) {
         declarations = catalogue.declarations
     }
 
-    /// The reason whose sentence is `text`; words that no declaration makes are relayed.
+    /// Returns the reason whose message is `text`, or a relayed reason if no declaration matches.
     ///
-    /// Notes may follow a sentence, each behind a semicolon.
+    /// Notes may follow a message, each after a semicolon.
     package func reason(saying text: String) -> Reason {
         reason(saying: text, notes: Self.noteLimit)
     }
 
     private func reason(saying text: String, notes: Int) -> Reason {
-        // A sentence that ends in a value would take the notes for a part of that.
+        // Split off the notes first, or a message that ends in a value would absorb them into it.
         if notes > 0, let cut = text.firstRange(of: Self.separator),
             let first = declared(String(text[..<cut.lowerBound]))
         {
@@ -37,7 +38,7 @@ package struct StoredSentences: Sendable {
         for declaration in declarations {
             guard let values = declaration.values(in: text) else { continue }
             let reason = declaration.reason(with: values)
-            // `007` is a number, too, and none that a declaration writes.
+            // Check the round trip: `007` parses as a number, but no declaration would write it.
             if reason.text == text { return reason }
         }
         return nil
@@ -45,7 +46,8 @@ package struct StoredSentences: Sendable {
 }
 
 extension Declaration {
-    /// Each value reaches to where the words behind it first stand.
+    /// Extracts the values from `text`; each ends at the first match of the literal that follows
+    /// it.
     fileprivate func values(in text: String) -> [String: Value]? {
         guard let steps = wording.plainSteps else { return nil }
         var rest = text[...]

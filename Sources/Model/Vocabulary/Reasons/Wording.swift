@@ -1,4 +1,4 @@
-// A sentence with places for values.
+// A message template with placeholders for values.
 
 /// English with the names of values in braces.
 ///
@@ -13,16 +13,17 @@
 /// A value is not there if it is left out, false or empty. Any other brace is a brace. The console
 /// fills its translations by the same rules.
 package struct Wording: Sendable, ExpressibleByStringLiteral {
-    /// Words, and then perhaps a value.
+    /// Literal text, optionally followed by a placeholder.
     struct Step: Sendable {
         let words: String
         var name: String?
         var forms: [String] = []
     }
 
-    /// As it was written.
+    /// The template's source text.
     package let text: String
-    /// Each stretch with its choices; one outside of brackets has one, and is always said.
+    /// The segments with their alternatives; one outside brackets has just one, and is always
+    /// included.
     private let stretches: [(choices: [[Step]], isOptional: Bool)]
 
     package init(stringLiteral text: String) {
@@ -33,10 +34,10 @@ package struct Wording: Sendable, ExpressibleByStringLiteral {
         }
     }
 
-    /// The names of its values, as often and in the order as they stand.
+    /// The placeholder names in order of appearance, including duplicates.
     var names: [String] { stretches.flatMap(\.choices).joined().compactMap(\.name) }
 
-    /// Its steps, unless it has choices.
+    /// The template's steps; `nil` if it has bracketed alternatives.
     var plainSteps: [Step]? { stretches.count == 1 ? stretches[0].choices[0] : nil }
 
     func filled(with values: [String: Value]) -> String {
@@ -70,7 +71,7 @@ package struct Wording: Sendable, ExpressibleByStringLiteral {
 }
 
 extension Value {
-    /// As a sentence has it; `forms` is what stands behind its name.
+    /// Formats this value for a message; `forms` are the options after the placeholder's name.
     func said(_ forms: [String] = []) -> String {
         switch self {
         case .null, .bool: ""
