@@ -1,4 +1,4 @@
-// The list: commits, its history, and its state.
+// The job list in SQLite: commits, change history, and snapshots.
 
 package import LockLease
 internal import SQLite
@@ -70,14 +70,14 @@ extension SQLiteLeaseStore {
         }
     }
 
-    /// `limit`, at least nothing and at most ``SQLiteStoreSettings/rowLimit``.
+    /// Clamps `limit` between 0 and ``SQLiteStoreSettings/rowLimit``.
     func bounded(_ limit: Int) -> Int {
         min(max(0, limit), settings.rowLimit)
     }
 }
 
 extension StoreFile {
-    /// Reads what `edits` replace: objects, the rows of jobs, and what waits for these.
+    /// Loads the objects that `edits` replace and, for jobs, their cursors and waiting triggers.
     fileprivate func load(
         _ edits: [ObjectEdit],
         into model: inout StoreModel

@@ -1,4 +1,4 @@
-// Records: what ran, what was skipped, and how long either is kept.
+// Reading and pruning the records of runs and skips.
 
 package import LockLease
 internal import SQLite
@@ -54,7 +54,7 @@ extension SQLiteLeaseStore {
         if filter.job == nil, filter.node != nil || filter.tenant != nil {
             return [open, (filter.node == nil ? "run_tenant" : "run_node", "state<>'open'")]
         }
-        // SQLite would sort all of a job's runs; a stretch of instants it finds well by itself.
+        // Without a hint SQLite would sort all of a job's runs, but it plans a time range well.
         guard filter.job != nil, filter.from == nil else { return [(nil, "1")] }
         return [open, ("run_closed", "state<>'open'")]
     }
@@ -62,7 +62,7 @@ extension SQLiteLeaseStore {
     package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {
         let file = try file()
         let found = try file.read { () throws(StoreError) in
-            // The one moves with others' commits, the other with our own.
+            // `data_version` changes with other connections' commits, `total_changes()` with ours.
             let changes = try file.first(
                 "SELECT data_version, total_changes() FROM pragma_data_version"
             ) { [$0.integer(0), $0.integer(1)] }
@@ -124,11 +124,10 @@ extension SQLiteLeaseStore {
 }
 
 extension SQLiteLeaseStore {
-    /// Without the plus, SQLite reads all kept runs in the order of their jobs.
+    /// SQL for the jobs with recent runs; without the `+`, SQLite scans all runs in job order.
     static let activeJobs = "SELECT DISTINCT +uid FROM run WHERE id>=?"
 
-    /// Removes closed runs beyond what their job keeps, a page at a time, between which claims get
-    /// on.
+    /// Deletes closed runs past their job's retention, yielding to claims between pages.
     private func pruneRuns(at now: Instant) async throws(StoreError) -> Int {
         let since = runUpkeep.begin(at: now)
         let active = try file().rows(
@@ -170,7 +169,7 @@ extension StoreFile {
         }
     }
 
-    /// One page, the newest first.
+    /// Returns one page of a job's closed runs, newest first.
     fileprivate func closedRuns(
         of job: String,
         before id: String?
@@ -195,7 +194,7 @@ extension StoreFile {
         }
     }
 
-    /// Sessions that ended long ago and left nothing open; they stay that way.
+    /// The sessions that ended long ago and have no open runs, a state that cannot change.
     fileprivate func forgettableSessions(at now: Instant) throws(StoreError) -> [SessionID] {
         try rows(
             """
@@ -219,7 +218,7 @@ extension StoreFile {
         )
         for session in sessions {
             let id: [SQLValue] = [.integer(session.rawValue)]
-            // What its beats have counted stays counted.
+            // Beats count as writes, so carry them over to the store's total.
             try run(
                 "UPDATE meta SET writes=writes+coalesce((SELECT beat FROM session WHERE id=?), 0)",
                 id
@@ -233,7 +232,7 @@ extension StoreFile {
     }
 
     private func pruneTombstones(_ oldest: Instant) throws(StoreError) -> Int {
-        // A new job of an old name must not start below the fences of the one before it.
+        // A new job that reuses a name must not start below its predecessor's fencing tokens.
         let old = "deleted_at<? AND open=0"
         let values: [SQLValue] = [.instant(oldest)]
         try run(

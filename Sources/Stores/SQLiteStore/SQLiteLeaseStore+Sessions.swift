@@ -1,4 +1,4 @@
-// Sessions: who is alive, who is dead, and what becomes of the runs of the dead.
+// Opening, expiring and closing sessions, and taking over the runs of dead ones.
 
 package import LockLease
 internal import SQLite
@@ -19,7 +19,8 @@ extension SQLiteLeaseStore {
                 } call: { model throws(StoreError) in
                     try model.openSession(node, term: term, at: now)
                 }
-                // The lock is there before anybody can see the session and look for it.
+                // Lock before the commit, so that no other process sees the session without its
+                // lock.
                 opened = id
                 try locks.acquire(id)
                 return id
@@ -53,7 +54,7 @@ extension SQLiteLeaseStore {
             [.integer(session.rawValue), .text(node.text)]
         )
         guard let view = living.first else { throw .sessionLost }
-        // A lock that cannot be had is held by a process that still lives.
+        // If the lock cannot be taken, the process that holds it is still alive.
         guard locks.reacquire(session) else { throw .nodeNameInUse(view) }
         do throws(StoreError) {
             _ = try await renew(session)
@@ -120,7 +121,7 @@ extension SQLiteLeaseStore {
             let now = settings.clock()
             try file.decide(at: now) { model throws(StoreError) in
                 try file.load(session: session, into: &model)
-                // What an expired session left open is for whoever takes over.
+                // An expired session's open runs are left to the node that takes over.
                 guard model.isLive(session) == true else { return }
                 try file.loadEnding(file.openRuns(of: session, limit: .max), into: &model)
             } call: { model throws(StoreError) in

@@ -1,4 +1,4 @@
-// Triggers: runs by hand, and what waits to be claimed.
+// Triggers: manual starts, and triggers waiting to be claimed.
 
 package import LockLease
 internal import SQLite
@@ -28,7 +28,7 @@ extension SQLiteLeaseStore {
     }
 
     package func triggerOutlook(perJob limit: Int) throws(StoreError) -> TriggerOutlook {
-        // As `StoreModel.dueTriggers` has it: a long queue of one job must not hide the others.
+        // As in `StoreModel.dueTriggers`, one job's long queue must not hide the other jobs.
         let sql = """
             SELECT \(PendingTrigger.columns) FROM (
                 SELECT *, row_number() OVER (
@@ -134,9 +134,10 @@ extension StoreFile {
         return trigger
     }
 
-    /// Reads what a run by hand ends or is refused for, and the instants it cannot have.
+    /// Loads the runs that a manual start would replace or be refused for, and the scheduled times
+    /// already taken.
     ///
-    /// Runs of the past are in nobody's way.
+    /// Past runs cannot collide with it.
     fileprivate func loadWhatIsInTheWay(
         of job: JobCursor,
         at now: Instant,

@@ -6,21 +6,21 @@ package import Vocabulary
 
 /// The embedded store: one SQLite file that all nodes and masters of one host share.
 ///
-/// Runs on a thread of its own, because every write waits for its turn and for the disk; renewals
-/// have a second one, so that none waits behind a claim of the same process. Between `BEGIN` and
-/// `COMMIT` nothing suspends. How turns are taken is told at ``StoreFile``, who is alive at
-/// ``SessionLocks``.
+/// It has its own thread, because every write waits for the write lock and the disk. Renewals have
+/// a second one, so that they never queue behind the same process's claims. Nothing suspends
+/// between `BEGIN` and `COMMIT`. See ``StoreFile`` for locking and ``SessionLocks`` for liveness.
 ///
-/// Further decisions of this back end, which ``InMemoryLeaseStore`` shares:
-/// - A claim of which nothing was won changes nothing, and its repetition is decided afresh.
-/// - A finish counts if the run is still open, also after its session was expired: a true report is
-///   information. Once the run has been taken over, the answer is `stale`.
-/// - Instants of manual runs never lie on a whole second, so that they name no scheduled run.
+/// Other behaviour of this back end, which ``InMemoryLeaseStore`` shares:
+/// - A claim that wins nothing changes nothing, and a retry of it is decided afresh.
+/// - A finish is accepted while the run is open, even after its session has expired, since the real
+///   outcome is worth recording. Once the run has been taken over, the result is `stale`.
+/// - A manual run's scheduled time is never a whole second, so it cannot match a scheduled run's.
 package actor SQLiteLeaseStore: LeaseStore {
     let settings: SQLiteStoreSettings
     var locks: SessionLocks
     var runUpkeep = RunUpkeep()
-    /// The last answer of ``recentRuns(of:count:)``: after an event, every open console asks alike.
+    /// The cached result of ``recentRuns(of:count:)``, which every open console requests after an
+    /// event.
     var recent: (jobs: [UID], count: Int, changes: [Int64]?, runs: [RunRecord])?
     private var openFile: StoreFile?
     private let renewals: RenewalLane
@@ -51,9 +51,9 @@ package actor SQLiteLeaseStore: LeaseStore {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// Closes the file and lets go of every session's lock, as the end of the process would.
+    /// Closes the file and releases every session's lock, as process exit would.
     ///
-    /// Sessions stay as they are: close them first for an orderly end. Every later call answers
+    /// Sessions are left open: close them first for an orderly shutdown. Every later call throws
     /// `unavailable`.
     package func shutDown() async {
         locks.dropAll()
@@ -84,7 +84,7 @@ package actor SQLiteLeaseStore: LeaseStore {
         try await renewals.renew(session)
     }
 
-    /// Looks through the whole file once a day.
+    /// Checks the whole file for corruption, at most once a day.
     package func examine() async throws(StoreError) -> [Reason] {
         try await upkeep.checkDaily()
         return []

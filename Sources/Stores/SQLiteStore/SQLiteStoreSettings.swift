@@ -1,4 +1,4 @@
-// What an operator or a test may turn on the embedded store.
+// The settings of the embedded store that an operator or a test can change.
 
 internal import LockLease
 internal import Platform
@@ -6,29 +6,31 @@ package import Vocabulary
 
 /// Settings of the embedded store.
 package struct SQLiteStoreSettings: Sendable {
-    /// The store's clock; all users of one file read the same machine's.
+    /// The store's clock, which is the same for all users of a file since they share a machine.
     package var clock: @Sendable () -> Instant = { SystemClock.wall }
-    /// How far ahead of the store's clock a claimed instant may lie.
+    /// How far ahead of the store's clock a claimed scheduled time may be.
     package var tolerance = Duration.milliseconds(500)
-    /// How long a call waits for its turn to write before it answers `unavailable`.
+    /// How long a call waits for the write lock before it throws `unavailable`.
     ///
-    /// Less than the 0.6 of a session's term for which its node trusts it, or a held lock costs
-    /// sessions.
+    /// It must be shorter than the time a node trusts its session (0.6 of the term), or a held lock
+    /// would make nodes lose their sessions.
     package var turnLimit = Duration.seconds(3)
-    /// How long the outcome of a request is remembered for a repetition.
+    /// How long a request's outcome is kept in case the request is retried.
     package var requestMemory = Duration.seconds(900)
     /// Size of the write-ahead log, in bytes, beyond which it is copied into the file.
     package var checkpointBytes: Int64 = 16 << 20
-    /// A larger file is looked through for damage after it is opened, not before: a node that
-    /// starts again must be back before its trust ends.
+    /// The largest file that is checked for corruption while opening; larger ones are checked
+    /// later.
+    ///
+    /// A restarting node must be back before its trust in its session ends.
     package var checkedBytes: Int64 = 64 << 20
-    /// The most pages of 4 KiB the file may have; `nil`: what the disk holds.
+    /// The maximum file size in 4 KiB pages, or `nil` for no limit but the disk.
     package var pageLimit: Int?
-    /// This boot's name; sessions of another boot are gone, unless either name is empty.
+    /// The current boot id; sessions from another boot are gone, unless either id is empty.
     package var bootID = BootIdentity.current
-    /// Whether a store is made where there is none.
+    /// Whether to create the store if it does not exist.
     package var makesStore = true
-    /// The largest number of rows a single call answers.
+    /// The maximum number of rows that a single call returns.
     package var rowLimit = 10_000
 
     package init() {}

@@ -1,18 +1,18 @@
-// One locked file per session: the kernel lets go of it when the process is gone.
+// One lock file per session, which the kernel releases when the process exits.
 
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// The locks by which processes on one host prove that they are still there.
+/// The file locks that show which processes on a host are still alive.
 ///
-/// Each session's process holds `<store>.sessions/<id>.lock` for as long as the session lives.
-/// Whoever can lock that file knows, within milliseconds and without any clock, that the process
-/// is gone. A stopped process (SIGSTOP) still holds it: for that there is the session's term.
+/// Each session's process holds `<store>.sessions/<id>.lock` for the life of the session. Being
+/// able to lock that file proves, within milliseconds and without a clock, that the process is
+/// gone. A stopped process (SIGSTOP) keeps its lock; the session's term covers that case.
 ///
-/// `<id>.hold` is locked by whoever looks after the session's runs when that process is gone: while
-/// it is, the session is no more certainly dead than on any other store. The same holds
-/// during its ``HoldTerm``.
+/// `<id>.hold` is locked by the runner that supervises the session's runs after that process is
+/// gone. While it is locked, and during its ``HoldTerm``, the session is not known to be dead, just
+/// as on other stores.
 struct SessionLocks: ~Copyable {
     private let folder: String
     private var held: [SessionID: FileLock] = [:]
@@ -22,7 +22,7 @@ struct SessionLocks: ~Copyable {
         folder = path + ".sessions"
     }
 
-    /// Takes the lock of a session that nobody else knows of yet.
+    /// Takes the lock of a new session that other processes cannot see yet.
     mutating func acquire(_ session: SessionID) throws(StoreError) {
         do throws(SystemError) {
             try FileStore.makeFolder(folder, mode: 0o700)
@@ -36,7 +36,7 @@ struct SessionLocks: ~Copyable {
         }
     }
 
-    /// Takes the lock of a session that a process before this one had; answers whether it is ours.
+    /// Takes the lock of a previous process's session, and returns whether this process holds it.
     mutating func reacquire(_ session: SessionID) -> Bool {
         if held[session] != nil { return true }
         guard let lock = ifSuccessful({ try FileLock(path: file(of: session)) }),
@@ -46,20 +46,20 @@ struct SessionLocks: ~Copyable {
         return true
     }
 
-    /// Gives up a session's lock, if it is ours, and its files.
+    /// Releases a session's lock and deletes its files, if this process holds the lock.
     mutating func drop(_ session: SessionID) {
         guard held.removeValue(forKey: session) != nil else { return }
         remove(session)
     }
 
-    /// Lets go of everything as the end of the process would.
+    /// Releases all locks, as process exit would.
     mutating func dropAll() {
         held = [:]
     }
 
     /// Whether the process behind a live session is certainly gone.
     ///
-    /// One's own lock is not asked for, and a missing file proves nothing.
+    /// This process's own locks are not probed, and a missing file proves nothing.
     func isGone(_ session: SessionID) -> Bool {
         guard held[session] == nil,
             ifSuccessful({ try FileLock.isHeld(path: file(of: session)) }) == false
@@ -68,7 +68,7 @@ struct SessionLocks: ~Copyable {
             && HoldTerm(ofHoldFile: holdFile(of: session)).isOver(at: SystemClock.monotonic)
     }
 
-    /// Removes the file of a session that has ended, whoever made it.
+    /// Deletes the files of an ended session, whichever process created them.
     func clear(_ session: SessionID) {
         guard held[session] == nil else { return }
         remove(session)

@@ -1,20 +1,20 @@
-// One call on the store's rules: read what they look at, decide, write the difference.
+// Applying the store's rules to one call: load their inputs, decide, and write the difference.
 
 internal import LockLease
 internal import SQLite
 internal import Vocabulary
 
 extension StoreFile {
-    /// Decides one call by the store's rules; called inside of ``write(_:)``.
+    /// Decides one call by the store's rules; called inside ``write(_:)``.
     ///
     /// - Parameters:
     ///   - now: The store's clock.
-    ///   - items: What a claim asks for; its memory is packed against them.
-    ///   - writes: What goes into the ledger if the call changes anything.
-    ///   - load: Reads all that the rules look at.
-    ///   - call: Makes the call; may be made several times.
-    /// - Returns: What the call answers.
-    /// - Throws: What `load` or `call` throws, or the file's own failure.
+    ///   - items: A claim's items, relative to which its recorded outcome is encoded.
+    ///   - writes: The ledger writes to apply if the call changes anything.
+    ///   - load: Loads all the data that the rules need.
+    ///   - call: Applies the call to the model; it may run several times.
+    /// - Returns: The result of `call`.
+    /// - Throws: Any error from `load`, `call` or the file.
     func decide<Answer>(
         at now: Instant,
         items: [ClaimItem] = [],
@@ -38,7 +38,7 @@ extension StoreFile {
             answer = try after.posting(writes, at: now, with: call)
         }
         if after.counters.triggers != before.counters.triggers {
-            // The decision is the same again, only the numbers are now the store's.
+            // Deciding again gives the same result, but with ids allocated by the store.
             before.counters.triggers = try newestNumber(in: "pending")
             after = before
             answer = try after.posting(writes, at: now, with: call)
@@ -48,9 +48,9 @@ extension StoreFile {
         return answer
     }
 
-    /// The newest id that a table has given out.
+    /// The highest id that `table` has allocated.
     ///
-    /// Where AUTOINCREMENT keeps its count. <https://www.sqlite.org/autoinc.html>
+    /// AUTOINCREMENT keeps its count in `sqlite_sequence`. <https://www.sqlite.org/autoinc.html>
     func newestNumber(in table: String) throws(StoreError) -> Int64 {
         try first("SELECT seq FROM sqlite_sequence WHERE name=?", [.text(table)]) {
             $0.integer(0)
@@ -68,7 +68,7 @@ extension StoreFile {
         try putList(delta)
         try put(delta.ledger)
         for entry in delta.cursors.put {
-            // Only edits change more of a job than claims do.
+            // Only edits and new jobs need the whole row written.
             let isMoved = delta.batches.isEmpty && !entry.isNew
             if isMoved { try move(entry.value) } else { try put(entry.value) }
         }
@@ -157,7 +157,7 @@ extension StoreFile {
         )
     }
 
-    /// Writes the job's new place, fence and count of open runs.
+    /// Writes the job's cursor position, fencing token and number of open runs.
     private func move(_ job: JobCursor) throws(StoreError) {
         try claiming { statements throws(SQLiteError) in try statements.move(job) }
         noteChange()
@@ -170,7 +170,7 @@ extension StoreFile {
 
     /// Writes a run that has ended in another cluster.
     private func restore(_ saved: StoredRun) throws(StoreError) {
-        // A backup has no lineage, and only that keeps two runs of one key apart in `run_key`.
+        // A backup has no lineage, but only `by_hand` separates two runs with one key in `run_key`.
         let twin = try first(
             "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
             saved.record.key.values
@@ -179,7 +179,7 @@ extension StoreFile {
         try update(saved)
     }
 
-    /// Writes what may change of a run: its order to end, and how it ended.
+    /// Writes a run's mutable fields: its kill order and its outcome.
     private func update(_ run: StoredRun) throws(StoreError) {
         let record = run.record
         try self.run(

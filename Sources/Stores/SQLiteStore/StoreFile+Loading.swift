@@ -1,4 +1,4 @@
-// What the rules look at, read into the slice that a call is decided by.
+// Loading the data that the rules need into a call's slice.
 
 internal import LockLease
 internal import SQLite
@@ -13,7 +13,7 @@ extension StoreFile {
         if let found { model.add(found) }
     }
 
-    /// A job's row, unless it is there already; answers it.
+    /// Loads a job's row unless `model` already has it, and returns it.
     @discardableResult
     func load(job uid: UID, into model: inout StoreModel) throws(StoreError) -> JobCursor? {
         if let known = model.jobs[uid]?.cursor { return known }
@@ -26,7 +26,7 @@ extension StoreFile {
         if let found = try object(key) { model.add(found) }
     }
 
-    /// The job of this name, if it is there, with its object and its row.
+    /// Loads the object and row of the job called `name`, if it exists.
     func loadJob(
         named name: ObjectKey,
         into model: inout StoreModel
@@ -46,7 +46,8 @@ extension StoreFile {
         for run in try storedRuns(where: condition, values) { model.add(run) }
     }
 
-    /// Looks from the newest back until it has them all: a job may keep millions of closed ones.
+    /// Loads a job's open runs, newest first until all are found, as it may have millions of closed
+    /// ones.
     func loadOpenRuns(of job: JobCursor, into model: inout StoreModel) throws(StoreError) {
         guard job.open > 0 else { return }
         try loadRuns(
@@ -64,8 +65,8 @@ extension StoreFile {
         for waiting in try triggers(where: condition, values) { model.add(waiting) }
     }
 
-    /// Open runs that are about to end, with their jobs, and of each job one trigger that waits:
-    /// enough to know that something does.
+    /// Loads runs that are about to end, their jobs, and one waiting trigger per job, which is
+    /// enough to know that any is waiting.
     func loadEnding(_ runs: [StoredRun], into model: inout StoreModel) throws(StoreError) {
         for run in runs {
             model.add(run)
@@ -75,7 +76,7 @@ extension StoreFile {
         }
     }
 
-    /// The list's head, its history's bounds, and what is counted.
+    /// Loads the job list's head, the bounds of its history, and the store's counters.
     func loadMeta(into model: inout StoreModel) throws(StoreError) {
         let meta = try meta()
         model.epoch = meta.epoch

@@ -1,4 +1,4 @@
-// The one row about the store itself, what it remembers of requests, and single rows by their key.
+// The store's metadata row, recorded request outcomes, and lookups of single rows by key.
 
 internal import LockLease
 internal import SQLite
@@ -10,13 +10,13 @@ struct StoreMeta {
     /// The epoch of the next commit.
     var epoch: UInt32
     var head: Position
-    /// The row's own and every session's beats, so that most claims need not write this row.
+    /// The write count: this row's plus all session beats, so most claims need not update the row.
     var writes: Int64
     var triggers: Int64
     var kills: Int64
     /// The newest batch that pruning removed.
     var floor: Revision
-    /// The highest fence of any job that pruning removed.
+    /// The highest fencing token of any job that pruning removed.
     var fenceFloor: Fence
 }
 
@@ -57,7 +57,7 @@ extension StoreFile {
         }
     }
 
-    /// Remembers an outcome, and now and then forgets those that are older than has to be.
+    /// Records a request's outcome, and occasionally deletes expired ones.
     func remember(
         _ id: RequestID,
         _ outcome: PackedBytes,
@@ -70,11 +70,12 @@ extension StoreFile {
         )
     }
 
-    /// Many at a time and seldom: each of them alone would cost its claim two pages to sync.
+    /// Deletes expired requests in rare batches; one by one, each would cost a claim two synced
+    /// pages.
     private func forgetRequests(at now: Instant) throws(StoreError) {
         let memory = settings.requestMemory
         let due = now.advanced(by: .zero - memory - memory / 16)
-        // Rows go from the oldest on, so that what was the oldest once is a bound for ever.
+        // Rows are deleted oldest first, so a cached oldest time stays a valid lower bound.
         if let oldestRequest, oldestRequest >= due { return }
         oldestRequest = try first("SELECT at FROM request ORDER BY number LIMIT 1") {
             Instant(unixMilliseconds: $0.integer(0))
@@ -135,7 +136,7 @@ extension StoreFile {
         )
     }
 
-    /// Runs of one query, all of which must make sense.
+    /// Returns the runs that match `condition`, and throws if any row is invalid.
     func storedRuns(
         by index: String? = nil,
         where condition: String,
@@ -150,7 +151,7 @@ extension StoreFile {
         )
     }
 
-    /// Triggers of one query, all of which must make sense.
+    /// Returns the triggers that match `condition`, and throws if any row is invalid.
     func triggers(
         where condition: String,
         _ values: [SQLValue]
@@ -163,7 +164,7 @@ extension StoreFile {
         )
     }
 
-    /// Tells "no row" (outer `nil`) from "a row that makes no sense" (inner `nil`).
+    /// Returns `nil` for a missing row (outer `nil`), and throws for an invalid one (inner `nil`).
     private func known<Result>(
         _ result: Result??,
         what: @autoclosure () -> String
@@ -173,7 +174,7 @@ extension StoreFile {
         return found
     }
 
-    /// `results`, unless a row made no sense.
+    /// Unwraps `results`, and throws if any row was invalid.
     func all<Result>(_ results: [Result?], what: String) throws(StoreError) -> [Result] {
         let sensible = results.compactMap { $0 }
         guard sensible.count == results.count else {

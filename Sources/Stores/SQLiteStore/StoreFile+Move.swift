@@ -26,7 +26,8 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile: MoveSource {
-    /// It is also an SQL literal, and so must have no apostrophe.
+    /// The error message for a retired store; it is used as an SQL literal, so it must have no
+    /// apostrophe.
     static let retiredAdvice = """
         the cluster has moved from this store to another. Put the new URL into store.url or \
         --store. If the move was interrupted, finish it: rota-master store move --to NEW-URL
@@ -38,10 +39,11 @@ extension StoreFile: MoveSource {
         return try first("SELECT ticket FROM retired") { $0.text(0) }.flatMap { MoveTicket($0) }
     }
 
-    /// Triggers refuse the releases that do not know the table `retired`.
+    /// Marks the store as retired, with SQL triggers that block releases unaware of the `retired`
+    /// table.
     ///
-    /// Each of their commits updates `meta` or a session. They also fill an empty `event` as they
-    /// open the file, so that they fail at their start.
+    /// Each of their commits updates `meta` or a session. They also insert into an empty `event`
+    /// table on opening the file, so they fail at startup.
     func retire(for ticket: MoveTicket) throws(StoreError) {
         let triggers = ["UPDATE ON meta", "UPDATE ON session", "INSERT ON event"].enumerated().map {
             """
@@ -81,7 +83,7 @@ extension StoreFile: MoveSource {
     }
 
     func event(after position: EventPosition) throws(StoreError) -> RunEventBatch? {
-        // The oldest row only tells how far back the others go.
+        // The oldest row only marks how far back the events go.
         let oldest = try first("SELECT min(number) FROM event") { $0.integer(0) } ?? 0
         let start = EventPosition(epoch: position.epoch, commit: max(oldest, position.commit))
         return try events(after: start, limit: 1).first
@@ -102,7 +104,7 @@ extension MovedKind {
         }
     }
 
-    /// Reads a row of ``query``; `nil` if it makes no sense.
+    /// Decodes a row of ``query``, or returns `nil` if it is invalid.
     fileprivate func item(_ row: borrowing Row) -> MovedItem? {
         switch self {
         case .objects: return ObjectRecord(row: row).map(MovedItem.object)

@@ -1,4 +1,4 @@
-// Opening the store's file: what it must be before anybody writes to it.
+// Opening the store's file, and the checks that it must pass before any write.
 
 internal import LockLease
 internal import Platform
@@ -6,10 +6,9 @@ internal import SQLite
 internal import Vocabulary
 
 extension StoreFile {
-    /// Opens the store at `path`, making it if there is no file yet, and checks it.
+    /// Opens and checks the store at `path`, creating it if there is no file yet.
     ///
-    /// A file that is not a store of ours is left as it is. A store that its cluster has left opens
-    /// only for a move.
+    /// A file that is not a Rota store is left untouched. A retired store opens only for a move.
     static func open(
         path: String,
         settings: SQLiteStoreSettings,
@@ -23,7 +22,7 @@ extension StoreFile {
         let file = try StoreFile(path: path, settings: settings, connection: connection)
         try file.prepare(settings)
         try file.exclusively { () throws(StoreError) in
-            // Somebody else may have made something of the file while we waited.
+            // Another process may have initialized the file while we waited for the lock.
             try checkKind(path, connection)
             try file.makeIfNew(settings)
             if try file.retirement() == nil {
@@ -87,7 +86,7 @@ extension StoreFile {
     ) throws(StoreError) {
         let marks: [Int64]
         do throws(SQLiteError) {
-            // In one transaction: somebody may be making a store of it at this moment.
+            // Read in one transaction, since another process may be creating the store right now.
             try connection.execute("BEGIN")
             defer { bestEffort { try connection.execute("COMMIT") } }
             marks = try ["schema_version", "application_id", "user_version"].map {
@@ -137,12 +136,12 @@ extension StoreFile {
 
     private func prepare(_ settings: SQLiteStoreSettings) throws(StoreError) {
         try disableCheckpoints()
-        // FULL: a commit forgotten at a power loss would be a run repeated at the next boot.
+        // FULL, because a commit lost to a power failure would repeat a run after the next boot.
         try execute("PRAGMA synchronous=FULL; PRAGMA foreign_keys=OFF; PRAGMA temp_store=MEMORY")
         if let limit = settings.pageLimit { try execute("PRAGMA max_page_count=\(limit)") }
     }
 
-    /// Makes the tables of an empty file; called with the turn held.
+    /// Creates the tables in an empty file; called with the write lock held.
     private func makeIfNew(_ settings: SQLiteStoreSettings) throws(StoreError) {
         let mode = try first("PRAGMA journal_mode=WAL") { $0.text(0) }
         guard mode == "wal" else {
@@ -162,7 +161,7 @@ extension StoreFile {
         )
     }
 
-    /// Brings the tables of an older release up to this one's; called with the turn held.
+    /// Migrates an older release's tables; called with the write lock held.
     private func migrate() throws(StoreError) {
         let version = try first("PRAGMA user_version") { $0.integer(0) } ?? 0
         for (next, script) in StoreSchema.migrations where next > version {
@@ -176,7 +175,7 @@ extension StoreFile {
         }
     }
 
-    /// Looks through the whole file for damage.
+    /// Checks the whole file for corruption.
     func checkPages() throws(StoreError) {
         let report = try rows("PRAGMA quick_check(5)") { $0.text(0) }
         guard report == ["ok"] else {

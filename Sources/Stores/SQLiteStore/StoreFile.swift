@@ -1,4 +1,4 @@
-// One connection to the store's file: turns, transactions, checkpoints, and errors in our words.
+// One connection to the store's file: write lock, transactions, checkpoints, and error mapping.
 
 internal import LockLease
 internal import Platform
@@ -24,10 +24,10 @@ final class StoreFile {
     private var hasMovedTriggers = false
     private var hasMovedKills = false
     private var hasRaisedBeat = false
-    /// No remembered request is older; `nil`: not known.
+    /// A lower bound on the time of the oldest recorded request, or `nil` if unknown.
     var oldestRequest: Instant?
 
-    /// Connects to `path`; the file is ours already, or about to be made so.
+    /// Wraps a connection to `path`, which is a Rota store or is about to become one.
     init(path: String, settings: SQLiteStoreSettings, connection: Connection) throws(StoreError) {
         self.path = path
         self.settings = settings
@@ -42,10 +42,10 @@ final class StoreFile {
 
     // MARK: Transactions
 
-    /// Does `work` in one transaction of its own, or nothing of it.
+    /// Runs `work` atomically in its own transaction.
     ///
-    /// Counts one write, if there was any. Nothing in `work` may suspend: the file would be held
-    /// for as long.
+    /// Counts one write if anything changed. `work` must not suspend, since the file would stay
+    /// locked.
     func write<Result>(
         _ work: () throws(StoreError) -> Result
     ) throws(StoreError) -> Result {
@@ -66,14 +66,14 @@ final class StoreFile {
         return result
     }
 
-    /// Does `work` on one unchanging state of the file.
+    /// Runs `work` on a consistent snapshot of the file.
     func read<Result>(_ work: () throws(StoreError) -> Result) throws(StoreError) -> Result {
         try run("BEGIN")
         defer { rollBack() }
         return try work()
     }
 
-    /// Holds the turn to write during `work`, outside of any transaction.
+    /// Holds the write lock during `work`, outside any transaction.
     func exclusively(_ work: () throws(StoreError) -> Void) throws(StoreError) {
         try takeTurn()
         defer { turn.unlock() }
@@ -93,11 +93,11 @@ final class StoreFile {
         }
     }
 
-    /// Has ``StorePulse/triggers`` move with the running transaction.
+    /// Makes the current transaction increment ``StorePulse/triggers``.
     func moveTriggers() { hasMovedTriggers = true }
-    /// Has ``StorePulse/kills`` move with the running transaction.
+    /// Makes the current transaction increment ``StorePulse/kills``.
     func moveKills() { hasMovedKills = true }
-    /// Notes that the running transaction is counted by a session's beat; at most one may be.
+    /// Records that a session's beat counts the current transaction; at most one beat may do so.
     func noteBeat() { hasRaisedBeat = true }
 
     private func takeTurn() throws(StoreError) {
@@ -115,7 +115,7 @@ final class StoreFile {
         )
     }
 
-    /// Counts the running transaction, unless a beat does: a page less to sync for most claims.
+    /// Counts the current transaction unless a beat does, which saves most claims one synced page.
     private func count() throws(StoreError) {
         let steps = [!hasRaisedBeat, hasMovedTriggers, hasMovedKills]
         guard steps.contains(true) else { return }
@@ -144,16 +144,16 @@ final class StoreFile {
 
     // MARK: Checkpoints
 
-    /// Copies the log into the file once it is large; called with the turn held.
+    /// Checkpoints the write-ahead log once it is large; called with the write lock held.
     ///
-    /// The log keeps its length and is written over from its beginning: a synced write that makes a
-    /// file longer costs a commit of the file system's own. Readers may keep a part of it from
-    /// being copied; then the next attempt waits until it has grown further, so that a long reader
-    /// does not cost every writer an attempt. <https://www.sqlite.org/wal.html#ckpt>
+    /// The log keeps its length and is overwritten from the start, because a synced write that
+    /// extends a file costs an extra file system commit. Readers may block part of a checkpoint.
+    /// The next attempt then waits until the log has grown further, so that a long reader does not
+    /// cost every writer an attempt. <https://www.sqlite.org/wal.html#ckpt>
     private func checkpointIfLarge() {
         let size = Int64(connection.logPageCount) * Self.pageBytes
         guard size > checkpointAt else { return }
-        // Far beyond what is usual, the disk's room counts for more than its speed.
+        // Once the log is far larger than usual, disk space matters more than speed.
         let mode = size > settings.checkpointBytes * 16 ? "TRUNCATE" : "PASSIVE"
         bestEffort { try connection.run("PRAGMA busy_timeout=0") }
         let isDone = ifSuccessful {
@@ -168,7 +168,7 @@ final class StoreFile {
 
     private static let pageBytes: Int64 = 4_096
 
-    /// For tools that take SQLite's own lock without asking for a turn.
+    /// SQLite's busy timeout, for tools that take SQLite's own lock without our write lock.
     static let busyMilliseconds = 1_000
 
     // MARK: Statements
@@ -204,7 +204,7 @@ final class StoreFile {
         try rows(sql, values, row: row).first
     }
 
-    /// Runs a statement; answers how many rows it changed.
+    /// Runs a statement, and returns how many rows it changed.
     @discardableResult
     func run(_ sql: String, _ values: [SQLValue] = []) throws(StoreError) -> Int {
         do throws(SQLiteError) {
@@ -217,7 +217,7 @@ final class StoreFile {
         }
     }
 
-    /// Runs one of the statements of claims; answers what it did.
+    /// Runs `work` with the claim statements, preparing them on first use.
     func claiming<Result>(
         _ work: (ClaimStatements) throws(SQLiteError) -> Result
     ) throws(StoreError) -> Result {
@@ -231,7 +231,7 @@ final class StoreFile {
         }
     }
 
-    /// Notes that the running transaction has changed something.
+    /// Records that the current transaction has changed something.
     func noteChange() { changed += 1 }
 
     /// Runs a script of several statements.
@@ -243,7 +243,7 @@ final class StoreFile {
         }
     }
 
-    /// Leaves copying the log to ``write(_:)``.
+    /// Turns off automatic checkpoints, leaving them to ``write(_:)``.
     func disableCheckpoints() throws(StoreError) {
         do throws(SQLiteError) {
             try connection.disableCheckpoints()
@@ -256,7 +256,7 @@ final class StoreFile {
 }
 
 extension StoreError {
-    /// SQLite's failure in the store's terms; nothing was changed.
+    /// Converts an SQLite error from a call that changed nothing.
     init(_ error: SQLiteError) {
         switch error.primaryCode {
         case SQLiteError.full: self = .full("\(error)")

@@ -6,26 +6,26 @@ internal import LockLease
 enum StoreSchema {
     /// `Rota` in ASCII, in the header's application id.
     static let applicationID: Int64 = 0x526F_7461
-    /// In the header's user version; a file with a larger one is of a newer release.
+    /// The schema version, stored as `user_version`; a higher one means a newer release.
     static let version: Int64 = 3
 
-    /// What takes a file from the version before to each later one, in order.
+    /// The scripts that migrate a file to each version from the previous one, in order.
     static let migrations: [(version: Int64, script: String)] = [(2, killIndex), (3, beatsCount)]
 
-    /// Beats count writes now, which an older release would not see move.
+    /// An empty migration that locks out older releases, which do not count beats as writes.
     private static let beatsCount = ""
 
-    /// Kills are asked for with every renewal, and most open runs have none.
+    /// An index of kill orders, which every renewal queries and most open runs do not have.
     private static let killIndex = """
         CREATE INDEX run_kill ON run(session) WHERE kill_author IS NOT NULL AND state='open';
         """
 
-    /// What a file may lack that an older release has made, and which that one does not mind.
+    /// Tables and indexes that older releases do not create, but tolerate.
     ///
-    /// Closed runs by job: upkeep finds those that go without reading those that stay. Runs in
-    /// trouble, by time and by job: they are few, and are looked for most. What is deleted or old:
-    /// upkeep finds it while no claim can be written, so it must not read the rest. The indexes by
-    /// tenant and by node leave out open runs, so that a claim does not write them.
+    /// The index of closed runs by job lets pruning find expired runs without reading the rest.
+    /// Failed runs are indexed by time and by job, since they are few and queried most. Deleted and
+    /// old rows are indexed because pruning searches for them while claims are blocked. The indexes
+    /// by tenant and by node omit open runs, so that a claim does not update them.
     static let additions = """
         CREATE INDEX IF NOT EXISTS run_closed ON run(uid, id, finished_at, state)
             WHERE state<>'open';
@@ -43,7 +43,7 @@ enum StoreSchema {
         \(timers)
         """
 
-    /// Timers by their marks, and how many each job has in each state.
+    /// The table of timers, keyed by hash, and their counts per job and state.
     private static let timers = """
         CREATE TABLE IF NOT EXISTS timer(
             mark INTEGER NOT NULL, job TEXT NOT NULL, key TEXT NOT NULL,
@@ -57,17 +57,18 @@ enum StoreSchema {
         ) STRICT, WITHOUT ROWID;
         """
 
-    /// Columns of bytes that such a file may lack.
+    /// The BLOB columns that a file created by an older release may lack.
     static let addedColumns = [(table: "cursor", name: "flow"), (table: "run", name: "given")]
 
-    /// SQLite uses a partial index only for a query that has its condition word for word.
+    /// The condition for failed runs, which a query must repeat verbatim to use the partial
+    /// indexes.
     ///
-    /// For `IN` it would build a table at every write of a run.
+    /// It avoids `IN`, for which SQLite would build a table at every write of a run.
     static let isTrouble = "(state='failed' OR state='lost' OR state='timed-out')"
 
-    /// What each commit has made of runs.
+    /// The table of run events, one row per commit.
     ///
-    /// The oldest row only tells how far back the others go, so there is always one.
+    /// The oldest row only marks how far back the events go, so the table is never empty.
     private static let events = """
         CREATE TABLE IF NOT EXISTS event(
             number INTEGER PRIMARY KEY, at INTEGER NOT NULL, body BLOB NOT NULL
@@ -76,7 +77,7 @@ enum StoreSchema {
             SELECT 0, 0, x'' WHERE NOT EXISTS(SELECT 1 FROM event);
         """
 
-    /// What an object's state is, in `object` and in `change` alike.
+    /// The columns of an object's state, shared by the `object` and `change` tables.
     static let objectColumns = """
         tenant, kind, name, uid, version, epoch, sequence, deleted, body, digest, \
         created_at, updated_at, author
@@ -89,7 +90,8 @@ enum StoreSchema {
         created_at INTEGER NOT NULL, updated_at INTEGER NOT NULL, author TEXT NOT NULL
         """
 
-    /// Creates everything; run inside one transaction with the header's two marks.
+    /// Creates all tables and sets the header's application id and version; run it in one
+    /// transaction.
     static let creation = """
         PRAGMA application_id=\(applicationID);
         PRAGMA user_version=\(version);

@@ -28,7 +28,7 @@ actor UpkeepLane {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// Looks through the whole file, unless that was done within the last day.
+    /// Checks the whole file for corruption, unless that was done within the last day.
     func checkDaily() throws(StoreError) {
         let now = SystemClock.monotonic
         if let checkedAt, checkedAt.duration(to: now) < Self.checkInterval { return }

@@ -10,7 +10,7 @@ package func openMoveSource(path: String) throws(StoreError) -> any MoveSource {
     try SQLiteLeaseStore.moveSource(path: path)
 }
 
-/// Opens the store that a cluster moves to; it is reached at the first call.
+/// Opens the store that a cluster moves to, which connects on its first call.
 package func openMoveTarget(_ url: String) throws(StoreError) -> any MoveTarget {
     // No session depends on these calls, and some of them count or remove a whole history.
     let callLimit = Duration.seconds(120)

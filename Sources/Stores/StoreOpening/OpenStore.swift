@@ -1,4 +1,4 @@
-// From a `store:` setting to the back end that it names.
+// Opens the back end that a `store:` setting names.
 
 internal import EtcdStore
 package import LockLease
@@ -6,17 +6,17 @@ package import Platform
 internal import PostgresStore
 internal import SQLiteStore
 
-/// Opens the store that a `store:` setting names, or makes it.
+/// Opens or creates the store that a `store:` setting names.
 ///
-/// A networked store is reached at the first call, not here. The `witness` remembers how far the
-/// store's history went, and refuses one that went back.
+/// A networked store connects on its first call, not here. `witness` records how far the store's
+/// history has advanced, and rejects a store that went back.
 ///
-/// `isThere`: An embedded store is only looked for, not made.
+/// With `isThere`, an embedded store must already exist and is not created.
 ///
-/// `reread`: Returns the present URL, whose credentials are used for each new connection.
+/// `reread` returns the current URL, whose credentials are used for each new connection.
 ///
-/// - Throws: ``StoreError/incompatible(_:)`` for a setting that names none, and what opening the
-///   store throws.
+/// - Throws: ``StoreError/incompatible(_:)`` for a setting that names no store, and any error from
+///   opening the store.
 package func openStore(
     _ url: String,
     isThere: Bool = false,

@@ -4,14 +4,14 @@ package import LockLease
 package import Platform
 internal import Vocabulary
 
-/// The store that a member's settings name, with a memory of its history.
+/// The store that a member's settings name, checked against the history seen so far.
 package enum SharedStore {
-    /// Opens the store; one that is away is waited for later, one that can never work is refused.
+    /// Opens the store, tolerating one that is unavailable but not one that can never work.
     ///
-    /// How far its history went is kept in `<folder>/history`.
+    /// The latest position seen in its history is kept in `<folder>/history`.
     ///
-    /// - Throws: ``StoreError`` for a store that is damaged, another one, of a newer release, or
-    ///   refuses this member.
+    /// - Throws: ``StoreError`` if the store is corrupt, is a different store, is from a newer
+    ///   release, or rejects this member.
     package static func open(
         _ url: FileSetting<String>,
         folder: String,
@@ -31,7 +31,7 @@ package enum SharedStore {
         } catch {
             switch error {
             case .unavailable, .unknown, .full: log.warning("store.away", ["error": "\(error)"])
-            // Members that run already can go on once somebody has accepted it.
+            // Keep running, so that this member can continue once an operator accepts the history.
             case .historyRegressed: log.error("store.refused", ["error": "\(error)"])
             case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
                 .anotherStore, .tooLarge, .corrupt, .incompatible, .ledgerChanged:
