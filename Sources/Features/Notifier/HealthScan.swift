@@ -1,29 +1,29 @@
-// From what a scan has seen to incidents.
+// Turns the results of a health scan into incidents.
 
 package import Gossip
 package import Messages
 internal import Operations
 package import Vocabulary
 
-/// Remembers between two scans what is no trouble yet, or may be none any more; pure.
+/// Pure state kept between scans, for conditions that may soon open or close an incident.
 struct HealthScan {
-    /// So many jobs, runs and incidents are looked at in one scan.
+    /// The number of jobs, runs and incidents examined per scan.
     static let page = 400
 
-    /// What every node says of itself while the store is away.
+    /// The flags that every node reports while the store is unavailable.
     private static let wantsOfStore: MemberFlags = [.sessionLost, .endsLate, .stale]
-    /// So many scans a node has to get over that.
+    /// The number of scans to wait after a store outage before alerting on a node.
     private static let reconnection = 5
 
     private let timings: Timings
-    /// At how many scans in a row each member has said any of it.
+    /// The number of consecutive scans in which each member reported any of `wantsOfStore`.
     private var scansCutOff: [NodeName: Int] = [:]
     private var lastIncident = ""
-    /// Since when each app that jobs need has been without a worker.
+    /// When each app that jobs need was first seen without a worker.
     private var deserted: [Incident.Topic: Instant] = [:]
-    /// Those of them that a job has needed in this round.
+    /// The apps in `deserted` that some job needed during this round.
     private var needed: Set<Incident.Topic> = []
-    /// Incidents for which nothing waited at the last look; an event may yet say that it started.
+    /// Incidents with no waiting start at the last scan; an event may still report that it began.
     private var lapsed: Set<Incident.Topic> = []
     /// When each job with a waiting start was last seen to have a node, if that was recently.
     private var lastPlaced: [UID: Instant] = [:]
@@ -35,21 +35,21 @@ struct HealthScan {
         overdue = OverdueWatch(timings)
     }
 
-    /// The incidents whose turn it is.
+    /// Returns the next page of open incidents to check.
     mutating func turn(among alerts: AlertMachine) -> [Incident] {
         let ids = alerts.open.values.filter { $0 > lastIncident }.sorted().prefix(Self.page)
         lastIncident = ids.count == Self.page ? ids.last ?? "" : ""
         return ids.compactMap { alerts.incidents[$0] }
     }
 
-    /// Takes in how members stand, which is known even while the rest of a scan fails.
+    /// Processes the members' health, which is available even if the rest of the scan fails.
     mutating func take(
         _ members: [Member],
         failing checks: [FailedCheck]?,
         into alerts: inout AlertMachine,
         at now: Instant
     ) {
-        // Masters show those of the first tenant to all who have none of their own.
+        // Masters show the first tenant's member incidents to tenants that have none of their own.
         let tenants = Set(alerts.rules.policies.keys).union([Tenancy.standard]).sorted()
         alerts.saw(allowingForTheStore(members, alerts), for: tenants, at: now)
         if let checks { alerts.saw(checks, of: members, for: tenants, at: now) }
@@ -88,7 +88,7 @@ struct HealthScan {
         needed = []
     }
 
-    /// `members` without what they still say because the store was away a moment ago.
+    /// Returns `members` without the flags left over from a recent store outage.
     private mutating func allowingForTheStore(
         _ members: [Member],
         _ alerts: AlertMachine
@@ -128,7 +128,7 @@ struct HealthScan {
                 at: now
             )
         } else if job.isPaused {
-            // Late timers still wait; they only stop counting.
+            // Late timers are still waiting during a pause, so this is not a recovery.
             alerts.close(job.topic(.timers), as: .paused, at: now)
         } else {
             alerts.recover(job.topic(.timers), at: now)
@@ -175,7 +175,7 @@ struct HealthScan {
         return found
     }
 
-    /// Closes the incident of a start that waits no more, and has not begun either.
+    /// Closes the incident of a start that is no longer waiting but never began.
     private mutating func note(
         isWaiting: Bool,
         _ topic: Incident.Topic,
@@ -191,7 +191,7 @@ struct HealthScan {
         alerts.close(topic, as: isPaused ? .paused : .ended, at: now)
     }
 
-    /// Notes that a job needs `app`, which has no worker; answers the topic of that.
+    /// Records that a job needs `app`, which has no worker, and returns the incident's topic.
     private mutating func miss(
         _ app: AppName,
         _ alerts: inout AlertMachine,
@@ -231,7 +231,7 @@ extension JobSnapshot {
 }
 
 extension Member {
-    /// What gossip says is wrong with it.
+    /// The member's problems according to gossip.
     package var troubles: [(kind: Incident.Kind, reason: Reason)] {
         guard isPresent else {
             let words =
@@ -254,10 +254,10 @@ extension Member {
 }
 
 extension AlertMachine {
-    /// Takes in how `members` stand; each of `tenants` has incidents of its own about them.
+    /// Updates the incidents about `members`, separately for each of `tenants`.
     fileprivate mutating func saw(_ members: [Member], for tenants: [String], at now: Instant) {
         let known = Dictionary(members.map { ($0.name.text, $0) }) { $1 }
-        // That gossip has forgotten a member does not make it well.
+        // A member that gossip has forgotten has not necessarily recovered.
         for topic in open.keys where topic.kind.subject == .member && topic.kind != .checkFailed {
             guard let member = known[topic.subject] else { continue }
             if member.state == .left {
@@ -278,8 +278,7 @@ extension AlertMachine {
         }
     }
 
-    /// Takes in all checks that fail; only the first tenant gets the details, which are the
-    /// cluster's.
+    /// Processes all failing checks; only the first tenant sees their cluster-level details.
     fileprivate mutating func saw(
         _ checks: [FailedCheck],
         of members: [Member],
@@ -295,7 +294,7 @@ extension AlertMachine {
                 close(topic, as: .ended, at: now)
             }
         }
-        // Checks also fail for what gossip tells sooner, and under kinds of its own.
+        // Checks also fail for problems that gossip reports sooner, as other incident kinds.
         let listed = Set(
             open.keys.filter { $0.kind.subject == .member && $0.kind != .checkFailed }.map(
                 \.subject
@@ -303,7 +302,7 @@ extension AlertMachine {
         )
         for (name, failures) in failing where known[name]?.state != .failed {
             var seen: Set<String> = []
-            // Of a member that has stopped, it only counts that it is back and cannot be reached.
+            // For a stopped member, the only relevant failure is that it is back but unreachable.
             let current = known[name]?.state == .left ? failures.filter(\.isOfPorts) : failures
             let reasons = current.filter {
                 !($0.mayBeGossiped && listed.contains(name)) && seen.insert($0.name).inserted
@@ -322,8 +321,7 @@ extension AlertMachine {
         }
     }
 
-    /// Takes in all refusals that are listed; nothing says that what was refused has been made up
-    /// for.
+    /// Processes all listed refusals; they never close as recovered, since no event signals that.
     fileprivate mutating func saw(
         _ refusals: [(requests: RefusedRequests, job: JobSpec?)],
         at now: Instant
@@ -356,12 +354,12 @@ extension AlertMachine {
         }
     }
 
-    /// Takes in how the subject of the incident `id` stands.
+    /// Updates the incident `id` from the current state of its subject.
     package mutating func saw(_ subject: ScanSnapshot.Subject, of id: String, at now: Instant) {
         guard let incident = incidents[id], incident.closed == nil else { return }
         guard case .job(let uid, let isPaused, let ended) = subject, incident.job ?? uid == uid
         else {
-            // A run outlasts its job.
+            // A run can outlive its job.
             if incident.topic.kind == .overdue, incident[.run] != nil { return }
             return close(incident.topic, as: .deleted, at: now)
         }
@@ -372,13 +370,13 @@ extension AlertMachine {
         if let ended { endWait(of: ended) }
     }
 
-    /// Takes in a run that is open; only a policy says how long is too long.
+    /// Raises incidents for an unfinished run; only policies define how long is too long.
     package mutating func saw(open run: RunRecord, of job: JobSpec?, at now: Instant) {
         guard let job else { return }
         func incident(_ kind: Incident.Kind, _ reason: Reason) -> Incident {
             Incident(run.topic(kind), since: run.claimedAt, reason: reason.text, run: run, job: job)
         }
-        // A takeover takes seconds, also at an upgrade.
+        // A takeover takes only seconds, even during an upgrade.
         if run.isUnwatched, (run.values.pod?.leftAt ?? now).duration(to: now) >= .seconds(60) {
             raise(incident(.lost, Reasons.endings.podUnwatched()), at: now)
         }

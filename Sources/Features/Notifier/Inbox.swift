@@ -1,13 +1,13 @@
-// What others have posted or withdrawn, taken by the tenants in turn.
+// Reads the messages that other members posted or withdrew, fairly across tenants.
 
 internal import Documents
 internal import LockLease
 internal import Operations
 internal import Vocabulary
 
-/// Goes round the inbox page by page, so that a tenant's backlog hides nobody's message.
+/// Cycles through the inbox page by page, so one tenant's backlog cannot starve the others.
 struct Inbox: Sendable {
-    /// What the inbox has about one message.
+    /// The inbox entries for one message.
     struct Item: Equatable {
         let id: String
         let isPosted: Bool
@@ -15,7 +15,7 @@ struct Inbox: Sendable {
     }
 
     private static let page = 1_000
-    /// Of each tenant so many messages are taken at once, or so many bytes.
+    /// The limits per tenant and read, in messages and in bytes.
     static let messageShare = 100
     static let byteShare = 1 << 20
 
@@ -29,7 +29,7 @@ struct Inbox: Sendable {
         cursor = entries.count == Self.page ? entries.last?.key : nil
         let ids = Self.shares(of: entries)
         var items: [Item] = []
-        // A message and its withdrawal are taken together, wherever a page or a share ends.
+        // Read a message and its withdrawal together, even across a page or share boundary.
         for start in stride(from: 0, to: ids.count, by: 50) {
             let part = ids[start...].prefix(50)
             let found = try await store.ledger(
@@ -49,7 +49,7 @@ struct Inbox: Sendable {
     static func key(posting id: String) -> String { MessageKeys.inbox + id }
     static func key(withdrawing id: String) -> String { key(posting: id) + MessageKeys.withdrawal }
 
-    /// What members of 0.2.0 post or withdraw names no tenant, and has one share together.
+    /// The ids within each tenant's share; 0.2.0 entries name no tenant and all use one share.
     private static func shares(of entries: [LedgerEntry]) -> [String] {
         var used: [String: (messages: Int, bytes: Int)] = [:]
         var ids: Set<String> = []

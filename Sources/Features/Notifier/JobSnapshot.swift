@@ -1,38 +1,38 @@
-// What waits of one job, and whether any node may run it.
+// A job's pending work, and whether any node may run it.
 
 package import Gossip
 internal import Messages
 internal import Verdicts
 package import Vocabulary
 
-/// One job as a scan sees it; pure.
+/// The state of one job at the time of a scan; performs no I/O.
 package struct JobSnapshot: Sendable {
     let key: ObjectKey
     let uid: UID
-    /// `nil`: it cannot be read.
+    /// The job's spec, or `nil` if it is unreadable.
     let spec: JobSpec?
     private(set) var isPaused = false
-    /// Since when anything of it could have started.
+    /// The earliest time at which any of the job's pending work could have started.
     package private(set) var due: Instant?
-    /// The same without backfills and parts, which are meant to wait their turn.
+    /// Like `due`, but excluding backfills and shards, which are expected to queue.
     private(set) var overdue: Instant?
-    /// Its first scheduled time without a verdict, unless it is paused.
+    /// The first scheduled time that was neither run nor skipped; `nil` if the job is paused.
     private(set) var unclaimed: Instant?
     /// The highest attempt among its waiting starts.
     private(set) var waitingAttempt = 0
-    /// Whether an instant is unclaimed past its deadline.
+    /// Whether a scheduled time is still unclaimed after its start deadline.
     private(set) var isMissed = false
     private(set) var hasNode = true
-    /// What keeps each node out, if all are.
+    /// The reason each node cannot run the job, if none can.
     private(set) var obstacles: Reason?
-    /// The trouble of a node that might have run it.
+    /// The incident topic of a node that could otherwise have run the job.
     private(set) var cause: Incident.Topic?
 
-    /// Up to when its scheduled times have their verdicts.
+    /// The time up to which all scheduled times were run or skipped.
     var cursor: Instant?
-    /// Whether it is owed a failed run for a ping that has not come.
+    /// Whether a missing ping has yet to be recorded as a failed run.
     var isPingMissing = false
-    /// When that can next be the case.
+    /// The next time at which a ping can become missing.
     var pingDeadline: Instant?
     package var timers: TimerTrouble?
 
@@ -43,10 +43,10 @@ package struct JobSnapshot: Sendable {
         spec = nil
     }
 
-    /// A job with those of its `starts` that wait.
+    /// Creates a snapshot of a job and its waiting `starts`.
     ///
-    /// `unclaimed`: The first instant behind its cursor. `ping`: When it expects its next ping.
-    /// `cooledAt`: When its cooldown ends.
+    /// `unclaimed` is the first scheduled time after the cursor, `ping` is when the next ping is
+    /// expected, and `cooledAt` is when the cooldown ends.
     package init(
         _ key: ObjectKey,
         uid: UID,
@@ -64,7 +64,7 @@ package struct JobSnapshot: Sendable {
         self.unclaimed = isPaused ? nil : unclaimed
         waitingAttempt = starts.map(\.key.attempt).max() ?? 0
         let resumed = max(cooledAt, job.pauseEnd(by: now) ?? .epoch)
-        // Only a start by hand passes a pause.
+        // Only manual starts run during a pause.
         let free = starts.filter { [isPaused] in !isPaused || $0.cause.isByHand }
         let scheduled = isPaused ? [] : [unclaimed, ping].compactMap(\.self)
         func first(_ starts: [Trigger]) -> Instant? {
@@ -77,14 +77,14 @@ package struct JobSnapshot: Sendable {
             !isPaused && unclaimed.map { $0.advanced(by: job.spec.startDeadline) < now } == true
     }
 
-    /// The times at which it has to be checked again.
+    /// The times at which the job must be checked again.
     var upcomingTimes: [UpcomingTimes.Entry] {
         [(unclaimed, true), (pingDeadline, false)].compactMap { time, isScheduled in
             time.map { .init(job: key, uid: uid, time: $0, isScheduled: isScheduled) }
         }
     }
 
-    /// Finds out whether any of `members` may run it.
+    /// Determines whether any of `members` may run the job.
     package mutating func place(among members: [Member]) {
         guard let spec else { return }
         let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
@@ -101,7 +101,7 @@ package struct JobSnapshot: Sendable {
 }
 
 extension Member {
-    /// What is, or will soon be, told of a node that can start nothing.
+    /// The kind of incident that is or will soon be raised, if the node cannot start runs.
     fileprivate var disability: Incident.Kind? {
         switch state {
         case .failed, .suspect: .nodeDown

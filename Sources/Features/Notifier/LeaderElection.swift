@@ -1,4 +1,4 @@
-// Who is to be the notifier.
+// Elects the node that acts as the notifier.
 
 internal import Gossip
 internal import Membership
@@ -6,7 +6,7 @@ internal import Operations
 internal import Sealing
 internal import Vocabulary
 
-/// Who holds the notifier's office, as one read of the store has it.
+/// The state of the notifier's leadership, from one read of the store.
 package struct Leadership: Sendable {
     package let record: [UInt8]?
     /// The nodes that have a session.
@@ -18,54 +18,54 @@ package struct Leadership: Sendable {
     }
 }
 
-/// Whether this node asks about the office, takes it, or leaves it; pure.
+/// Pure logic that decides whether this node polls, acquires or gives up the leadership.
 struct LeaderElection {
-    /// So many nodes stand by, the first by rank; the others leave the store alone.
+    /// The number of top-ranked nodes that stand by; the others do not poll the store.
     static let count = 3
-    /// For so long a node counts as one that has handed over.
+    /// How long a node's hand-over is remembered.
     static let handOverPause = Duration.seconds(300)
-    /// So long after a hand-over a node works at least, whatever a tenant's channels do.
+    /// The minimum time between a node's hand-overs, however a tenant's channels behave.
     private static let shortestTurn = Duration.seconds(15)
-    /// For so long a node that has handed over leaves a vacancy to the others.
+    /// How long a node that recently handed over waits before filling a vacancy.
     ///
-    /// The last one to have done so, and an unfit one, wait twice as long.
+    /// The latest node to hand over, and an unfit node, wait twice as long.
     private static let reluctance = Duration.seconds(3)
 
     private let me: NodeName
-    /// The first of the living nodes.
+    /// The top-ranked live nodes.
     private var first: [Member] = []
     private var nodes: [Member] = []
-    /// The last one seen in the office, while it lives on and can tell of the store.
+    /// The last known leader, as long as it is alive and able to report store outages.
     private var holder: Member?
-    /// Who tells of the store while no ``holder`` is known.
+    /// The node that reports store outages while no ``holder`` is known.
     private var deputy: NodeName?
-    /// Whether a node of release 0.2.0 takes itself for the first, and so tells of the store.
+    /// Whether a 0.2.0 node considers itself top-ranked, and therefore reports store outages.
     private var isFirstOld = false
     private var unfitness = 0
-    /// A node that starts again keeps its session, and goes on whatever its rank.
+    /// Whether this node may be the leader: after a restart it keeps its session and its role.
     private var mayBeNotifier = true
-    /// Whether it has had to take back the office that it had left.
+    /// Whether this node had to take back the leadership that it had given up.
     private var wasSpurned = false
     private var seen: (record: [UInt8]?, since: MonotonicInstant)?
-    /// Whether no living node had the office at the last look.
+    /// Whether no live node was the leader at the last poll.
     private(set) var isVacant = true
 
     init(_ me: NodeName) { self.me = me }
 
-    /// Whether it is the one to tell of the store: the last notifier, or else the deputy.
+    /// Whether this node reports store outages, as the last leader or else as the deputy.
     ///
-    /// A notifier is known to reach the channels, and the first by rank may have handed over.
-    /// `isReadable`: Whether only writes fail, which release 0.2.0 does not notice.
+    /// The leader is known to reach the channels, while the top-ranked node may have handed over.
+    /// `isReadable` means that only writes fail, which release 0.2.0 does not detect.
     func tellsOfStore(isReadable: Bool) -> Bool {
         (isReadable || !isFirstOld) && (holder?.name ?? deputy) == me
     }
 
     var holds: Bool { mayBeNotifier || watches }
-    /// Whether it is to notice that the store is away.
+    /// Whether this node is responsible for detecting store outages.
     var watches: Bool { standsBy || deputy == me }
     private var standsBy: Bool { first.contains { $0.name == me } }
 
-    /// Ranks the living nodes by rendezvous hashing; the unfit and wrong clocks come last.
+    /// Ranks live nodes by rendezvous hashing; unfit nodes and those with clock skew come last.
     mutating func rank(_ members: [Member]) {
         nodes = members.aliveNodes
         holder = nodes.first {
@@ -78,23 +78,22 @@ struct LeaderElection {
         .sorted { $0.order < $1.order }.map(\.node)
         first = Array(ranked.sorted { $0.unfitness < $1.unfitness }.prefix(Self.count))
         isFirstOld = !Array(ranked.prefix(1)).lacking(.troubleKinds).isEmpty
-        // Not by sessions: an outage takes them one by one, and each next node would tell again.
+        // Ignore sessions: they expire one by one in an outage, and each new deputy would alert.
         let able = ranked.filter(\.canTellOfStore)
         deputy = (able.first { !$0.declinesLeadership } ?? able.first)?.name
         unfitness = members.first { $0.name == me }?.unfitness ?? 0
     }
 
-    /// This node has the office now.
+    /// Records that this node is now the leader.
     mutating func hasTaken() { holder = nodes.first { $0.name == me } }
 
-    /// Whether no other node can have taken the office, since none has a session.
+    /// Whether no other node can have become the leader, because none has a session.
     var isUnrivalled: Bool { nodes.allSatisfy { $0.name == me || $0.flags[.sessionLost] } }
 
-    /// The store has not answered, so that an unchanged record proves nothing.
+    /// Resets the leader timeout after a failed read, when an unchanged record proves nothing.
     mutating func forget() { seen = nil }
 
-    /// Whether to take `leadership`: it is this node's, or vacant, or its holder has long done
-    /// nothing.
+    /// Whether to take `leadership` because it is this node's, is vacant, or its holder timed out.
     mutating func takes(_ leadership: Leadership, at now: MonotonicInstant, wall: Instant) -> Bool {
         let record = NotifierRecord(leadership.record)
         let since = seen.flatMap { $0.record == leadership.record ? $0.since : nil } ?? now
@@ -116,10 +115,10 @@ struct LeaderElection {
         return standsBy && since.duration(to: now) >= wait
     }
 
-    /// Whether the notifier is to hand over: another is fitter, or it is `unable` to reach these.
+    /// Whether to hand over, because another node is fitter or the `unable` channels fail here.
     ///
-    /// A channel that all who stand by have failed at is wrong itself, and moves the office no
-    /// more. If nobody has taken the office, it is not offered again for a while.
+    /// If all standby nodes have failed on a channel, it is at fault and causes no more hand-overs.
+    /// If no node took over, the next hand-over is delayed.
     func leaves(_ record: NotifierRecord, unable: Set<ObjectKey>, at now: Instant) -> Bool {
         let pause = wasSpurned ? Self.handOverPause : Self.shortestTurn
         guard !hasLeft(record, within: pause, at: now) else { return false }
@@ -137,7 +136,7 @@ struct LeaderElection {
 }
 
 extension Member {
-    /// Whether it is to be the notifier only if no other node can; the higher, the less.
+    /// How unsuitable the node is as the notifier; above 0, it leads only if no fitter node can.
     fileprivate var unfitness: Int {
         !flags.isDisjoint(with: [.runnerSilent, .sessionLost]) ? 2 : declinesLeadership ? 1 : 0
     }

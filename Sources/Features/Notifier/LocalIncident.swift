@@ -1,11 +1,12 @@
-// Tells of one trouble without the store.
+// Alerts on a single problem without using the store.
 
 package import Messages
 package import Vocabulary
 
-/// An incident that one member keeps in its memory, since no notifier could; pure.
+/// An incident kept in one member's memory because no notifier could store it; performs no I/O.
 ///
-/// If that member dies, or the cluster is split, another tells it again: nothing could say who has.
+/// If that member dies or the cluster is partitioned, another member repeats the alert, since there
+/// is no record of who has sent it.
 package struct LocalIncident {
     private let kind: Incident.Kind
     private let subject: String
@@ -16,16 +17,16 @@ package struct LocalIncident {
         self.kind = kind
         self.subject = subject
         outbox = Outbox(on: member)
-        // No list shows it while it waits for that.
+        // Keep the healthy period short, since no incident list shows this one meanwhile.
         alerts.firstCalmLimit = AlertMachine.shortestCalm
     }
 
-    /// Whether it has anything to tell or to send.
+    /// Whether there is an incident to report or a message to send.
     package var isActive: Bool { !alerts.incidents.isEmpty || !outbox.isEmpty }
 
-    /// Takes in how things stand, and answers what is to be sent now.
+    /// Updates the incident, and returns the deliveries to send now.
     ///
-    /// `trouble`: What is wrong, if anything. `tenants`: Whom this member is to tell of it.
+    /// `trouble` is the current problem, if any, and `tenants` are those this member must notify.
     package mutating func look(
         _ trouble: Reason?,
         for tenants: [String],
@@ -50,15 +51,15 @@ package struct LocalIncident {
         _ = alerts.takeChanges()
         outbox.changes = []
         outbox.notes = []
-        // Whether a channel works is the notifier's to say.
+        // Only the notifier reports channel failures.
         outbox.reports.removeAll { if case .failing = $0 { true } else { false } }
         return deliveries
     }
 
-    /// Has `messages` sent with its own.
+    /// Queues `messages` to be sent along with this incident's own.
     mutating func add(_ messages: [Message], _ rules: MessageRules) { outbox.add(messages, rules) }
 
-    /// Takes the answer to a delivery.
+    /// Records the result of a delivery.
     package mutating func hear(_ attempt: Attempt, from channel: ObjectKey) {
         outbox.hear(attempt, from: channel)
     }

@@ -1,4 +1,4 @@
-// The one node at a time that keeps the list of incidents and sends messages.
+// The notifier, which tracks incidents and sends messages on one node at a time.
 
 internal import CronEval
 internal import LockLease
@@ -9,7 +9,7 @@ internal import Scheduler
 internal import Synchronization
 internal import Vocabulary
 
-/// Wakes the notifier of this node, if it is one.
+/// Wakes this node's notifier, if the node has that role.
 package final class NotifierWakeUp: Sendable {
     fileprivate let events: AsyncStream<NotifierMachine.Event>
     fileprivate let queue: AsyncStream<NotifierMachine.Event>.Continuation
@@ -19,17 +19,17 @@ package final class NotifierWakeUp: Sendable {
 
     package init() { (events, queue) = AsyncStream.makeStream() }
 
-    /// How often the notifier's timer has run out.
+    /// The number of times the notifier's timer has fired.
     package var wakes: Int { count.load(ordering: .relaxed) }
 
     package func ring() {
         if !isRinging.exchange(true, ordering: .relaxed) { queue.yield(.rung) }
     }
 
-    /// Has the notifier finish the requests under way, and begin no other.
+    /// Asks the notifier to finish the requests in flight and start no new ones.
     package func stop() { queue.yield(.stopping) }
 
-    /// Whether ``stop()`` is carried out, so that no other node will send a message again.
+    /// Whether ``stop()`` has completed, so that no other node will resend a message.
     package var hasStopped: Bool { stopped.load(ordering: .relaxed) }
 
     fileprivate func hear(_ event: NotifierMachine.Event) {
@@ -38,7 +38,7 @@ package final class NotifierWakeUp: Sendable {
     }
 }
 
-/// The shell around ``NotifierMachine``.
+/// Drives ``NotifierMachine`` and performs its I/O.
 package struct Notifier: Sendable {
     private let host: any NotifierHost
     private let rules: RuleWatch
@@ -50,7 +50,7 @@ package struct Notifier: Sendable {
         reader = NotifierReader(host, rules: rules)
     }
 
-    /// Works until it is cancelled.
+    /// Runs until the task is cancelled.
     package func run(listeningTo wakeUp: NotifierWakeUp) async {
         var machine = NotifierMachine(
             host.name,

@@ -1,4 +1,4 @@
-// What the notifier needs of its member, and how a message leaves from there.
+// The notifier's interface to its member, and the sending of a message from that member.
 
 package import CronEval
 package import Gossip
@@ -10,7 +10,7 @@ package import Platform
 package import Sealing
 package import Vocabulary
 
-/// A member from which messages can leave.
+/// A member that can send messages.
 package protocol SendingHost: Sendable {
     var name: NodeName { get }
     var store: any LeaseStore { get }
@@ -19,25 +19,25 @@ package protocol SendingHost: Sendable {
     var log: DaemonLog { get }
     var vault: Vault { get }
     var members: [Member] { get }
-    /// One try.
+    /// Makes one delivery attempt.
     func deliver(_ delivery: Delivery) async -> Attempt
-    /// The last `limit` bytes that `run` has printed, as far as they can be had.
+    /// The last `limit` bytes of the output of `run`, as far as they are available.
     func output(of run: RunRecord, limit: Int) async -> String
 }
 
-/// What the notifier needs of the node that it is part of.
+/// The services that the notifier needs from its node.
 package protocol NotifierHost: SendingHost {
     var tailer: StoreTailer { get }
     var timings: Timings { get }
     var operations: Operations { get }
-    /// `members`, and as alive the nodes that only the store knows.
+    /// Returns `members`, plus the nodes known only from the store, which count as alive.
     func workingMembers() async throws(StoreError) -> [Member]
-    /// Tells the notifier, wherever it is, that the store has something for it.
+    /// Signals the notifier, on whichever node it runs, that the store has work for it.
     func wakeNotifier() async
 }
 
 extension SendingHost {
-    /// One try, with all that the channel keeps sealed or names.
+    /// Makes one delivery attempt, after resolving the channel's encrypted and referenced secrets.
     package func send(_ order: Delivery, _ rules: MessageRules) async -> Attempt {
         var message = order.message
         let key = message.channelKey
@@ -47,7 +47,7 @@ extension SendingHost {
                 "its secrets are sealed by another cluster's key; apply the channel with them again"
             )
         }
-        // As it is written: what was sealed is a value, whatever it looks like.
+        // Use the stored spec: a decrypted value is a literal, even if it looks like a reference.
         let names = rules.channels[key]?.spec.secretReferences.storedNames ?? []
         var opener = SecretOpener(replica, vault: vault)
         let secrets: OpenedSecrets
@@ -66,7 +66,7 @@ extension SendingHost {
         return await deliver(delivery)
     }
 
-    /// A log on a node that hangs must not hold up the alert about it.
+    /// Fetches a run's log tail with a timeout, so a hung node cannot delay the alert about it.
     private func lastOutput(of id: RunID) async -> String {
         let (answers, answer) = AsyncStream.makeStream(of: String.self)
         let tasks = [
@@ -86,7 +86,7 @@ extension SendingHost {
     }
 }
 
-/// The rules about messages, read again when the list has moved.
+/// Caches the message rules, and reloads them when the replica changes.
 package actor RuleWatch {
     private let replica: Replica
     private var rules = MessageRules()
@@ -94,7 +94,7 @@ package actor RuleWatch {
 
     package init(_ replica: Replica) { self.replica = replica }
 
-    /// - Throws: That the list cannot be read.
+    /// - Throws: If the replica cannot be read.
     package func current() async throws(Problem) -> MessageRules {
         let now = await replica.position()
         guard now != position else { return rules }

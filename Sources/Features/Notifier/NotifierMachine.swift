@@ -1,4 +1,4 @@
-// All that a node decides as the notifier, or as one who stands by.
+// The decisions that a node makes as the notifier or as a standby.
 
 package import Gossip
 package import LockLease
@@ -7,29 +7,29 @@ internal import Operations
 package import Scheduler
 package import Vocabulary
 
-/// Takes the office, keeps the list of incidents, and sends; it knows no clock, socket or chance.
+/// Acquires leadership, tracks incidents and sends messages, without clocks, I/O or randomness.
 ///
-/// It has one question at the store at a time, and any number of requests at channels. With
-/// nothing to do it wakes once in a ``beat``.
+/// It has at most one store request in flight, and any number of channel requests. When idle, it
+/// wakes once per ``beat``.
 package struct NotifierMachine {
-    /// Whose request an answer belongs to.
+    /// The origin of a channel request, used to route its response.
     package enum Sender: Equatable, Sendable {
         case alarm
-        /// By its number in this machine's life.
+        /// A term as leader, numbered within this machine's lifetime.
         case leaderTerm(Int)
     }
 
     package enum Event: Sendable {
-        /// It is ``wakeAt``; the rules are wanted only if it ``needsRules``.
+        /// The time ``wakeAt`` has come; the rules are required only if ``needsRules`` is true.
         case woke([Member], MessageRules?)
-        /// Somebody has put something into the store for the notifier.
+        /// The store has new work for the notifier.
         case rung
-        /// The node is leaving: begin no request, record the answers, and leave the office.
+        /// The node is stopping: start no request, record the responses, and give up leadership.
         case stopping
         case leadership(Leadership)
         case recoveredState(RecoveredState)
         case input(RoundInput)
-        /// The store has not answered one of those three.
+        /// A read of the leadership, the recovered state or a round's input failed.
         case unread(String)
         case committed(CommitResult)
         case answered(Sender, channel: ObjectKey, Attempt)
@@ -47,14 +47,14 @@ package struct NotifierMachine {
     private enum Phase { case claiming, loading, working, leaving }
 
     package static let beat = Duration.seconds(2)
-    /// The notifier writes its record so often, also if nothing has happened.
+    /// The interval at which the notifier writes its record even when idle.
     private static let heartbeat = Duration.seconds(10)
-    /// Before the store is asked again after a failure, or about an office that nobody has.
+    /// The delay before querying the store again after a failure, or while there is no leader.
     private static let retryPause = Duration.milliseconds(500)
-    /// However often it is rung, it looks and steps no more often.
+    /// The minimum interval between reads and between steps, however often the machine is woken.
     private static let shortest = Duration.milliseconds(25)
 
-    /// When it wants ``Event/woke(_:_:)``.
+    /// When the next ``Event/woke(_:_:)`` is due.
     package private(set) var wakeAt: MonotonicInstant
     private let me: NodeName
     private let life: String
@@ -79,7 +79,7 @@ package struct NotifierMachine {
     private var isStopping = false
     private var isRung = false
     private var isBeatDue = true
-    /// Whether the last thing that it did was to look; sending has its turn then.
+    /// Whether the last action was to read a round's input, in which case sending goes next.
     private var hasLooked = false
     private var nextBeat: MonotonicInstant
     private var nextHeartbeat: MonotonicInstant
@@ -87,7 +87,7 @@ package struct NotifierMachine {
     private var restsUntil: MonotonicInstant
     private var lastCommit: MonotonicInstant
 
-    /// `life`: Another text for each time that any node makes one.
+    /// Creates a machine; `life` must be unique among all instances on all nodes.
     package init(
         _ me: NodeName,
         life: String,
@@ -109,10 +109,10 @@ package struct NotifierMachine {
         lastCommit = now
     }
 
-    /// Whether it may have to tell without the store.
+    /// Whether the node needs current rules, because it may have to alert without the store.
     package var needsRules: Bool { election.watches || leaderTerm != nil || alarm.isActive }
 
-    /// Whether it has heard ``Event/stopping``, and the store knows all that it has sent.
+    /// Whether ``Event/stopping`` was received and all sent messages are recorded in the store.
     package var hasStopped: Bool { isStopping && (leaderTerm == nil || phase == .leaving) }
 
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
@@ -158,7 +158,7 @@ package struct NotifierMachine {
         isBeatDue = true
         election.rank(members)
         origin = AlertOrigin(members) ?? origin
-        // One that no longer asks the store knows nothing against it.
+        // A node that no longer polls the store has no evidence that it is unhealthy.
         if leaderTerm == nil, !election.holds, !alarm.isActive { health = StoreHealth() }
         health.beat()
         soundAlarm(at: now)
@@ -168,7 +168,7 @@ package struct NotifierMachine {
         let trouble = health.trouble(of: me)
         if trouble != nil { storeTroubleUntil = now.wall.advanced(by: .seconds(60)) }
         guard trouble != nil || alarm.isActive else { return }
-        // Or Alertmanager would take every incident for resolved.
+        // Keep refreshing, or Alertmanager would consider every incident resolved.
         if trouble != nil, election.isUnrivalled {
             alarm.add(leaderTerm?.alerts.refreshes(at: now.wall) ?? [], rules)
         }
@@ -237,7 +237,7 @@ package struct NotifierMachine {
         }
     }
 
-    /// Sends what has been committed as being sent.
+    /// Sends the deliveries whose `sending` state has been committed.
     private mutating func release() {
         guard let rules = leaderTerm?.alerts.rules else { return }
         for var delivery in leaderTerm?.deliveries ?? [] {
@@ -257,7 +257,7 @@ package struct NotifierMachine {
         }
         if isCommitting { return commit(at: now) }
         if phase == .loading { return ask(.load) }
-        // Without the rules that a look brings, every channel would seem to be gone.
+        // Until the first round loads the rules, every channel would appear deleted.
         if leaderTerm?.hasNews == false { return look(at: now) }
         if isLookDue(at: now), !hasLooked { return look(at: now) }
         let isHeartbeatDue = exchange(&hasLooked, with: false) && now.monotonic >= nextHeartbeat
@@ -268,7 +268,7 @@ package struct NotifierMachine {
         }
     }
 
-    /// Answers whether there is something to commit.
+    /// Advances sending and any hand-over, and returns whether there is something to commit.
     private mutating func step(at now: Moment) -> Bool {
         let leaves = isLeaving(at: now)
         leaderTerm?.step(mayStart: !leaves, at: now.wall)
@@ -276,11 +276,11 @@ package struct NotifierMachine {
             return leaderTerm?.committer.pending.hasWrites == true
                 || leaderTerm?.deliveries.isEmpty == false
         }
-        // Nobody may begin before all that this shift knows is stored.
+        // A successor must not start until all of this term's state is stored.
         guard leaderTerm?.committer.pending.hasWrites == false else { return true }
         leaderTerm?.committer.record.node = ""
         phase = .leaving
-        // A stop is no fault of its own, so it may take the office again as soon as it is back.
+        // Stopping is not a fault, so the node may lead again as soon as it is back.
         guard !isStopping else { return true }
         leaderTerm?.committer.record.handOvers[me.text] = now.wall
         actions.append(.note(.handsOver))
@@ -293,7 +293,7 @@ package struct NotifierMachine {
             || election.leaves(leaderTerm.committer.record, unable: leaderTerm.faults, at: now.wall)
     }
 
-    /// One that is leaving only waits for its answers: in a storm it would never be done.
+    /// Whether to read more input; not while leaving, which an alert storm would delay forever.
     private func wantsLook(at now: Moment) -> Bool {
         (isBeatDue || isRung || leaderTerm?.hasMore == true) && !isLeaving(at: now)
     }
@@ -339,7 +339,7 @@ package struct NotifierMachine {
 }
 
 extension AlertOrigin {
-    /// What the first master says, a living one if there is any; `nil` if none says anything.
+    /// The origin advertised by the first master, preferring live ones; `nil` if none has one.
     package init?(_ members: [Member]) {
         let masters = members.filter { $0.role == .master }.sorted {
             ($0.isPresent ? 0 : 1, $0.name) < ($1.isPresent ? 0 : 1, $1.name)

@@ -1,4 +1,4 @@
-// Reads what the notifier asks about.
+// Performs the notifier's reads.
 
 internal import CronEval
 internal import Gossip
@@ -9,7 +9,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// Answers the questions of ``NotifierMachine`` from the store and the list, and decides nothing.
+/// Serves the reads of ``NotifierMachine`` from the store and the replica; makes no decisions.
 actor NotifierReader {
     private let host: any NotifierHost
     private let rules: RuleWatch
@@ -44,7 +44,7 @@ actor NotifierReader {
         recoveredState.messages = try await log.messages(ids, withDocuments: true)
         recoveredState.forgotten = Set(ids).subtracting(recoveredState.messages.map(\.id)).sorted()
         round.begin()
-        // A copy of the list that is behind may lack channels and jobs.
+        // A lagging replica may lack channels and jobs.
         _ = await host.tailer.catchUp()
         return recoveredState
     }
@@ -55,7 +55,7 @@ actor NotifierReader {
         if let position = look.place.position {
             events = try await host.store.events(after: position, limit: RoundInput.batchLimit)
         }
-        // What the store has just said may go by an edit that gossip has not brought yet.
+        // The data just read may depend on an edit that gossip has not delivered yet.
         if !post.isEmpty
             || events?.contains(where: { $0.events.contains(where: \.isTrouble) }) != false
         {
@@ -69,14 +69,14 @@ actor NotifierReader {
         } else {
             let batch = try await bridge(look)
             input.batches = [batch]
-            // The first notifier has no place, and a new epoch is a person's act.
+            // Not a loss for the first notifier, which has no position, or a user-started epoch.
             input.hasLostEvents = look.place.position?.epoch == batch.place.position?.epoch
         }
         if !input.rules.policies.isEmpty || look.awaitsAcknowledgement {
             input.silences = try await MessageLog(host.store).silences(at: SystemClock.wall)
         }
         if let incidents = look.scanned {
-            // What the events tell must not wait for a scan that fails.
+            // A failing scan must not delay alerts that come from events.
             do {
                 try await InjectedFault.check("patrol")
                 let present = Set(host.members.filter(\.isPresent).map(\.name))
@@ -106,7 +106,7 @@ actor NotifierReader {
         return post
     }
 
-    /// Where events were not read in time, how each job stands now has to do.
+    /// Substitutes each job's current state for events that were not read in time.
     ///
     /// The scan's next round finds the jobs that have begun to fail.
     private func bridge(_ look: RoundRequest) async throws -> RoundInput.Batch {

@@ -1,4 +1,4 @@
-// One node's time as the notifier: read, decide, commit, and only then send.
+// One node's term as the notifier: read, decide, commit, and only then send.
 
 internal import Documents
 internal import Gossip
@@ -8,41 +8,41 @@ internal import Membership
 internal import Operations
 internal import Vocabulary
 
-/// Each round decides a bounded share for every tenant, and commits all of it before it sends.
+/// A leader's term, in which each round commits a bounded share per tenant before sending.
 ///
-/// The place in the events moves with the incidents that they have changed, and an incident is
-/// stored together with its messages. So each event counts once.
+/// The event position is committed with the incidents that the events changed, and an incident with
+/// its messages, so each event is counted once.
 struct NotifierTerm {
-    /// After so many changes the further events wait for the next round.
+    /// The number of changes after which the remaining events wait for the next round.
     private static let changeLimit = 300
-    /// So many scans in a row may fail before that is in the list; thirty seconds.
+    /// The number of consecutive failed scans (thirty seconds) that raises an incident.
     private static let blindLimit = 15
 
     var alerts = AlertMachine()
     var outbox: Outbox
     var committer: Committer
-    /// What is sent once all that is pending is committed.
+    /// The deliveries to send once all pending changes are committed.
     var deliveries: [Delivery] = []
-    /// Whether the last round has left something for the next.
+    /// Whether the last round left work for the next one.
     private(set) var hasMore = true
     private(set) var hasNews = false
-    /// The channels for which messages wait since a try has failed by this host's own fault.
+    /// The channels with waiting messages whose last attempt failed because of this host.
     private(set) var faults: Set<ObjectKey> = []
     private let timings: Timings
     private var healthScan: HealthScan
     private var failedScans = 0
-    /// As they were last read; a read that fails is no recovery.
+    /// The failed checks from the last successful read, so that a failed read is not a recovery.
     private var failedChecks: [FailedCheck]?
-    /// How far the events were taken in; the committer knows how far that is stored.
+    /// The position up to which events were processed; `committer` tracks the stored position.
     private var place: NotifierRecord.Place
 
-    /// Its first commit takes the office from the holder of `record`.
+    /// Starts a term whose first commit takes the leadership from the holder of `record`.
     init(on node: NodeName, after record: [UInt8]?, timings: Timings, at now: Instant) {
         self.timings = timings
         healthScan = HealthScan(timings)
         committer = Committer(after: record)
         committer.record.node = node.text
-        // To begin again and again is no work.
+        // Repeatedly starting a term must not count as progress.
         committer.record.worked = committer.record.worked ?? now
         committer.record.handOvers = committer.record.handOvers.filter {
             $1.duration(to: now).magnitude < LeaderElection.handOverPause
@@ -69,7 +69,7 @@ struct NotifierTerm {
         )
     }
 
-    /// Decides all that follows from `input`.
+    /// Processes one round's `input` into incidents, messages and pending changes.
     mutating func take(
         _ input: RoundInput,
         _ members: [Member],
@@ -129,7 +129,7 @@ struct NotifierTerm {
         }
     }
 
-    /// Answers whether these were all that the store has.
+    /// Processes event batches, and returns whether it has caught up with the store.
     private mutating func take(_ batches: [RoundInput.Batch], at now: Instant) -> Bool {
         if batches.isEmpty { place.readUntil = now }
         for batch in batches {
@@ -140,7 +140,7 @@ struct NotifierTerm {
         return batches.count < RoundInput.batchLimit
     }
 
-    /// Keeps the answer to a request for the next step.
+    /// Saves a request's result for the next step.
     mutating func hear(_ attempt: Attempt, from channel: ObjectKey, at now: Instant) {
         outbox.hear(attempt, from: channel)
         if attempt.isHostFault {
@@ -152,7 +152,7 @@ struct NotifierTerm {
         if !attempt.isHostFault { faults.remove(channel) }
     }
 
-    /// Takes in the channels' answers, and prepares the next requests.
+    /// Processes the channels' responses, and prepares the next requests.
     mutating func step(mayStart: Bool, at now: Instant) {
         deliveries += outbox.step(alerts.rules, mayStart: mayStart, at: now)
         faults = faults.filter(outbox.hasMessages)
@@ -163,10 +163,10 @@ struct NotifierTerm {
         collectByTenant(at: now)
     }
 
-    /// Hands what has changed to the committer, each tenant's for one commit.
+    /// Passes the changes to the committer, grouped into one commit per tenant.
     ///
-    /// Messages come before their incidents: if the two are parted and this node dies, an alert is
-    /// told twice rather than never.
+    /// Messages precede their incidents: if a group is split and this node dies, an alert is sent
+    /// twice rather than never.
     private mutating func collectByTenant(at now: Instant) {
         let changes = exchange(&outbox.changes, with: []) + takeIncidents(at: now)
         for (_, part) in Dictionary(grouping: changes, by: \.tenant).sorted(by: { $0.key < $1.key })

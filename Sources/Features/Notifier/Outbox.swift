@@ -1,43 +1,43 @@
-// The queues of all channels, and the requests that are under way.
+// The queues of all channels, and the requests in flight.
 
 internal import LockLease
 internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// Collects what has to be committed before anything is sent; pure.
+/// Queues messages and collects the changes to commit before any is sent; performs no I/O.
 struct Outbox {
-    /// What incidents have to know of sending.
+    /// A delivery result that affects incidents.
     enum Report {
         /// An alert was refused for the first time, and is tried again.
         case refused(Message)
         /// An alert was given up.
         case unheard(Message)
-        /// A channel does not take what matters; with its last answer.
+        /// A channel is failing to deliver important messages; carries its last response.
         case failing(ObjectKey, String)
-        /// A channel has taken a message, and none waits there that has failed.
+        /// A channel accepted a message, and has no failed messages waiting.
         case well(ObjectKey)
     }
 
-    /// For so long after its commit was sent, a request may begin; a successor waits as long.
+    /// How long after its commit was sent a request may still start; a successor waits this long.
     static let deliveryTerm = Duration.seconds(10)
-    /// After so many changes a tenant's other channels wait for the next step.
+    /// The number of changes after which a tenant's other channels wait for the next step.
     private static let changeShare = 250
-    /// So many requests of one tenant are under way at most.
+    /// The maximum number of in-flight requests per tenant.
     private static let requestShare = 50
 
-    /// What has to be committed, a change for each message.
+    /// The changes to commit, one per message.
     var changes: [LedgerChange] = []
     var reports: [Report] = []
     var notes: [NotifierLogEvent] = []
-    /// How fast each channel was written to.
+    /// The rate limiter state of each channel.
     private(set) var paces: [String: Value]
     private let node: NodeName
     private var queues: [ObjectKey: ChannelQueue] = [:]
     private var busy: Set<ObjectKey> = []
     private var answers: [ObjectKey: Attempt] = [:]
     private var backlog = Backlog()
-    /// The channel that went first in the last step; each has its turn.
+    /// The index of the channel served first in the last step, which rotates for fairness.
     private var turn = 0
 
     init(on node: NodeName, paces: [String: Value] = [:]) {
@@ -50,9 +50,9 @@ struct Outbox {
 
     func hasMessages(for channel: ObjectKey) -> Bool { queues[channel] != nil }
 
-    /// Takes over what the former notifier has left; what it was sending may have arrived.
+    /// Loads the previous notifier's messages; those it was sending may have been delivered.
     mutating func load(_ recoveredState: RecoveredState) {
-        // What the log no longer keeps would count as waiting for ever.
+        // Messages that the log no longer retains would otherwise count as waiting forever.
         changes += recoveredState.forgotten.map {
             LedgerChange(tenant: "", writes: [.remove(MessageKeys.outbox + $0)])
         }
@@ -66,12 +66,12 @@ struct Outbox {
         }
     }
 
-    /// Makes due what has failed at the channels that `isMeant` chooses.
+    /// Makes failed messages due immediately on the channels selected by `isMeant`.
     mutating func hurry(at now: Instant, where isMeant: (ObjectKey) -> Bool) {
         for key in queues.keys where isMeant(key) { self[key].hurry(at: now) }
     }
 
-    /// By the first message of each incident; its end comes behind its alerts.
+    /// Sorts by each incident's first message, with its closing message after its alerts.
     private static func ordered(_ messages: [Message]) -> [Message] {
         let beginnings = Dictionary(messages.map { ($0.thread, $0.created) }, uniquingKeysWith: min)
         func order(_ message: Message) -> (Instant, Instant, Int, Instant, String) {
@@ -90,7 +90,7 @@ struct Outbox {
         }
     }
 
-    /// Takes what others have posted or withdrawn.
+    /// Applies the posts and withdrawals read from the inbox.
     mutating func take(_ post: InboxContents) {
         for message in Self.ordered(post.messages) {
             let writes = admit(message) + [.remove(Inbox.key(posting: message.id))]
@@ -104,9 +104,9 @@ struct Outbox {
         changes += keys.sorted().map { LedgerChange(tenant: "", writes: [.remove($0)]) }
     }
 
-    /// Takes in alerts; one that the store will not hold is sent all the same.
+    /// Queues alerts; one that is too large for the store is still sent.
     mutating func add(_ messages: [Message], _ rules: MessageRules) {
-        // A former notifier may have stored the first alerts of an incident, and not the incident.
+        // A previous notifier may have stored an incident's first alerts but not the incident.
         for message in messages where !backlog.contains(message) {
             let admission = admit(message)
             guard !message.isRefresh else { continue }
@@ -124,7 +124,7 @@ struct Outbox {
         }
     }
 
-    /// Gives up the alerts that need not arrive any more.
+    /// Drops the alerts that no longer need to be delivered.
     ///
     /// - SeeAlso: ``ChannelQueue/drop(closed:settled:of:)``.
     mutating func drop(closed: Set<String>, settled: Set<String>, _ rules: MessageRules) {
@@ -133,7 +133,7 @@ struct Outbox {
         }
     }
 
-    /// Queues `message` or refuses it; answers the writes that say which.
+    /// Queues or rejects `message`, and returns the writes that record the decision.
     private mutating func admit(_ message: Message) -> [LedgerWrite] {
         guard let obstacle = obstacle(to: message) else {
             note(self[message.channelKey].add(message))
@@ -158,7 +158,7 @@ struct Outbox {
         return "\(SizeText.format(Backlog.tenantBytes)) of this tenant's wait to be sent"
     }
 
-    /// Has `messages` stored as they stand now, with the try that has just ended.
+    /// Queues writes for the current state of `messages`, and for any attempt that just ended.
     private mutating func note(
         _ messages: [Message],
         with writeTry: ((Message) -> LedgerWrite)? = nil
@@ -175,13 +175,13 @@ struct Outbox {
         }
     }
 
-    /// The same for messages that have not arrived, and in whose place no other goes.
+    /// Records and reports messages that were not delivered and have no replacement.
     private mutating func giveUp(_ messages: [Message]) {
         note(messages)
         reports += messages.filter(\.isBadNews).map(Report.unheard)
     }
 
-    /// Keeps the answer to the request of `channel` for the next step.
+    /// Saves the result of the request on `channel` for the next step.
     mutating func hear(_ attempt: Attempt, from channel: ObjectKey) { answers[channel] = attempt }
 
     private mutating func finish(
@@ -207,8 +207,7 @@ struct Outbox {
         }
     }
 
-    /// Takes in the answers that have come; what it returns is to be sent once ``changes`` are
-    /// committed.
+    /// Processes responses, and returns the deliveries to send once ``changes`` are committed.
     mutating func step(_ rules: MessageRules, mayStart: Bool = true, at now: Instant) -> [Delivery]
     {
         var deliveries: [Delivery] = []
@@ -242,7 +241,7 @@ struct Outbox {
         return deliveries
     }
 
-    /// When a step may next find something to do, if no answer comes before.
+    /// When the next step may have work, unless a response arrives first.
     func nextStep(_ rules: MessageRules, after now: Instant) -> Instant? {
         guard answers.isEmpty else { return now }
         return queues.compactMap { key, queue in
@@ -252,8 +251,7 @@ struct Outbox {
 }
 
 extension Message {
-    /// Whether its failed try is more than a hiccup, one host's fault, or a mailing's wrong
-    /// address.
+    /// Whether the failure is more than a transient error, a host fault or a mailing's bad address.
     fileprivate func showsChannelTrouble(after attempt: Attempt) -> Bool {
         guard !attempt.isHeldUp else { return tries >= 10 }
         guard alert != nil else { return !wasRefused && tries >= 5 }
@@ -262,7 +260,7 @@ extension Message {
 }
 
 extension AlertMachine {
-    /// Takes in what has come of sending.
+    /// Updates incidents from a delivery report.
     mutating func take(_ report: Outbox.Report, at now: Instant) {
         func topic(_ channel: ObjectKey) -> Incident.Topic {
             Incident.Topic(.channelTrouble, channel.name, in: channel.tenant)
@@ -277,7 +275,7 @@ extension AlertMachine {
         }
     }
 
-    /// Hands `outbox` all that is due, and takes from it what need not arrive any more.
+    /// Adds all due messages to `outbox`, and drops those that no longer need to be delivered.
     mutating func tell(
         by outbox: inout Outbox,
         silences: [Silence],

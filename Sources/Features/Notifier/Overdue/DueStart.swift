@@ -1,4 +1,4 @@
-// The list of the waits that people ask for; any other wait is a problem.
+// Defines which waits are intentional; any other wait is a problem.
 
 package import Gossip
 package import Verdicts
@@ -6,20 +6,20 @@ package import Vocabulary
 internal import LockLease
 internal import Messages
 
-/// A scheduled time or a waiting start that is past its time, with all that could excuse it; pure.
+/// A past-due scheduled time or waiting start, with all that could justify its delay; no I/O.
 package struct DueStart {
     private let name: ObjectKey
     private let key: RunKey
     private let spec: JobSpec
-    /// `nil` for a scheduled time that nobody has claimed.
+    /// The cause of the start, or `nil` for an unclaimed scheduled time.
     private let cause: Cause?
 
     package var blocker: Blocker?
-    /// Until when the rate of the job's pool explains a wait.
+    /// The time until which the rate limit of the job's pool justifies a wait.
     package var pacedUntil = Instant.epoch
     package var isJobRunning = false
     package var hasWaitingShards = false
-    /// The oldest time that is under way in the chain that the job leads.
+    /// The oldest scheduled time in progress in the chain that the job leads.
     package var timeInChain: Instant?
 
     package init(_ key: RunKey, _ cause: Cause?, of name: ObjectKey, _ spec: JobSpec) {
@@ -29,7 +29,7 @@ package struct DueStart {
         self.cause = cause
     }
 
-    /// What it owed by `cutoff`; it is excused if somebody has asked for its wait.
+    /// Returns the obligation to start by `cutoff`, marked as excused if the wait is intentional.
     package func obligation(among members: [Member], by cutoff: Instant) -> Obligation {
         let able = Set(Placement(of: key.job, spec, tenant: name.tenant, among: members).able)
         let hasFreeSlot = members.contains {
@@ -57,7 +57,7 @@ package struct DueStart {
         }
     }
 
-    /// Whether it waits for other times or shards of its own job or chain.
+    /// Whether the start is queued behind other scheduled times or shards of its job or chain.
     private func awaitsTurn(hasFreeSlot: Bool) -> Bool {
         guard let cause else { return false }
         if case .part(let owner) = cause {
@@ -68,7 +68,7 @@ package struct DueStart {
             return true
         }
         if hasWaitingShards || cause.waitsItsTurn && !hasFreeSlot { return true }
-        // The times of a backfill pass through a chain one by one, also if it is not `serial`.
+        // A backfill's scheduled times pass through a chain one by one, even without `serial`.
         return (cause.waitsItsTurn || cause == .after || key.attempt > 1)
             && timeInChain ?? key.instant != key.instant
     }

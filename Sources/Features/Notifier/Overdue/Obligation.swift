@@ -1,23 +1,23 @@
-// What Rota owes, and by when.
+// Work that Rota must complete by a deadline.
 
 package import Vocabulary
 internal import Messages
 
-/// Work whose time has passed, and whose wait nobody has asked for.
+/// Work that is past due and is not waiting intentionally.
 package struct Obligation: Sendable {
-    /// What should have happened; it stays the same for as long as nothing moves.
+    /// The expected action, whose value stays the same until there is progress.
     package enum Work: Hashable, Sendable {
-        /// A scheduled time gets its run or its skip.
+        /// Run or skip a scheduled time.
         case scheduledTime(RunKey)
-        /// A retry, a follower, a shard or another waiting start begins.
+        /// Begin a retry, a downstream job, a shard or another waiting start.
         case start(RunKey)
         case kill(RunID)
         case timeout(RunID)
-        /// The run of a node that is gone is closed.
+        /// Close the run of a node that is gone.
         case takeover(RunID)
-        /// A Pod that Kubernetes is deleting goes away.
+        /// Complete the deletion of a Pod that Kubernetes is terminating.
         case podDeletion(RunID, machine: String)
-        /// A job whose pings have stopped gets its failed run.
+        /// Record a failed run for a job whose pings have stopped.
         case missingPing(UID)
         case catchUp(window: String)
     }
@@ -26,9 +26,9 @@ package struct Obligation: Sendable {
     package let job: ObjectKey
     let uid: UID
     let spec: JobSpec
-    /// Why it has not happened, if that is known.
+    /// The reason for the delay, if known.
     var cause: Reason?
-    /// Whether somebody has asked for its wait; for one that was overdue, that is no recovery.
+    /// Whether the wait is intentional; overdue work does not recover by becoming excused.
     package internal(set) var isExcused = false
 
     package init(_ work: Work, of job: ObjectKey, uid: UID, _ spec: JobSpec, cause: Reason? = nil) {
@@ -39,9 +39,9 @@ package struct Obligation: Sendable {
         self.cause = cause
     }
 
-    /// What the open `run` owed by `cutoff`, if anything.
+    /// Creates the obligation that the unfinished `run` had missed by `cutoff`, if any.
     ///
-    /// `editedAt`: When `spec` was written; a run from before may have had a longer timeout.
+    /// `editedAt` is when `spec` was written; an earlier run may have had a longer timeout.
     package init?(
         ofOpen run: RunRecord,
         _ spec: JobSpec,
@@ -77,11 +77,10 @@ package struct Obligation: Sendable {
         }
     }
 
-    /// Its age goes on when another thing that the same run owes takes its place.
+    /// The key for tracking age, which is kept when one obligation of a run replaces another.
     var identity: Work { if case .takeover = work { work } else { run.map(Work.kill) ?? work } }
 
-    /// A wait that counts from when it is first seen, since the store does not say when a session
-    /// ended.
+    /// Extra grace time from first detection, as the store does not record when a session ended.
     var allowance: Duration { if case .takeover = work { spec.flow.outageGrace } else { .zero } }
 
     var reason: Reason {

@@ -1,4 +1,4 @@
-// Reads what is past its time, and leaves out the waiting that somebody has asked for.
+// Finds past-due work, excluding intentional waits.
 
 internal import Gossip
 internal import JobList
@@ -11,9 +11,9 @@ internal import Vocabulary
 
 /// Finds the obligations of one scan.
 struct ObligationFinder {
-    /// So many of a tenant's obligations of one kind are followed at a time.
+    /// The maximum number of obligations tracked at once, per tenant and kind.
     private static let tenantShare = 100
-    /// A run that was given back this often in a row counts as one start that does not begin.
+    /// The number of consecutive give-backs after which a run counts as one stuck start.
     private static let giveBackLimit = 5
 
     private let host: any NotifierHost
@@ -25,9 +25,7 @@ struct ObligationFinder {
     private let cutoff: Instant
     private var blockers: BlockerFinder
 
-    /// `former`: What the last scan has found.
-    ///
-    /// `listed`: The jobs that are listed as overdue.
+    /// Creates a finder; `former` is the last scan's result, and `listed` the jobs shown overdue.
     init(
         _ host: any NotifierHost,
         among members: [Member],
@@ -50,7 +48,8 @@ struct ObligationFinder {
         )
     }
 
-    /// Those of all waiting starts and windows, and of the jobs and runs in `snapshot`.
+    /// Returns the obligations of all waiting starts and windows, and of the snapshot's jobs and
+    /// runs.
     mutating func obligations(in snapshot: ScanSnapshot) async throws -> [Obligation] {
         let all =
             try await ofStarts() + ofSchedules(snapshot.jobs) + ofGiveBacks(snapshot.jobs)
@@ -58,7 +57,7 @@ struct ObligationFinder {
         return all.filter { !$0.isExcused || former.contains($0.work) && listed.contains($0.job) }
     }
 
-    /// The store offers only starts whose back-off is over and for which `overlap` has room.
+    /// Finds overdue starts; the store returns only those that back-off and `overlap` allow.
     private mutating func ofStarts() async throws -> [Obligation] {
         let due = try await host.store.dueTriggers(perJob: 1).filter { $0.notBefore <= cutoff }
         var found: [Obligation] = []
@@ -104,7 +103,7 @@ struct ObligationFinder {
         return found
     }
 
-    /// The time that was found before, which an edit of the schedule does not undo.
+    /// The scheduled time from the last scan if still unclaimed, even after a schedule edit.
     private func stillUnclaimed(_ job: JobSnapshot) -> Instant? {
         guard !job.isPaused, let cursor = job.cursor else { return nil }
         for case .scheduledTime(let key) in formerByJob[job.uid, default: []].map(\.work)
@@ -114,7 +113,7 @@ struct ObligationFinder {
         return nil
     }
 
-    /// Each attempt of such a run is punctual, so that no single start is ever overdue.
+    /// Finds runs that keep being given back, for which no single attempt is ever overdue.
     private func ofGiveBacks(_ jobs: [JobSnapshot]) async throws -> [Obligation] {
         let suspects = jobs.filter {
             !$0.isPaused && ($0.waitingAttempt > Self.giveBackLimit || formerByJob[$0.uid] != nil)
@@ -157,7 +156,7 @@ struct ObligationFinder {
         var found: [Obligation] = []
         for (uid, runs) in Dictionary(grouping: old, by: \.key.job) {
             let record = try await host.replica.record(uid: uid)
-            // The run of a deleted job is still owed its kill and its takeover.
+            // The run of a deleted job still has to be killed or taken over.
             let spec =
                 record.flatMap { JobDocument.salvage($0.body) }?.job.spec
                 ?? JobSpec(task: .shell(ShellTask(command: "")))
@@ -188,7 +187,7 @@ struct ObligationFinder {
         var found: [Obligation] = []
         for (window, name, obstacle) in try await host.operations.stuckCatchUps() {
             guard let (uid, job) = try await blockers.job(name) else { continue }
-            // Without an obstacle, it may be waiting for the jobs before it.
+            // Without an obstacle, the job may just be waiting for its upstream jobs.
             guard obstacle != nil || job.spec.flow.after.isEmpty else { continue }
             found.append(
                 Obligation(.catchUp(window: window), of: name, uid: uid, job.spec, cause: obstacle)
@@ -212,8 +211,7 @@ struct ObligationFinder {
         return start
     }
 
-    /// Of each tenant, those that were found before, and others by chance so that all get their
-    /// turn.
+    /// Limits `items` per tenant: previously found ones first, then a random sample for fairness.
     private func share<Item>(
         of items: [Item],
         by identity: (Item) -> (job: ObjectKey, work: Obligation.Work)

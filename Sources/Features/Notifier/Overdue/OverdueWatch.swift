@@ -1,14 +1,14 @@
-// From obligations that stay unmet to incidents.
+// Raises incidents for obligations that stay unmet.
 
 internal import Messages
 package import Vocabulary
 
-/// Lists a job once one of its obligations has been seen at every scan for long enough; pure.
+/// Pure logic that flags a job once an obligation has appeared in every scan for long enough.
 ///
-/// A single look proves little: a pool may have a free place for a moment, and after an outage all
-/// work is behind.
+/// One scan proves little: a pool may briefly have a free slot, and after an outage all work is
+/// behind.
 struct OverdueWatch {
-    /// No more than this counts between two scans, in case the store was away.
+    /// The most time counted between two scans, in case the store was unavailable.
     private static let longestStep = Duration.seconds(10)
 
     private let patience: Duration
@@ -18,7 +18,7 @@ struct OverdueWatch {
 
     init(_ timings: Timings) { patience = timings.overdueWork - timings.obligationDelay }
 
-    /// `obligations` has to repeat those of the last call that are still unmet.
+    /// Updates overdue incidents; `obligations` must repeat earlier ones that are still unmet.
     mutating func take(
         _ obligations: [Obligation],
         into alerts: inout AlertMachine,
@@ -58,7 +58,7 @@ struct OverdueWatch {
         where topic.kind == .overdue && topic.job.map(listed.contains) != true {
             let uid = alerts[topic]?.job
             if obligations.contains(where: { $0.uid == uid && $0.job != topic.job }) {
-                // The job was renamed, and its work is still owed.
+                // The job was renamed, and its work is still outstanding.
                 alerts.close(topic, as: .deleted, at: now)
             } else if alerts[topic]?.isPaused == true {
                 alerts.close(topic, as: .paused, at: now)
@@ -70,6 +70,6 @@ struct OverdueWatch {
 }
 
 extension Timings {
-    /// How long after its time work is first looked into, so that punctual work costs no reads.
+    /// How late work must be before it is examined, so that punctual work costs no reads.
     package var obligationDelay: Duration { overdueWork / 4 }
 }
