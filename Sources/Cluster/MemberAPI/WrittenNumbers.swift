@@ -1,4 +1,4 @@
-// Numbers as a request has them, where a manifest has text.
+// Preserves the original spelling of numbers in manifest fields that are strings.
 
 internal import Documents
 internal import HTTPService
@@ -6,9 +6,9 @@ internal import Manifests
 package import Vocabulary
 
 extension Call {
-    /// The body of a request that brings specs.
+    /// The body of a request that contains specs.
     ///
-    /// To JSON `-0` is the number 0. Where a spec has text, it stays what was written.
+    /// JSON parses `-0` as the number 0. In a spec's string fields, it is kept as written.
     package func manifest() throws(Problem) -> Value {
         let document = try document()
         guard WrittenNumbers.hasZero(document) else { return document }
@@ -21,7 +21,7 @@ extension Call {
 }
 
 extension Route {
-    /// The same with refusals that name numbers as the request has them.
+    /// This route, with errors that quote numbers as the request spelled them.
     package var namingNumbersAsWritten: Self {
         var route = self
         route.answer = { call async throws(Problem) in
@@ -33,19 +33,19 @@ extension Route {
     }
 }
 
-/// Finds the letters of numbers, of which a ``Value`` has only the worth.
+/// Recovers the spelling of numbers, for which a ``Value`` keeps only the numeric value.
 enum WrittenNumbers {
-    /// The longest number that is named whole, in characters.
+    /// The longest number that is quoted in full, in characters.
     private static let limit = 40
-    /// What stands before the value in a fault.
+    /// The words that precede the value in a fault's message.
     private static let lead = "this is "
 
-    /// A request's body with text wherever a manifest has text.
+    /// Parses a request body, keeping the original text of a manifest's string fields.
     static func read(_ body: [UInt8]) -> Value? {
         ifValid { try JSON.parse(body, texts: .ofManifests) }
     }
 
-    /// Whether the whole number 0 stands anywhere in `value`.
+    /// Whether the integer 0 occurs anywhere in `value`.
     static func hasZero(_ value: Value) -> Bool {
         switch value {
         case .integer(let number): number == 0
@@ -72,7 +72,7 @@ enum WrittenNumbers {
         }
     }
 
-    /// `problem` with `12e4` where it says `120000.0`, which nobody wrote.
+    /// Rewrites `problem` to quote numbers as sent, such as `12e4` instead of `120000.0`.
     ///
     /// - Complexity: O(bytes of the body) if a fault is about a value, else O(faults).
     static func named(in problem: Problem, as body: [UInt8]) -> Problem {
@@ -103,7 +103,7 @@ enum WrittenNumbers {
 }
 
 extension Value {
-    /// What stands at a JSON pointer such as `#/items/0/name`.
+    /// The value at a JSON pointer such as `#/items/0/name`.
     fileprivate func value(at pointer: String) -> Value? {
         let steps = pointer.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
         return steps.reduce(Optional(self)) { value, step in

@@ -17,8 +17,10 @@ package struct TimerRoutes: Sendable {
     private let members: @Sendable () -> [Member]
     private let wait: @Sendable (ObjectKey, Instant?) async -> Reason?
 
-    /// `wait`: What keeps all nodes from the timers of a job, as far as `member` can tell; or
-    /// what is known to do so at a time to come.
+    /// Creates the timer routes of `member`.
+    ///
+    /// `wait` returns what blocks a job's timers on all nodes as far as `member` can tell, either
+    /// now or at a given future time.
     package init(
         _ operations: Operations,
         at member: NodeName,
@@ -77,7 +79,7 @@ package struct TimerRoutes: Sendable {
         }
     }
 
-    /// Whether the payload of `item` was stored although it does not fit as it was sent.
+    /// Whether the payload of `item` was too large as sent, and was stored in compact form.
     private func isCompacted(_ item: TimerItem, in answer: TimerAnswer) -> Bool {
         guard answer.result != .kept, case .verbatim(let sent)? = item.request.payload,
             var data = (answer.timer?.next ?? answer.timer?.plan)?.data
@@ -86,7 +88,7 @@ package struct TimerRoutes: Sendable {
         return data.byteCount > TimerData.byteLimit
     }
 
-    /// Names the timer's last run if it may still be alive when the next one begins.
+    /// Warns if the timer's last run may still be alive when the next one begins.
     private func overlapWarnings(after answer: TimerAnswer, of job: String) -> [Reason] {
         guard answer.result == .replaced || answer.result == .retried,
             let last = answer.timer?.attempts.last
@@ -98,7 +100,7 @@ package struct TimerRoutes: Sendable {
         return mayBeAlive ? [Reasons.warnings.lostRunMayBeAlive(last.run, job, last.node)] : []
     }
 
-    /// One change, of which all that was not done is a refusal.
+    /// Applies a single change, and throws if it could not be carried out.
     private func change(
         _ operation: TimerItem.Operation,
         _ path: TimerPath,
@@ -195,9 +197,9 @@ package struct TimerRoutes: Sendable {
     }
 }
 
-/// Where a page of timers has ended.
+/// The pagination cursor of a timer listing.
 private struct TimerCursor {
-    /// What needs somebody comes first, and what is over last.
+    /// The listing order: timers that need attention first, finished ones last.
     static let order: [TimerState] =
         [.failed, .running, .waiting] + TimerState.allCases.filter(\.isSettled)
 

@@ -6,7 +6,7 @@ internal import LockLease
 internal import Vocabulary
 
 extension TimerView {
-    /// `wait`: What keeps all nodes from it now, or will when it is due.
+    /// Creates the view; `wait` is what blocks the timer on all nodes, now or when it is due.
     init(_ timer: TimerRecord, of job: String, at now: Instant, wait: Reason? = nil) {
         self.init()
         self.job = job
@@ -79,7 +79,7 @@ extension TimerChangeView {
         state = Word(timer.state)
         due = timer.round == 0 ? nil : (timer.next ?? timer.plan).due
         run = timer.hasStarted ? timer.run?.run : nil
-        // A cancel that is sent again speaks of a round that has been replaced since.
+        // A repeated cancel refers to a round that has since been replaced.
         if answer.result == .started, !timer.hasStarted { run = timer.attempts.last?.run }
     }
 }

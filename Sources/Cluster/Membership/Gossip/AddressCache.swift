@@ -1,14 +1,14 @@
-// Where peers are: numbers at once, names after asking the resolver on a thread of its own.
+// Resolves peer addresses: numeric ones immediately, host names on a dedicated thread.
 
 internal import Gossip
 internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Turns what peers and operators write into addresses.
+/// Resolves and caches the address strings given by peers and operators.
 ///
-/// A name stands for all its addresses, and may have others the next time: whoever keeps one name
-/// for a whole cluster in DNS needs no other list of members.
+/// A host name stands for all its addresses, which may change between lookups. One DNS name for the
+/// whole cluster can therefore replace a list of members.
 final class AddressCache: Sendable {
     typealias LookUp = @Sendable (_ host: String, _ port: UInt16) async -> [SocketAddress]
 
@@ -27,9 +27,9 @@ final class AddressCache: Sendable {
 
     private static let limit = 32_768
     private static let nameLimit = 256
-    /// Addresses of one name that are tried.
+    /// The maximum number of addresses tried per host name.
     static let addressLimit = 16
-    /// A name may move; it is asked for again after this long, whatever its own lifetime says.
+    /// How long a lookup is cached, regardless of its DNS TTL.
     private static let lifetime = Duration.seconds(10)
 
     private let state = Mutex(State())
@@ -37,8 +37,8 @@ final class AddressCache: Sendable {
     private let lookUp: LookUp?
 
     /// - Parameters:
-    ///   - own: Where we are ourselves; left out of every name's addresses.
-    ///   - lookUp: Instead of the system's resolver.
+    ///   - own: This member's address, which is left out of every lookup result.
+    ///   - lookUp: Replaces the system's resolver.
     init(own: SocketAddress? = nil, lookUp: LookUp? = nil) {
         self.own = own
         self.lookUp = lookUp
@@ -48,7 +48,7 @@ final class AddressCache: Sendable {
         state.withLock { $0.resolver }?.stop()
     }
 
-    /// What `address` is called.
+    /// The cached string form of `address`.
     func peer(at address: SocketAddress) -> PeerAddress {
         state.withLock { state in
             if let known = state.texts[address] { return known }
@@ -59,9 +59,9 @@ final class AddressCache: Sendable {
         }
     }
 
-    /// The addresses of `peer` that are known without waiting, as last heard.
+    /// Returns the cached addresses of `peer` without waiting.
     ///
-    /// If it is a name not asked for lately, it is, for the next time.
+    /// A host name without a recent result is resolved in the background for next time.
     func addresses(of peer: PeerAddress) -> [SocketAddress] {
         let (known, isOld) = state.withLock { state in
             if let known = state.numeric[peer] { return ([known], false) }
@@ -77,7 +77,7 @@ final class AddressCache: Sendable {
         return known
     }
 
-    /// The addresses of `peer`, asked for if it is a name not asked for lately.
+    /// Returns the addresses of `peer`, first resolving a host name that has no recent result.
     func resolved(_ peer: PeerAddress) async -> [SocketAddress] {
         if let address = SocketAddress(peer.text) { return [address] }
         guard let (host, port) = SocketAddress.split(peer.text) else { return [] }
@@ -95,7 +95,7 @@ final class AddressCache: Sendable {
         }
         return state.withLock { state in
             state.asking.remove(peer)
-            // Whoever is cut off from the resolver goes on with what it heard last.
+            // If the resolver is unreachable, keep using the last result.
             guard !found.isEmpty else { return known }
             if state.answers.count >= Self.nameLimit { state.answers = [:] }
             let addresses = Array(found.prefix(Self.addressLimit))
@@ -120,7 +120,7 @@ final class AddressCache: Sendable {
     }
 }
 
-/// Blocks in `getaddrinfo(3)` so that nobody else has to.
+/// Runs the blocking `getaddrinfo(3)` on its own thread.
 private actor Resolver {
     private let loop = EventLoop(name: "gossip-names")
 

@@ -1,10 +1,10 @@
-// Members as the race knows them: the same to nodes, who run in it, and to masters, who tell of it.
+// Converts members to candidates for runs, identically on nodes and masters.
 
 package import Gossip
 package import Vocabulary
 
 extension Candidate {
-    /// A member as the race knows it.
+    /// Creates the scheduler's view of `member`.
     package init(_ member: Member) {
         self.init(name: member.name, tags: member.tags, isDraining: member.flags[.draining])
         isStale = member.flags[.stale]
@@ -19,7 +19,7 @@ extension Candidate {
 }
 
 extension Member {
-    /// How far its clock is ahead of ours for certain: half the way there and back is doubt.
+    /// How far the member's clock is certainly ahead of ours, allowing for half the round trip.
     package var certainClockOffset: Duration? {
         guard let clockOffset, let roundTrip else { return nil }
         let doubt = roundTrip / 2

@@ -1,12 +1,12 @@
-// Both of this machine's clocks at one moment, by which a jump of the wall clock shows.
+// Paired readings of the wall and monotonic clocks, which reveal wall clock jumps.
 
 internal import Gossip
 internal import Platform
 package import Vocabulary
 
-/// What the wall clock and the monotonic clock said together.
+/// A simultaneous reading of the wall clock and the monotonic clock.
 package struct ClockReading: Sendable {
-    /// Less is slewing, or the time between the two readings.
+    /// Smaller differences come from slewing, or from the delay between reading the two clocks.
     private static let tolerance = Duration.milliseconds(20)
 
     package var wall: Instant
@@ -22,10 +22,10 @@ package struct ClockReading: Sendable {
 }
 
 extension GossipDriver {
-    /// How far the clock of each other living member is ahead of ours at `reading`.
+    /// How far the clock of each other live member is ahead of ours at `reading`.
     ///
-    /// A jump of our clock counts at once, also before gossip has had its next turn. `nil` stands
-    /// for a member that was not asked yet.
+    /// A jump of our clock counts at once, even before gossip next runs. `nil` stands for a member
+    /// whose clock has not been measured yet.
     package nonisolated func clockOffsets(at reading: ClockReading) -> [Duration?] {
         let (members, then) = sharedState.currentMembers
         let step = then.step(until: reading)

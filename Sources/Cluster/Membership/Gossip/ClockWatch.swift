@@ -1,34 +1,34 @@
-// When a member's own clock is worth a line in its log, and when a node leaves the race for runs.
+// Decides when clock skew is logged, and when it stops a node from claiming runs.
 
 internal import Vocabulary
 
-/// Notices a clock that has gone off from everybody else's.
+/// Detects when this member's clock has drifted from the others.
 ///
-/// Beyond ``limit`` people hear of it, once until it is back; beyond ``bound`` the node takes
-/// itself out of the race until its clock is well within. Where no majority of the clocks agrees,
-/// every node doubts its own; doubts that all have keep nobody out.
+/// Beyond ``limit`` the skew is reported, once until it recovers. Beyond ``bound`` the node stops
+/// competing for runs until its clock is well within range. If no majority of clocks agrees, every
+/// node flags its own; a flag that all nodes have excludes none.
 package struct ClockWatch: Sendable {
-    /// What there is to say.
+    /// A change in clock status to report.
     package enum Update: Equatable, Sendable {
         case off(Duration)
-        /// Out of the race.
+        /// The node stops competing for runs.
         case out(Duration)
-        /// The same, since most clocks differ from each other and nobody knows who is right.
+        /// The node stops competing for runs, because no majority of clocks agrees.
         case split(Duration)
-        /// In the race again.
+        /// The node competes for runs again.
         case back(Duration)
     }
 
-    /// An offset further than this deserves a look.
+    /// The offset beyond which skew is reported.
     package static let limit = Duration.milliseconds(250)
-    /// One further than this starts runs too early or too late.
+    /// The offset beyond which runs would start too early or too late.
     package static let bound = Duration.milliseconds(500)
-    /// So that a clock at the bound does not go in and out.
+    /// The offset within which a node rejoins; lower than `bound` to prevent flapping.
     package static let returnBound = Duration.milliseconds(400)
 
-    /// Whether the node should keep out of the race.
+    /// Whether the node should not compete for runs.
     package private(set) var isOut = false
-    /// Whether it should since most clocks differ, so that nobody's is to be relied on.
+    /// Whether no majority of clocks agrees, so that none can be trusted.
     package private(set) var isSplit = false
     private var isOff = false
 
@@ -46,14 +46,14 @@ package struct ClockWatch: Sendable {
 
     /// Whether more than half of all clocks, ours included, are within `bound` of their median.
     ///
-    /// Where they are not, the median is just somebody's clock, and may be the worst of all.
+    /// Otherwise the median is just one arbitrary clock, and may be the worst of all.
     static func agree(_ others: [Duration], within bound: Duration) -> Bool {
         guard let median = offset(among: others) else { return true }
         let all = others + [.zero]
         return 2 * all.count { ($0 - median).magnitude <= bound } > all.count
     }
 
-    /// How far most clocks are ahead of ours; nothing where no majority agrees: nobody knows then.
+    /// How far most clocks are ahead of ours; zero if no majority agrees.
     package static func correction(among others: [Duration]) -> Duration {
         let median = offset(among: others) ?? .zero
         // Two clocks that are each within the bound may be twice as far apart.
@@ -61,7 +61,7 @@ package struct ClockWatch: Sendable {
             ? median : .zero
     }
 
-    /// `others` is how far each other clock is ahead of ours; a node alone is as right as can be.
+    /// Updates the status from how far each other clock is ahead; a lone node counts as correct.
     package mutating func look(among others: [Duration]) -> Update? {
         let offset = Self.offset(among: others) ?? .zero
         let (wasOff, wasOut) = (isOff, isOut)

@@ -1,4 +1,4 @@
-// What takes time: streams, the copy of the list, files.
+// Gossip's slow work: streams, replica access and files.
 
 internal import Gossip
 internal import JobList
@@ -9,7 +9,7 @@ extension GossipDriver {
     func perform(_ backgroundWork: BackgroundWork) async {
         switch backgroundWork {
         case .passOn(let position):
-            // Without the changes, the others hear of the position and pull them.
+            // If this read fails, peers still receive the position and pull the changes.
             let new = await ifAvailable {
                 try await list.changes(
                     after: machine.position.revision,
@@ -46,7 +46,7 @@ extension GossipDriver {
         }
     }
 
-    /// Spreads what the list has beyond what gossip knows of it.
+    /// Gossips the replica's changes that the gossip machine has not seen yet.
     func passOn(_ position: Position) {
         let have = machine.position.revision
         guard position.revision > have else { return }
@@ -57,7 +57,7 @@ extension GossipDriver {
         passOn(new, to: position)
     }
 
-    /// Spreads `new` as it is, if it is not much, and else announces `position`.
+    /// Gossips the `new` batches if there are few; otherwise only announces `position`.
     private func passOn(_ new: [ChangeBatch], to position: Position) {
         if new.count <= Self.passedOnCount {
             for batch in new { handle(.published(batch)) }
@@ -65,7 +65,7 @@ extension GossipDriver {
         handle(.advanced(position))
     }
 
-    /// Has the list take `batches`: one hop to its thread, and one back.
+    /// Applies `batches` to the replica, with one hop to its thread and one back.
     func apply(_ batches: [ChangeBatch]) {
         list.take(batches) { [weak self, loop] result, position in
             loop.call {
@@ -139,7 +139,7 @@ extension GossipDriver {
         }
     }
 
-    /// `sheet` without claims that nobody there could know.
+    /// Returns `sheet` without members whose addresses cannot be reached from other hosts.
     func believable(_ sheet: RosterSnapshot, from address: SocketAddress?) -> RosterSnapshot {
         guard let address else { return sheet }
         let said = PacketFilter.believable(sheet, from: address)
@@ -147,9 +147,9 @@ extension GossipDriver {
         return said.sheet
     }
 
-    /// Fetches another peer's copy and takes it over, if it is further on than ours.
+    /// Fetches and installs a peer's snapshot if it is ahead of our replica.
     ///
-    /// What arrived before the connection broke is kept; the next peer is asked for the rest.
+    /// If the connection breaks, the received part is kept and the next peer is asked for the rest.
     private func install(_ number: UInt64, from peer: PeerAddress, above: Revision) async {
         guard let address = await addressCache.resolved(peer).first else {
             return handle(.exchangeFailed(number))

@@ -1,10 +1,10 @@
-// What operators ask of gossip, and what a member tells of itself.
+// Operator commands for gossip, and the member's status line.
 
 internal import Gossip
 package import Vocabulary
 
 extension GossipDriver {
-    /// As in `3 of 4 members alive`; it comes only if gossip's loop turns.
+    /// A summary such as `3 of 4 members alive`; reading it proves that gossip's loop is running.
     package var statusLine: String {
         let expected = members.filter { $0.state != .left }
         return "\(expected.count { $0.state == .alive }) of \(expected.count) members alive"
@@ -15,7 +15,7 @@ extension GossipDriver {
         handle(.tags(tags))
     }
 
-    /// Has everybody believe that the failed member `name` has left.
+    /// Marks the failed member `name` as having left, throughout the cluster.
     package func dismiss(_ name: NodeName) {
         handle(.dismiss(name))
     }

@@ -1,11 +1,11 @@
-// What an operator is told of packets and streams that were refused: whose, why, and what helps.
+// Logs rejected packets and streams with their source, the cause and a fix.
 
 internal import Gossip
 internal import Platform
 internal import Vocabulary
 
 extension GossipDriver {
-    /// Counts a packet that did not open, and says so once in a while.
+    /// Counts a rejected packet, and logs a rate-limited warning unless it was a replay.
     func countRefusal(_ refusal: PacketSeal.Refusal, from address: SocketAddress) {
         switch refusal {
         case .replayed: sharedState.count { $0.replayed += 1 }
@@ -29,7 +29,7 @@ extension GossipDriver {
         }
     }
 
-    /// Counts a stream that came to nothing, and says so if somebody can do something about it.
+    /// Counts a failed stream, and logs a warning if an operator can fix the cause.
     func countFault(_ fault: StreamFault, with peer: String) {
         sharedState.count { counters in
             counters.streamsFailed += 1
@@ -83,7 +83,7 @@ extension GossipDriver {
         )
     }
 
-    /// Says of a member that what it tells of itself leads nobody to it.
+    /// Warns that `member` advertises an address that others cannot reach.
     func complain(ofUnreachable member: Member?, from speaker: String) {
         guard let member, mayComplain("unreachable", of: speaker) else { return }
         log.warning(

@@ -1,9 +1,9 @@
-// What a member says of itself again and again; only a change wakes gossip's thread.
+// Periodic status reports of this member; only a change wakes gossip's thread.
 
 package import Gossip
 internal import Synchronization
 
-/// What the machine was last told.
+/// The status last passed to the gossip machine.
 struct ReportedStatus {
     var load: MemberLoad?
     var flags: MemberFlags?
@@ -12,20 +12,19 @@ struct ReportedStatus {
 }
 
 extension GossipDriver {
-    /// Tells the others how busy this peer is, with its next signs of life.
+    /// Reports this peer's load to the others with its next heartbeats.
     package nonisolated func setLoad(_ load: MemberLoad) async {
         guard standing.withLock({ $0.load != load }) else { return }
         await tell(.load(load)) { $0.load = load }
     }
 
-    /// Tells the others what keeps this peer out of the race for runs, and what else is wrong.
+    /// Reports to the others why this peer cannot take runs, and any other faults.
     package nonisolated func setFlags(_ flags: MemberFlags) async {
         guard standing.withLock({ $0.flags != flags }) else { return }
         await tell(.flags(flags)) { $0.flags = flags }
     }
 
-    /// Tells the others of which release this peer's time zone data is from now on, and which zones
-    /// that jobs name it lacks.
+    /// Reports this peer's time zone data release, and which zones used by jobs it lacks.
     package nonisolated func setZoneData(_ release: String, missing: [String] = []) async {
         guard standing.withLock({ $0.zoneRelease != release || $0.missingZones != missing }) else {
             return

@@ -1,4 +1,4 @@
-// What a member does for its copy of the list when nothing happens: floors, reading, comparing.
+// Background maintenance of the replica: retention, scrubbing and audits.
 
 internal import Gossip
 internal import JobList
@@ -6,27 +6,27 @@ internal import LockLease
 internal import Platform
 package import Vocabulary
 
-/// When the upkeep of a copy is due.
+/// The intervals of replica maintenance.
 package struct UpkeepTuning: Equatable, Sendable {
-    /// How often a few rows are read and compared with what was written; zero: never by itself.
+    /// How often a few rows are read back and verified; zero disables automatic scrubbing.
     package var scrubInterval = Duration.seconds(2)
     package var rowsPerScrub = 250
-    /// Not sooner after the end of one reading of all rows does the next one begin.
+    /// The minimum pause between two full scans of the rows.
     package var scrubPause = Duration.seconds(600)
-    /// How often the copy is compared with another member's, and the floors are looked at.
+    /// How often the replica is compared with another member's and its retention is updated.
     package var auditInterval = Duration.seconds(60)
 
     package init() {}
 }
 
-/// When which part of the upkeep is due; touched only on gossip's thread.
+/// The due times of the maintenance tasks; accessed only on gossip's thread.
 struct UpkeepSchedule {
     var nextScrub: MonotonicInstant?
     var nextAudit: MonotonicInstant?
 }
 
 extension GossipDriver {
-    /// Buckets asked about at a time; a whole list's differ only if it is another one.
+    /// The number of buckets per audit request; all differ only between unrelated replicas.
     private static let bucketsPerQuestion = 64
     private static let questionsPerAudit = 64
 
@@ -48,7 +48,7 @@ extension GossipDriver {
         let report = await store.catchUp()
         switch report {
         case .current(let position): handle(.advanced(position))
-        // Gossip's own snapshot has come meanwhile, and tells of its end itself.
+        // Gossip has meanwhile begun installing a snapshot, and reports its completion itself.
         case .replicaFailed(.installing): break
         case .storeAway, .replicaFailed, .regressed:
             log.warning("gossip.store-asked-in-vain", ["report": "\(report)"])
@@ -61,7 +61,7 @@ extension GossipDriver {
         let now = SystemClock.monotonic
         if upkeep.nextScrub.map({ $0 <= now }) ?? true { await scrub(list) }
         guard let due = upkeep.nextAudit else {
-            // Members that start together do not compare together.
+            // Add jitter, so that members that start together do not audit together.
             upkeep.nextAudit = now.advanced(by: settings.upkeep.auditInterval * jitter)
             return
         }
@@ -74,9 +74,9 @@ extension GossipDriver {
 
     private var jitter: Double { Double.random(in: 0.1..<1) }
 
-    /// Has the list keep what members that are there, or were within the hour, still need.
+    /// Makes the replica retain the changes still needed by members seen within the hour.
     ///
-    /// One that stands at the very start needs a snapshot and no changes.
+    /// A member at revision zero needs a snapshot rather than changes.
     private func keepFloors(of list: any AuditedList) async {
         let seen = machine.positionsSeen(within: .seconds(3_600), at: SystemClock.monotonic)
         let needs = seen.map(\.revision).filter { $0 > .zero }
@@ -85,7 +85,7 @@ extension GossipDriver {
         }
     }
 
-    // The copy and its disk.
+    // Checking the replica against its disk.
 
     private func scrub(_ list: any AuditedList) async {
         do throws(ReplicaError) {
@@ -102,18 +102,18 @@ extension GossipDriver {
                 ]
             )
             if !report.damaged.isEmpty { await fix(report.damaged, of: list, isOurFault: true) }
-            // Which rows they are shows beside another copy.
+            // Only a comparison with another replica shows which rows changed.
             if !report.changedBuckets.isEmpty { upkeep.nextAudit = SystemClock.monotonic }
         } catch {
             log.error("gossip.list-not-read", ["why": "\(error)"])
         }
     }
 
-    // The copy and another member's.
+    // Checking the replica against another member's.
 
-    /// Compares our copy with a member's that stands where we do, and fixes ours from the store.
+    /// Compares our replica with a member's at the same position, and fixes ours from the store.
     ///
-    /// - Returns: How many of our rows the store did not agree with; `nil` if there was nothing to
+    /// - Returns: How many of our rows differed from the store; `nil` if there was nothing to
     ///   compare.
     package func audit(with name: NodeName) async -> Int? {
         guard let list = list as? any AuditedList,
@@ -139,7 +139,7 @@ extension GossipDriver {
                 let keys = try await differingKeys(in: some, address, list, at: mine.position)
                 let count = await fix(keys, of: list, isOurFault: false)
                 fixed += count ?? 0
-                // It is the other copy that is wrong; it finds out by itself.
+                // The other replica is the wrong one; its own audit will find that.
                 guard let count, count > 0 else { return fixed }
             } catch {
                 log.debug("gossip.audit-ended", ["member": name.text, "why": "\(error)"])
@@ -173,7 +173,7 @@ extension GossipDriver {
         throw .nonsense
     }
 
-    /// `nil`: the other copy stands elsewhere.
+    /// The buckets whose checksums differ; `nil` if the other replica is at another position.
     private func differingBuckets(
         from address: SocketAddress,
         _ mine: (position: Position, sums: BucketSums)
@@ -205,12 +205,12 @@ extension GossipDriver {
         return RowDigest.differences(mine.marks, theirs)
     }
 
-    /// Puts the store's rows in place of ours.
+    /// Replaces our rows with the store's.
     ///
-    /// `isOurFault`: Our own disk is to blame for certain, so that another member's copy is better
-    /// than ours when the store is away.
+    /// `isOurFault` means that our disk is certainly at fault, so another member's replica is
+    /// fetched if the store is unavailable.
     ///
-    /// - Returns: How many of our rows were others; `nil` if the store is away.
+    /// - Returns: How many of our rows differed; `nil` if the store is unavailable.
     @discardableResult
     private func fix(
         _ keys: [ObjectKey],
@@ -238,7 +238,7 @@ extension GossipDriver {
         }
     }
 
-    /// Takes over a member's copy that is at least as far as ours: ours is known to be damaged.
+    /// Replaces our damaged replica with that of a member that is at least as up to date.
     private func replaceList() async {
         let have = await list.position()
         let able = members.filter {
@@ -257,7 +257,7 @@ extension GossipDriver {
 }
 
 extension RowDigest {
-    /// The keys of rows that only one of two copies has, or each has otherwise; in order.
+    /// The sorted keys of rows that differ between two replicas or exist in only one.
     static func differences(_ mine: [RowDigest], _ theirs: [RowDigest]) -> [ObjectKey] {
         var others: [ObjectKey: RowDigest] = [:]
         for mark in theirs { others[mark.key] = mark }

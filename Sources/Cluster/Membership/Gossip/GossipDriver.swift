@@ -1,4 +1,4 @@
-// Gossip's shell: sockets, threads and files around the machine that decides.
+// The sockets, threads and files around the gossip state machine.
 
 package import Gossip
 package import JobList
@@ -11,7 +11,7 @@ package import Vocabulary
 ///
 /// Stop it with ``leave()`` or ``stop()``; until then it keeps itself alive.
 package actor GossipDriver {
-    /// Work that waits for others and must not hold up the loop.
+    /// Work that may have to wait, and must not block the event loop.
     enum BackgroundWork: Sendable {
         case passOn(Position)
         case exchange(UInt64, StreamRequest, with: PeerAddress)
@@ -19,15 +19,15 @@ package actor GossipDriver {
         case serve(Socket)
         /// Ask the store for what no member could give.
         case catchUp
-        /// Look after the copy of the list.
+        /// Run replica maintenance.
         case tend
         case keepMembers([String])
         case keepBootEpoch(UInt64)
     }
 
-    /// What other threads read.
+    /// The state that other threads can read.
     final class SharedState: Sendable {
-        /// With the reading that their clocks' offsets go by.
+        /// The members, and the clock reading to which their clock offsets refer.
         private let members = Mutex((all: [Member](), reading: ClockReading.now))
         private let counters = Mutex(GossipCounters())
         private let keysSeen = Mutex<[NodeName: KeyID]>([:])
@@ -46,7 +46,7 @@ package actor GossipDriver {
             counters.withLock { change(&$0) }
         }
 
-        /// The key each member's last packet was sealed with.
+        /// The key with which each member's last packet was encrypted.
         var currentKeys: [NodeName: KeyID] { keysSeen.withLock(\.self) }
 
         func recordSpeaker(_ frames: [Frame], under key: KeyID) {
@@ -56,7 +56,7 @@ package actor GossipDriver {
             }
         }
 
-        /// Gossip knows that the list is at `revision`, or will be: whether it did not before.
+        /// Records that the replica has reached or will reach `revision`; true if that is new.
         @discardableResult
         func expect(_ revision: Revision) -> Bool {
             expected.withLock { expected in
@@ -65,11 +65,11 @@ package actor GossipDriver {
             }
         }
 
-        /// Takes one of the places for streams that we open, if one is free.
+        /// Acquires a slot for an outgoing stream, if one is free.
         func beginAsking() -> Bool { begin(asking) }
         func endAsking() { asking.withLock { $0 -= 1 } }
 
-        /// Takes one of the places for guests; they cannot take those we need ourselves.
+        /// Acquires a slot for an incoming stream; these never use up the outgoing slots.
         func beginServing() -> Bool { begin(serving) }
         func endServing() { serving.withLock { $0 -= 1 } }
 
@@ -110,7 +110,7 @@ package actor GossipDriver {
     private var seal: PacketSeal
     private let buffer = DatagramBuffer(longest: PacketSeal.longest)
     private var outgoing = PacketOutbox()
-    /// Not on the shelf yet.
+    /// Counts that have not been added to `sharedState` yet.
     private var traffic = GossipCounters()
     private var answers: [UInt64: StreamReply] = [:]
     private var requestCount: UInt64 = 0
@@ -119,12 +119,12 @@ package actor GossipDriver {
     private var isStopped = false
     private var isSavePlanned = false
     private var shownAt: MonotonicInstant?
-    /// The last one that the machine was given.
+    /// The last clock reading passed to the machine.
     private var reading = ClockReading.now
     private var complaints = WarningLimiter()
-    /// Where members are, in numbers: to everybody else we say no more than they said.
+    /// The numeric addresses of known members; replies to others are no larger than their requests.
     private var familiar: Set<SocketAddress> = []
-    /// While a packet is being handled: from where, and of how many bytes.
+    /// The source and size of the packet being handled, if any.
     private var speaker: (address: SocketAddress, bytes: Int)?
 
     nonisolated let standing = Mutex(ReportedStatus())
@@ -136,12 +136,12 @@ package actor GossipDriver {
     /// Binds the sockets and takes the next boot epoch; nothing is sent before ``start()``.
     ///
     /// - Parameters:
-    ///   - settings: Checked here, as a whole.
-    ///   - list: The copy of the list that gossip follows and serves.
-    ///   - store: Asked when no member can give what is missing, and about whose rows are right.
-    ///   - log: Where what an operator should see goes.
+    ///   - settings: Validated here, as a whole.
+    ///   - list: The replica that gossip follows and serves.
+    ///   - store: Supplies changes that no member can, and decides whose rows are right.
+    ///   - log: Receives messages for operators.
     ///   - onChange: Called on gossip's thread, in order; it must not block.
-    /// - Throws: Everything wrong with `settings` at once, or what the system refused.
+    /// - Throws: All errors in `settings` at once, or a system error.
     package init(
         settings: GossipSettings,
         list: any ReplicatedList,
@@ -201,23 +201,23 @@ package actor GossipDriver {
     }
 
     deinit {
-        // Not before: a call after leaving would wait for ever on a thread that has ended.
+        // Stop the loops only now: a call after leaving would hang on a thread that has ended.
         streamLoop.stop()
         loop.stop()
     }
 
-    /// Everybody known, this peer included, by name; from any thread.
+    /// All known members including this peer, sorted by name; safe from any thread.
     ///
-    /// Heads may be a probe interval old.
+    /// Their positions may be one probe interval old.
     package nonisolated var members: [Member] { sharedState.currentMembers.all }
-    /// The key that each member's last packet here was sealed with; from any thread.
+    /// The key that encrypted the last packet from each member; safe from any thread.
     package nonisolated var keysSeen: [NodeName: KeyID] { sharedState.currentKeys }
-    /// What the sockets have seen; from any thread.
+    /// The traffic counters; safe from any thread.
     package nonisolated var counters: GossipCounters { sharedState.currentCounters }
     /// The port for both datagrams and streams.
     package nonisolated var boundPort: Int { Int(port) }
 
-    // What the shell above asks for.
+    // The interface for the driver's owner.
 
     /// Begins to listen and to look for others.
     package func start() {
@@ -239,28 +239,28 @@ package actor GossipDriver {
         handle(.start)
     }
 
-    /// Passes on a batch that this peer was the first to get; it is applied to the list already.
+    /// Gossips a batch that this peer received first and has already applied to the replica.
     ///
-    /// From any thread, without waiting. If the list has told of it, that was enough.
+    /// Safe from any thread, and never waits. Does nothing if the replica has already reported it.
     package nonisolated func publish(_ batch: ChangeBatch) {
         guard sharedState.expect(batch.position.revision) else { return }
         loop.call { [weak self] in self?.assumeIsolated { $0.handle(.published(batch)) } }
     }
 
-    /// The list moved without gossip, as by the tailer of the store's log.
+    /// Reports that the replica advanced outside gossip, for example through the store tailer.
     package func listAdvanced(to position: Position) {
         handle(.advanced(position))
     }
 
-    /// The list moved, whoever moved it; from any thread, and cheap if it was gossip itself.
+    /// Reports any advance of the replica; safe from any thread, and cheap if gossip caused it.
     ///
-    /// What is new in it is passed on like a published batch.
+    /// The new changes are gossiped like a published batch.
     package nonisolated func listMoved(to position: Position) {
         guard sharedState.expect(position.revision) else { return }
         loop.call { [weak self] in self?.assumeIsolated { $0.passOn(position) } }
     }
 
-    /// Tells one member, or everybody who is present.
+    /// Sends `signal` to one member, or to all present members if `name` is `nil`.
     package func send(_ signal: Signal, to name: NodeName?) {
         handle(.tell(signal, to: name))
     }
@@ -268,13 +268,13 @@ package actor GossipDriver {
     /// How far the others' wall clocks are ahead of ours, as a whole; `nil` before it is known.
     package var clockOffset: Duration? { machine.clockOffset }
 
-    /// Tells of addresses where other members may be, such as those the store knows.
+    /// Adds addresses at which other members may be found, such as those in the store.
     package func meet(_ addresses: [String]) {
         let others = addresses.filter { SocketAddress.split($0) != nil }
         handle(.meet(others.map { PeerAddress($0) }))
     }
 
-    /// Says goodbye, waits up to a second until three others know, and stops.
+    /// Announces that this peer is leaving, waits up to a second for three others, and stops.
     package func leave() async {
         guard running != nil, !isStopped else { return }
         await withCheckedContinuation { continuation in
@@ -284,7 +284,7 @@ package actor GossipDriver {
         await stop()
     }
 
-    /// Stops without a word; the others will find out.
+    /// Stops without announcing it; the other members will detect that.
     package func stop() async {
         guard !isStopped else { return }
         isStopped = true
@@ -303,7 +303,7 @@ package actor GossipDriver {
 
     // The machine.
 
-    /// Hands one event to the machine and does what it says, in order.
+    /// Passes one event to the machine and performs the resulting actions in order.
     ///
     /// No `await` may appear here or below: an event handled in between would reorder actions.
     func handle(_ event: GossipEvent) {
@@ -331,7 +331,7 @@ package actor GossipDriver {
             backgroundQueue.post(.install(number, from: address, above: above))
         case .askStore: backgroundQueue.post(.catchUp)
         case .deliver(let signal, let name): onChange(.signal(signal, from: name))
-        // The list tells of it, whoever brought it there.
+        // The replica itself reports every advance, whatever caused it.
         case .advanced: break
         case .membersChanged:
             let members = machine.members
@@ -349,7 +349,7 @@ package actor GossipDriver {
         }
     }
 
-    /// The other host took a stream of ours; from any thread.
+    /// Records that the peer accepted our stream `number`; safe from any thread.
     nonisolated func noteConnection(_ number: UInt64) {
         loop.call { [weak self] in self?.assumeIsolated { $0.handle(.connected(number)) } }
     }
@@ -380,7 +380,7 @@ package actor GossipDriver {
                 "gossip.histories-differ",
                 ["mine": mine.description, "theirs": theirs.description]
             )
-        // Said by whoever set it aside, with the reason.
+        // Already logged, with the reason, when the batch was quarantined.
         case .quarantined: break
         case .killUnanswered(let run, let name):
             log.warning("gossip.kill-unanswered", ["run": run.text, "by": name.text])
@@ -413,15 +413,14 @@ package actor GossipDriver {
     private func save() {
         isSavePlanned = false
         let others = machine.members.filter { $0.isPresent && $0.name != settings.name }
-        // A peer that is cut off keeps the addresses it may need to find back.
+        // An isolated peer keeps the saved addresses, which it may need to rejoin.
         guard !others.isEmpty else { return }
         backgroundQueue.post(.keepMembers(others.map(\.address.text)))
     }
 
     // Datagrams.
 
-    /// Takes in all that has come: what members say is one event, so that what it leads to goes
-    /// out together.
+    /// Reads pending packets, and handles members' packets as one event to batch the replies.
     private func receivePackets() {
         for _ in 0..<Self.callsPerTurn {
             guard let datagrams else { return }
@@ -477,12 +476,12 @@ package actor GossipDriver {
         }
     }
 
-    /// Whether this complaint is worth a line now.
+    /// Whether the rate limit allows this warning to be logged now.
     func mayComplain(_ kind: String, of address: String) -> Bool {
         complaints.mayComplain(kind, of: address, at: SystemClock.monotonic)
     }
 
-    /// Gives what can be told at once; whoever needs what is further back asks on a stream.
+    /// Sends the batches available without waiting; peers request older ones over a stream.
     private func supply(after revision: Revision, to addresses: [PeerAddress]) {
         let batches = list.recent(after: revision, limit: GossipMachine.giftCount) ?? []
         for frames in machine.gift(of: batches) {
@@ -502,7 +501,7 @@ package actor GossipDriver {
         }
     }
 
-    /// Sends what the last event has left to send.
+    /// Sends the packets that the last event queued.
     private func sendPackets() {
         let left = outgoing.flush()
         guard !left.isEmpty, let datagrams else { return }
@@ -513,7 +512,7 @@ package actor GossipDriver {
         }
     }
 
-    /// The bytes of a packet, no more than the stranger sent us, and `nil` if nothing fits.
+    /// Encodes a packet for a non-member, no larger than what it sent us; `nil` if nothing fits.
     private func encode(_ frames: [Frame], toStranger address: SocketAddress) -> [UInt8]? {
         var frames = frames
         var room = PacketSeal.overhead + PacketFilter.questionLength
@@ -531,9 +530,9 @@ package actor GossipDriver {
         return plain
     }
 
-    // Errands.
+    // Background work.
 
-    /// Listens, and works off errands, side by side, until there are no more.
+    /// Starts listening, and runs background work concurrently until its queue closes.
     private func run() async {
         let position = await list.position()
         guard !isStopped else { return }
@@ -559,9 +558,9 @@ package actor GossipDriver {
         return answers.removeValue(forKey: requestCount) ?? .refused("no rosters to compare")
     }
 
-    /// Whether the list's position has been taken over.
+    /// Whether the driver has started, which loads the replica's position.
     var hasStarted: Bool { running != nil }
 
-    /// This peer as it signs.
+    /// This peer's identity as the sender of messages.
     var sender: Sender { machine.sender }
 }

@@ -1,18 +1,18 @@
-// The two small files gossip keeps: its boot epoch and who was there.
+// The two small files that gossip keeps: its boot epoch and the last known members.
 
 internal import Platform
 internal import Vocabulary
 
-/// Reads and writes what one life of a peer leaves to the next.
+/// Reads and writes the gossip state that survives a restart.
 enum GossipFiles {
     static let memberLimit = 1_000
 
     /// A boot epoch above all earlier ones, stored before it is used.
     static func nextBootEpoch(_ path: String) throws(SystemError) -> UInt64 {
-        // The clock stands in for a file that cannot be read.
+        // If the file is unreadable, fall back to the clock.
         let stored = ifSuccessful { try FileStore.read(path, limit: 64) }.flatMap(number) ?? 0
         let clock = UInt64(max(0, SystemClock.wall.unixMilliseconds))
-        // One epoch per restart, and a little room should the file be damaged.
+        // One epoch per restart; the cap leaves headroom if the file is damaged.
         let epoch = max(min(stored, 1 << 61) + 1, clock)
         try keep(epoch, at: path)
         return epoch
@@ -22,7 +22,7 @@ enum GossipFiles {
         try FileStore.replace(path, with: Array("\(epoch)\n".utf8))
     }
 
-    /// Addresses of the last members; whatever cannot be read is no address.
+    /// The addresses of the last known members, skipping anything unreadable.
     static func members(_ path: String) -> [String] {
         guard let bytes = ifAvailable({ try FileStore.read(path, limit: 1 << 20) }) else {
             return []

@@ -1,16 +1,16 @@
-// The envelope of every packet: nobody without one of the cluster's keys reads or writes one.
+// Packet encryption: reading or writing a packet requires one of the cluster's keys.
 
 internal import Sealing
 internal import Vocabulary
 
-/// Seals and opens packets.
+/// Encrypts and decrypts packets.
 ///
-/// `S G version key | session 8 | counter 8 | sealed`. The header and the cluster's id are what is
-/// authenticated beside the contents. The nonce is session, counter and zeros: it never comes
-/// twice, since a session is 64 random bits per process and its counter only grows.
+/// `S G version key | session 8 | counter 8 | ciphertext`. The header and the cluster's id are the
+/// additional authenticated data. The nonce is session, counter and zeros. It never repeats, since
+/// a session is 64 random bits per process and its counter only grows.
 struct PacketSeal {
     enum Refusal: Equatable {
-        /// No packet of ours, another cluster's, or damaged.
+        /// Not a gossip packet, from another cluster, or damaged.
         case foreign
         case replayed
         /// Its key is not in the ring; no other key is tried.
@@ -18,13 +18,13 @@ struct PacketSeal {
     }
 
     enum Opening: Equatable {
-        /// What was sealed, and the key it was sealed with.
+        /// The plaintext, and the key that encrypted it.
         case packet([UInt8], under: KeyID)
         case refused(Refusal)
     }
 
     static let headerLength = 20
-    /// What sealing adds to a packet.
+    /// The number of bytes that encryption adds to a packet.
     static let overhead = headerLength + Sealer.tagLength
     static let longest = 1_500
     private static let magic: [UInt8] = [0x53, 0x47, 1]
@@ -33,7 +33,7 @@ struct PacketSeal {
     private let session: UInt64
     private var counter: UInt64 = 0
     private var windows = ReplayWindows()
-    // Room for the parts of the next packet, so that none is allocated anew.
+    // Buffers that are reused for each packet, to avoid allocations.
     private var header: [UInt8]
     private var nonce = [UInt8](repeating: 0, count: Sealer.nonceLength)
     private var additional: [UInt8]
@@ -45,7 +45,7 @@ struct PacketSeal {
         additional = header + keys.clusterID
     }
 
-    /// `plain` under the key in use.
+    /// Encrypts `plain` with the active key.
     mutating func seal(_ plain: [UInt8]) -> [UInt8] {
         let key = keys.view.used
         counter += 1
@@ -62,7 +62,7 @@ struct PacketSeal {
         )
     }
 
-    /// Any bytes may come in.
+    /// Authenticates and decrypts a packet; safe for arbitrary input.
     mutating func open(_ packet: [UInt8]) -> Opening {
         guard packet.count >= Self.overhead, packet.starts(with: Self.magic) else {
             return .refused(.foreign)
@@ -77,7 +77,7 @@ struct PacketSeal {
             key: key.packets
         )
         guard let plain = opened else { return .refused(.foreign) }
-        // Only now: what cannot be opened must not move a window.
+        // Check for replays only after authentication, so forged packets cannot move a window.
         let sender = Self.number(packet[4..<12])
         guard sender != session, windows.accept(Self.number(packet[12..<20]), of: sender) else {
             return .refused(.replayed)
@@ -85,7 +85,7 @@ struct PacketSeal {
         return .packet(plain, under: id)
     }
 
-    /// Puts `header` into what is authenticated, and its session and counter into the nonce.
+    /// Copies `header` into the additional data, and its session and counter into the nonce.
     private mutating func authenticate(_ header: ArraySlice<UInt8>) {
         for (place, byte) in header.enumerated() {
             additional[place] = byte

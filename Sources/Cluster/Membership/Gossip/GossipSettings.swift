@@ -1,4 +1,4 @@
-// What a peer's gossip is told at start, checked as a whole.
+// A peer's gossip settings, which are validated together at startup.
 
 package import Gossip
 internal import Platform
@@ -11,29 +11,29 @@ package struct GossipSettings: Sendable {
     package var role: MemberRole
     /// Where to listen, for datagrams and streams, as `127.0.0.1:7946`; port 0 takes a free one.
     package var bindAddress = "127.0.0.1:7946"
-    /// Where others find this peer, in numbers, if not at `bindAddress`; port 0 is the bound one.
+    /// The numeric address to advertise instead of `bindAddress`; port 0 means the bound port.
     package var advertise: String?
     /// Where this peer serves HTTP, `host:port`; empty if it does not.
     package var httpAddress = ""
-    /// `host:port` of some others, in numbers or names; one that lives is enough.
+    /// The `host:port` of some other members, numeric or by name; one live seed is enough.
     package var seeds: [String] = []
-    /// Shared by the cluster; required beyond loopback.
+    /// The cluster's shared key; required unless gossip is bound to loopback.
     package var key: SecretKey?
     /// Instead of `key` and `clusterID`: a ring that may change while gossip runs.
     package var keys: GossipKeys?
     /// Peers of different clusters cannot read each other, whatever their keys.
     package var clusterID: String
     package var tags: [String: String] = [:]
-    /// The release of this software, for people.
+    /// The release of this software, for display.
     package var release = ""
     /// The release of its time zone data, such as `2026a`.
     package var zoneData = ""
-    /// Keeps this peer's restarts in order.
+    /// The file with the boot epoch, which orders this peer's restarts.
     package var bootEpochFile: String
-    /// Keeps the addresses of the last members, as seeds of the next start.
+    /// The file with the last known members' addresses, used as seeds at the next start.
     package var membersFile: String
     package var tuning = GossipTuning()
-    /// When the copy of the list is read through and compared.
+    /// The intervals at which the replica is scrubbed and audited.
     package var upkeep = UpkeepTuning()
 
     package init(
@@ -128,14 +128,14 @@ extension GossipError: CustomStringConvertible {
     }
 }
 
-/// What gossip tells its shell, on gossip's own thread: be quick.
+/// An update for the driver's owner, delivered on gossip's thread; handle it quickly.
 package enum GossipUpdate: Equatable, Sendable {
-    /// Everybody known, this peer included, by name.
+    /// All known members including this peer, sorted by name.
     case members([Member])
     case signal(Signal, from: NodeName)
 }
 
-/// What gossip's sockets have seen since start.
+/// Gossip's traffic counters since startup.
 package struct GossipCounters: Equatable, Sendable {
     package var packetsSent = 0
     package var packetsReceived = 0
@@ -143,21 +143,21 @@ package struct GossipCounters: Equatable, Sendable {
     package var bytesReceived = 0
     /// Packets and streams under another key or of another cluster, or damaged.
     package var refused = 0
-    /// Of these, those under a key that one of both has not got.
+    /// The part of `refused` that used a key which one side does not have.
     package var unknownKeys = 0
     /// Packets seen before.
     package var replayed = 0
-    /// Opened, and still without sense.
+    /// Packets and streams that were decrypted but could not be parsed.
     package var malformed = 0
     package var streamsServed = 0
     package var streamsFailed = 0
-    /// Not served or not asked because too many were under way.
+    /// Incoming or outgoing streams dropped because too many were open.
     package var streamsDropped = 0
     package var socketErrors = 0
 
     package init() {}
 
-    /// Adds what sockets alone have counted.
+    /// Adds only the socket-level counters of `traffic`.
     mutating func add(_ traffic: Self) {
         packetsSent += traffic.packetsSent
         packetsReceived += traffic.packetsReceived

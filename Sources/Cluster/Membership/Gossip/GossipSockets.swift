@@ -4,7 +4,7 @@ internal import Platform
 
 /// Opens the two sockets of a peer.
 enum GossipSockets {
-    /// Both at `address`; with port 0, at one that is free for both.
+    /// Binds both sockets to `address`; port 0 picks a port that is free for both.
     static func open(
         at address: SocketAddress
     ) throws(GossipError) -> (datagrams: Socket, listener: Socket, bound: SocketAddress) {

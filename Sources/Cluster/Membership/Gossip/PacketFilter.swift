@@ -1,14 +1,14 @@
-// What is not believed of a packet, and not answered to a stranger.
+// Filters unusable addresses out of packets, and limits replies to non-members.
 
 internal import Gossip
 internal import Platform
 internal import Vocabulary
 
-/// Rules about who may say what, and how much is said to whom.
+/// Rules for which member addresses to accept, and how many bytes to send to non-members.
 enum PacketFilter {
-    /// `frames` without claims that some member is where nobody beyond its own machine finds it.
+    /// Returns `frames` without statements that give a member a loopback or link-local address.
     ///
-    /// Such a claim is believed only of a speaker who is that near itself.
+    /// Such an address is accepted only from a sender that is equally local.
     static func believable(
         _ frames: [Frame],
         from speaker: SocketAddress
@@ -25,7 +25,7 @@ enum PacketFilter {
         return (rest, unreachable)
     }
 
-    /// The same for a whole roster.
+    /// Returns a roster without members whose addresses are more local than the sender's.
     static func believable(
         _ sheet: RosterSnapshot,
         from speaker: SocketAddress
@@ -44,20 +44,20 @@ enum PacketFilter {
         return address.isLoopback || (address.isLinkLocal && !speaker.isLinkLocal)
     }
 
-    /// A question to a stranger is made this long, unsealed: the longest answer to it is shorter.
+    /// The plaintext length to which a ping to a non-member is padded; every reply is shorter.
     static let questionLength = 256
-    /// Of a frame that readers skip; at least three bytes.
+    /// The type of a padding frame, which readers skip and which takes at least three bytes.
     private static let paddingType: UInt8 = 0x42
 
-    /// `plain`, a packet's bytes, made up to the length of a question if it is one.
+    /// Pads the packet `plain` to `questionLength` if it contains a ping.
     ///
-    /// Who asks a stranger pays for the answer: the stranger says no more to us than came.
+    /// A peer that does not know us replies with no more bytes than it received.
     ///
     /// - Parameters:
     ///   - plain: The encoded `frames`.
-    ///   - frames: What is said.
-    ///   - limit: The length that must not be passed.
-    /// - Returns: The same frames for whoever reads them.
+    ///   - frames: The packet's contents.
+    ///   - limit: The maximum length.
+    /// - Returns: Bytes that decode to the same frames.
     static func asQuestion(_ plain: [UInt8], of frames: [Frame], upTo limit: Int) -> [UInt8] {
         let missing = min(questionLength, limit) - plain.count
         let isQuestion = frames.contains { frame in
@@ -70,10 +70,9 @@ enum PacketFilter {
         return plain + head + [UInt8](repeating: 0, count: rest)
     }
 
-    /// As many of `frames`, the first ones, as make a packet no longer than what was `received`.
+    /// The longest prefix of `frames` that fits in a packet of `received` bytes.
     ///
-    /// A stranger may have put somebody else's address on its packet: who is no member is never
-    /// sent more than came from there.
+    /// A source address may be spoofed, so a non-member is never sent more than came from there.
     static func answer(_ frames: [Frame], toStrangerWho received: Int) -> [Frame] {
         var size = PacketSeal.overhead + 1
         var answer: [Frame] = []
@@ -86,7 +85,7 @@ enum PacketFilter {
     }
 }
 
-/// Lets one complaint of a kind about an address through in a minute, and few at all.
+/// Allows one warning per kind and address each minute, up to an overall limit.
 struct WarningLimiter {
     private struct Subject: Hashable {
         let kind: String
@@ -94,7 +93,7 @@ struct WarningLimiter {
     }
 
     static let period = Duration.seconds(60)
-    /// Complaints in one period; strangers must not fill the log.
+    /// The most warnings per period, so that outsiders cannot flood the log.
     static let limit = 16
 
     private var made: [Subject: MonotonicInstant] = [:]

@@ -1,4 +1,4 @@
-// Packets on their way out: what goes to several is encoded and sealed but once.
+// Outgoing packets; a packet for several peers is encoded and encrypted only once.
 
 internal import Gossip
 internal import Platform
@@ -9,16 +9,16 @@ struct PacketOutbox {
     private var packets: [(packet: [UInt8], addresses: [SocketAddress])] = []
     private var last: [Frame] = []
 
-    /// Adds a packet of `frames`; if the last one was the same, only its address.
+    /// Adds a packet of `frames`, or only `address` if the last packet had the same frames.
     ///
-    /// One sealed packet may go to many: nobody is to see it twice, and its nonce is used for no
-    /// other bytes.
+    /// One encrypted packet may go to many peers: none receives it twice, and its nonce is used for
+    /// no other bytes.
     mutating func add(
         _ frames: [Frame],
         to address: SocketAddress,
         sealing seal: ([Frame]) -> [UInt8]
     ) {
-        // Equal at a glance if it is the same array, and different soon if it is not.
+        // The comparison is cheap: the same array matches at once, and others differ early.
         if let place = packets.indices.last, frames == last,
             !packets[place].addresses.contains(address)
         {

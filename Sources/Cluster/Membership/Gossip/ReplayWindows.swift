@@ -1,6 +1,6 @@
-// Which packets have been seen: each counts once.
+// Replay protection, which accepts each packet only once.
 
-/// For each sender's session, its highest number and which of the 1,024 up to it have come.
+/// Tracks each sender session's highest counter, and which of the last 1,024 have arrived.
 struct ReplayWindows {
     private struct Window {
         var highest: UInt64 = 0
@@ -33,7 +33,7 @@ struct ReplayWindows {
 
     private static let words = 16
     private static let size = UInt64(words * 64)
-    /// About 1.5 MB; a cluster has one session per member's process.
+    /// The most sessions tracked, about 1.5 MB; a cluster has one session per member process.
     static let sessionLimit = 8_192
 
     private var windows: [UInt64: Window] = [:]
@@ -41,9 +41,9 @@ struct ReplayWindows {
 
     var sessionCount: Int { windows.count }
 
-    /// Whether number `counter` of `session` comes for the first time and not far too late.
+    /// Accepts `counter` of `session` if it is new and not older than the window.
     ///
-    /// Of more than 8,192 sessions the one unheard of for longest is forgotten.
+    /// Beyond 8,192 sessions, the least recently used one is evicted.
     mutating func accept(_ counter: UInt64, of session: UInt64) -> Bool {
         uses += 1
         if windows[session] == nil, windows.count >= Self.sessionLimit { forgetOldest() }

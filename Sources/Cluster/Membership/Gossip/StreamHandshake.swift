@@ -1,12 +1,13 @@
-// How two peers begin a stream: what each says in the clear, and the keys that come of it.
+// The plaintext handshake that opens a stream, and the keys derived from it.
 
 internal import Sealing
 internal import Vocabulary
 
-/// The first 48 bytes of either side, the dialling one's first.
+/// The first 48 bytes that each side sends, client first.
 ///
-/// `S g version verdict | key 1 | zeros 3 | cluster 8 | ephemeral key 32`. A server that cannot go
-/// on says why in its verdict, with its own cluster and key, in no more bytes than it was sent.
+/// `S g version verdict | key 1 | zeros 3 | cluster 8 | ephemeral key 32`. A server that refuses
+/// gives the reason in its verdict, with its own cluster and key, in no more bytes than it
+/// received.
 struct StreamHandshake: Equatable {
     enum Verdict: UInt8 {
         case welcome = 0
@@ -19,7 +20,7 @@ struct StreamHandshake: Equatable {
 
     let verdict: Verdict
     let key: KeyID
-    /// The mark of the speaker's cluster.
+    /// The fingerprint of the sender's cluster.
     let cluster: UInt64
     let ephemeral: [UInt8]
 
@@ -36,7 +37,7 @@ struct StreamHandshake: Equatable {
         return Self(verdict: verdict, key: key, cluster: cluster, ephemeral: nothing)
     }
 
-    /// - Returns: `nil` for bytes that are no greeting; any may come in.
+    /// - Returns: `nil` if `bytes`, which may be arbitrary, are not a handshake.
     init?(_ bytes: [UInt8]) {
         guard bytes.count == Self.length, bytes.starts(with: Self.magic),
             let verdict = Verdict(rawValue: bytes[3]), bytes[5..<8].allSatisfy({ $0 == 0 })
@@ -52,7 +53,7 @@ struct StreamHandshake: Equatable {
         return Self.magic + [verdict.rawValue, key.rawValue, 0, 0, 0] + mark + ephemeral
     }
 
-    /// The cluster's mark as people see it.
+    /// The cluster's fingerprint in hexadecimal, for display.
     var clusterFingerprint: String {
         let digits = String(cluster, radix: 16)
         return String(repeating: "0", count: 16 - digits.count) + digits
@@ -61,14 +62,14 @@ struct StreamHandshake: Equatable {
 
 /// The keys of one stream's two directions.
 ///
-/// Both greetings, the secret that both ephemeral keys give and the ring's key go in. So nobody
-/// without the ring's key can speak or listen, nothing in the greetings can be changed, no stream
-/// can be repeated, and a ring's key that leaks later opens no recorded stream.
+/// They derive from both handshakes, the ephemeral shared secret and the ring's key. So reading or
+/// writing requires the ring's key, handshakes cannot be altered, streams cannot be replayed, and a
+/// ring key that leaks later decrypts no recorded stream.
 struct StreamKeys {
     let fromClient: SecretKey
     let fromServer: SecretKey
 
-    /// `secret`: What both ephemeral keys give.
+    /// Derives both keys; `secret` is the shared secret of the two ephemeral keys.
     init(
         _ key: GossipKeys.Derived,
         clusterID: [UInt8],
