@@ -1,4 +1,4 @@
-// How often one caller, and one tenant, may ask this master.
+// Request rate limits for each caller and each tenant.
 
 internal import MemberAPI
 internal import Platform
@@ -9,12 +9,12 @@ internal import Vocabulary
 ///
 /// - SeeAlso: ITU-T I.371, the generic cell rate algorithm.
 struct RateBuckets {
-    /// A bucket holds the requests of so long a time.
+    /// The burst size, as the length of time whose requests a full bucket holds.
     static let burst = Duration.seconds(10)
 
     private var fullAt: [String: MonotonicInstant] = [:]
 
-    /// Takes one request out of a bucket, or answers how long it has to wait; rate 0 is no limit.
+    /// Takes a token from a bucket, or returns how long to wait for one; a rate of 0 is unlimited.
     mutating func take(from name: String, rate: Int, at now: MonotonicInstant) -> Duration? {
         guard rate > 0 else { return nil }
         if fullAt.count > 100_000 { fullAt = fullAt.filter { $1 > now } }
@@ -27,7 +27,7 @@ struct RateBuckets {
     }
 }
 
-/// Refuses whoever asks more often than the settings allow.
+/// Refuses requests that exceed the configured rates.
 final class RateLimiter: Sendable {
     private let settings: APISettings
     private let buckets = Mutex(RateBuckets())
@@ -42,7 +42,7 @@ final class RateLimiter: Sendable {
             Refusals.callers.partyCaller(principal.name),
             rate: settings.tokenRate
         )
-        // Only there is the tenant known to be the caller's.
+        // Only tenant routes have verified that the caller belongs to the tenant.
         guard access.isOfTenant else { return }
         try take(
             from: "tenant \(call.tenant)",

@@ -1,4 +1,4 @@
-// What a master's routes refuse before they ask for anything to be done.
+// The errors with which a master's routes refuse a request before any operation runs.
 
 package import Vocabulary
 

@@ -12,10 +12,9 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// The routes under `/v1/runs`, but for logs.
+/// The routes under `/v1/runs`, except those for logs.
 struct RunRoutes: Sendable {
-    /// How many runs beyond what a job keeps may be there: old failures, and what upkeep has not
-    /// seen.
+    /// The allowance for runs beyond a job's retention: old failures, and runs not yet pruned.
     private static let surplus = 100
 
     let master: MasterParts
@@ -48,12 +47,12 @@ struct RunRoutes: Sendable {
         var page: RunListing = ListSlice(runs, next: next?.text, cursor: \.id.text).listing(
             of: views
         )
-        // Who sees the end of a list is to know whether it is the beginning of the story.
+        // On the last page, say whether older runs have been pruned.
         if page.next == nil, let job = finder.job { page.more.setting = try await trimming(job) }
         return page
     }
 
-    /// The setting by which older runs of the job are gone, as in `keep.runs=100`; `nil`: none are.
+    /// The setting that pruned the job's older runs, such as `keep.runs=100`; `nil` if none were.
     private func trimming(_ record: ObjectRecord) async throws(Problem) -> String? {
         guard !record.isDeleted, let keep = ifValid({ try Editor.decode(record) })?.spec.keep else {
             return nil
@@ -65,12 +64,12 @@ struct RunRoutes: Sendable {
         guard runs.count >= keep.runs, let newest = runs.first, let oldest = runs.last else {
             return nil
         }
-        // Each run of a job has the next fence, so that a gap is a run that is gone.
+        // A job's runs have consecutive fencing tokens, so a gap means a pruned run.
         let span = newest.fence.rawValue - oldest.fence.rawValue + 1
         return oldest.fence.rawValue > 1 || span > runs.count ? "keep.runs=\(keep.runs)" : nil
     }
 
-    /// The run, with what it has said of itself if whoever holds its log answers soon.
+    /// Returns the run, with its progress and results if the holder of its log responds in time.
     private func show(
         _ request: APIRequest<RunID, Nothing, Nothing>
     ) async throws(Problem) -> RunView {
@@ -84,7 +83,8 @@ struct RunRoutes: Sendable {
         return view
     }
 
-    /// One run by itself, with whether its end is in doubt: to tell that may take a call.
+    /// The view of a single run, including whether its end is unconfirmed, which may cost a
+    /// request.
     private func view(of run: RunRecord) async throws(Problem) -> RunView {
         var view = try await RunViewer(master: master).views(of: [run])[0]
         let doubt = try await master.logs.unconfirmedEnd(of: run, isLost: view.isLost)
@@ -166,7 +166,7 @@ struct RunRoutes: Sendable {
 }
 
 extension RunFilter {
-    /// `tenant`: `nil` for everybody's runs.
+    /// Creates the filter for `query`; a `nil` tenant selects the runs of all tenants.
     init(_ query: RunFilterQuery, in tenant: String?) throws(Problem) {
         self.init()
         self.tenant = tenant

@@ -1,17 +1,18 @@
-// The answer to a request, kept for its repetitions.
+// A response that is saved for retries of its request.
 
 internal import Documents
 internal import HTTPService
 internal import Sealing
 internal import Vocabulary
 
-/// Writes and reads a successful answer; it is encrypted, since it may hold a new token.
+/// Encodes and decodes a successful response, encrypted because it may hold a new token.
 enum SavedAnswer {
     private static let bodyLimit = 256 << 10
 
-    /// `place` names the request, and no other opens the result.
+    /// Encrypts `answer` so that it can be decrypted only for the request that `place` names.
     ///
-    /// `nil` for a failure or a stream. Of a long answer, the result says only that it was given.
+    /// Returns `nil` for a failure or a stream. For a long response, it records only that there was
+    /// one.
     static func seal(_ answer: HTTPResponse, for place: String, in vault: Vault) -> Value? {
         guard answer.status < 300, case .bytes(let body) = answer.body else { return nil }
         guard body.count <= bodyLimit else { return .string("") }

@@ -1,4 +1,4 @@
-// Schedules before there is a job: what a text means and when it would fire.
+// Previews a schedule without a job: what the expression means and when it would fire.
 
 internal import API
 internal import CronEval
@@ -11,7 +11,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `POST /v1/schedules:preview`: the same code that schedules, asked in advance.
+/// `POST /v1/schedules:preview`, which uses the same code as the scheduler.
 struct ScheduleRoutes: Sendable {
     let master: MasterParts
 
@@ -53,7 +53,7 @@ struct ScheduleRoutes: Sendable {
         }
     }
 
-    /// Those of the request, with the anchor that saving would give the job whose uid is the seed.
+    /// The request's rules, with the anchor that saving would give the job whose uid is the seed.
     private func rules(
         of body: ScheduleRequest,
         for text: String,
@@ -78,7 +78,7 @@ struct ScheduleRoutes: Sendable {
         throw Refusals.queries.notAnInstant(nil, text).at("#/after", Refusals.routes.notRfc3339())
     }
 
-    /// What `use` comes to; the calendars must be there.
+    /// Resolves `use` to a calendar rule, and throws if one of its calendars is missing.
     private func calendar(
         _ use: CalendarUse?,
         tenant: String

@@ -1,4 +1,4 @@
-// Runs in numbers, by day and by job.
+// Run statistics, by day and by job.
 
 internal import API
 internal import HTTPService
@@ -8,7 +8,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `GET /v1/stats`, which reads sums and no run, and `GET /v1/jobs/{name}/stats`.
+/// `GET /v1/stats`, which reads only stored totals, and `GET /v1/jobs/{name}/stats`.
 struct StatsRoutes: Sendable {
     let master: MasterParts
 
@@ -67,7 +67,7 @@ struct StatsRoutes: Sendable {
         filter.job = record.uid
         filter.states = [.succeeded]
         filter.limit = 100
-        // Sums go by the name, which an earlier job may have had.
+        // Totals are keyed by name, which an earlier job may have used.
         let born = RunTotals.day(of: record.createdAt).daysSinceEpoch
         let byRun = DurationHistory(runs: try await master.runs(filter))
         let byDay = DurationHistory(days: days.filter { $0.day.daysSinceEpoch >= born })
@@ -78,7 +78,7 @@ struct StatsRoutes: Sendable {
         return view
     }
 
-    /// One for each day, newest first.
+    /// The totals for each of the last `count` days, newest first.
     private func totals(
         ofLast count: Int,
         of job: NameHistory?,

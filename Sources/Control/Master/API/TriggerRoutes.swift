@@ -8,7 +8,7 @@ internal import Operations
 internal import Verdicts
 internal import Vocabulary
 
-/// `GET /v1/triggers`, and `DELETE` of one of them or of all that a job has.
+/// `GET /v1/triggers`, and `DELETE` of one trigger or of all triggers of a job.
 struct TriggerRoutes: Sendable {
     let master: MasterParts
 
@@ -23,7 +23,7 @@ struct TriggerRoutes: Sendable {
         ]
     }
 
-    /// Those of a job by their instants, those of a tenant by when they may start.
+    /// Lists a job's triggers by scheduled time, or a tenant's by earliest start.
     private func list(
         _ request: APIRequest<Nothing, TriggersQuery, Nothing>
     ) async throws(Problem) -> TriggerListing {
@@ -52,7 +52,7 @@ struct TriggerRoutes: Sendable {
             )
             guard page.add(view, cursor: "") else { break }
         }
-        // The stores read starts from the first on only, so there is no cursor.
+        // The stores can list triggers only from the beginning, so there is no cursor.
         page.next = nil
         return Listing(page, more: RestView { $0.isThere = page.items.count < found.count })
     }
@@ -104,7 +104,7 @@ extension BlockerFinder {
         )
     }
 
-    /// `trigger` with what it waits for; `isDue`: whether the store would let a node claim it.
+    /// The view of `trigger` with what it waits for; `isDue` says if the store would allow a claim.
     mutating func view(
         of trigger: Trigger,
         isDue: Bool,

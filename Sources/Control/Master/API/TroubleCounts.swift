@@ -1,4 +1,4 @@
-// The list of troubles in numbers.
+// Counts of the current problems, for metrics.
 
 internal import LockLease
 internal import MemberAPI
@@ -6,14 +6,14 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// How many entries a ``TroubleList`` has, by tenant and kind, and how timers stand.
+/// The number of ``TroubleList`` entries by tenant and kind, and the state of the timers.
 struct TroubleCounts: Sendable {
     private var byTenant: [String: [Incident.Kind: Int]] = [:]
     private var timers: TimerSummary
 
-    /// `tenant`: `nil` for all of them.
+    /// Counts for `tenant`, or for all tenants if it is `nil`.
     ///
-    /// - Throws: That the store does not answer.
+    /// - Throws: If the store does not respond.
     init(_ master: MasterParts, of tenant: String?) async throws(Problem) {
         timers = try await master.editor.timerSummary()
         timers.jobs = timers.jobs.filter {
@@ -25,7 +25,7 @@ struct TroubleCounts: Sendable {
         }
     }
 
-    /// Adds the zeros too, so that a sample is missing only if nobody knows it.
+    /// Adds the counts to `page`, including zeros, so that a missing sample always means unknown.
     func add(to page: inout MetricsPage) {
         for (tenant, counts) in byTenant.sorted(by: { $0.key < $1.key }) {
             for kind in Incident.Kind.allCases where kind.isTrouble {

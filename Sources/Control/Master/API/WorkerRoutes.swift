@@ -1,4 +1,4 @@
-// Workers, for their operators.
+// Routes with which operators list and drain workers, and pause apps.
 
 internal import API
 internal import Documents
@@ -85,12 +85,12 @@ struct WorkerRoutes: Sendable {
         try await master.operations.setDrained(isDrained, host: request.path, as: caller)
         var host = WorkerHostView()
         host.name = request.path
-        // Nodes read the drains when they are asked.
+        // Querying the nodes also makes them read the drains.
         host.workers = try await workers(of: request.call.tenant).filter { $0.isOn(request.path) }
         return host
     }
 
-    /// Each worker as the node tells it that has heard it last, and the executors.
+    /// The tenant's executors and workers, each worker as reported by the node that saw it last.
     private func workers(of tenant: String) async throws(Problem) -> [WorkerView] {
         let replies = await master.client.ask(
             master.gossip.members.filter { $0.role == .node && $0.isPresent },

@@ -1,4 +1,4 @@
-// What needs somebody, with enough of its story that nobody has to ask again.
+// The route for problems that need attention, with enough detail to spare further requests.
 
 internal import Messages
 internal import API
@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// `GET /v1/attention`.
 struct AttentionRoutes: Sendable {
-    /// Of so many failures the last line is fetched.
+    /// The number of failures for which the last log line is fetched.
     private static let detailLimit = 20
 
     let master: MasterParts
@@ -33,7 +33,7 @@ struct AttentionRoutes: Sendable {
         return list
     }
 
-    /// `items` with the story of each failure.
+    /// Adds the run, its last log line and the failure count to each failure in `items`.
     private func detailing(
         _ items: [AttentionView],
         from troubles: TroubleList

@@ -9,14 +9,14 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// Finds runs on whose account starts of their job were left out.
+/// Finds open runs that have caused later runs of their job to be skipped.
 struct BlockingRuns: Sendable {
-    /// So many skips are looked at: while the run goes on, nearly all of them are its own.
+    /// The number of skips examined; nearly all skips during a run are caused by that run.
     private static let skipLimit = 10
 
     let master: MasterParts
 
-    /// What to tell of `running`, the longest first.
+    /// The entries for the blocking runs among `running`, longest running first.
     func entries(among running: [RunRecord]) async throws(Problem) -> [TroubleList.Entry] {
         let now = master.clock.now
         var entries: [TroubleList.Entry] = []

@@ -11,7 +11,7 @@ internal import Vocabulary
 /// The troubles that concern every tenant.
 struct ClusterTroubles {
     private let master: MasterParts
-    /// `nil`: all of them.
+    /// The tenant to report for; `nil` for all tenants.
     private let tenant: String?
 
     init(_ master: MasterParts, tenant: String?) {
@@ -40,7 +40,7 @@ struct ClusterTroubles {
             let view = AttentionView(.restore, reason, hint: "rota incident ack \(subject)")
             entries.append(entry(.restore, subject, view, of: owner))
         }
-        // That there is no notifier without a node goes without saying.
+        // When no node works, the missing notifier needs no entry of its own.
         for trouble in try await master.notifierTroubles(of: tenant)
         where trouble.tenant != nil || master.nodeWatch.trouble == nil {
             let view = AttentionView(.messages, trouble.what, hint: trouble.hint)
@@ -54,7 +54,7 @@ struct ClusterTroubles {
             entries.append(entry(.memberTrouble, Incident.nodesSubject, view))
         }
         guard !nodes.isEmpty, nodes.allSatisfy({ $0.flags[.sessionLost] }) else { return entries }
-        // The store cannot keep its own trouble, and explains these.
+        // The store cannot record its own failure, which is the cause of these incidents.
         let effects: [Incident.Kind] = [.sessionLost, .endsLate, .notifierTrouble]
         let view = AttentionView(.store, Reasons.troubles.noSessions(), hint: "rota doctor")
         return [entry(.storeTrouble, Incident.storeSubject, view)]
@@ -90,7 +90,7 @@ extension AttentionView {
 }
 
 extension MasterParts {
-    /// What keeps alerts and messages from `tenant`, or from anybody.
+    /// The problems that block alerts and messages for `tenant`, or for any tenant if it is `nil`.
     func notifierTroubles(of tenant: String?) async throws(Problem) -> [NotifierTrouble] {
         try await operations.notifierTroubles(of: tenant, nodesSince: nodeWatch.aliveSince)
     }

@@ -1,4 +1,4 @@
-// The jobs whose last instant has failed, without the notifier.
+// Finds the jobs whose last run failed, without relying on the notifier.
 
 internal import Notifier
 internal import JobIndex
@@ -7,14 +7,14 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// Where a master looks for the runs that speak for such jobs.
+/// Where a master looks up the last runs of failing jobs.
 enum LastFailures {
-    /// One question whose cost grows with the jobs: for a single ask, which waits for no index.
+    /// One query whose cost grows with the jobs; for one-off requests, as it waits for no index.
     case store
-    /// What the master has gathered from the events: for those who ask again and again.
+    /// The master's cache, which is kept current from events; for callers that poll.
     case memory
 
-    /// Those of `tenant`, or everybody's; the `known` ones may be left out.
+    /// The last failed runs of `tenant`, or of all tenants; `known` runs may be left out.
     func runs(
         of tenant: String?,
         besides known: Set<String>,
@@ -25,7 +25,7 @@ enum LastFailures {
             let jobs = try await master.upcoming.summaries(of: tenant, withNext: false, at: now)
             return try await remembered(among: jobs, besides: known, master)
         }
-        // The store names a job by its newest run, which may be a part that has gone well.
+        // The store judges a job by its newest run, which may be a shard that succeeded.
         let divided = await master.upcoming.divided(of: tenant, at: now).jobs
         let parts = try await remembered(among: [divided], besides: known, master)
         return try await master.ask { store async throws(StoreError) in

@@ -1,4 +1,4 @@
-// When no node works, no notifier can say so.
+// A master's alert for when no node works, which no notifier could send.
 
 internal import Notifier
 internal import CronEval
@@ -15,16 +15,16 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Notices that all nodes are gone or have silent runners, and has the first master tell of it.
+/// Detects that all nodes are gone or have silent runners, and alerts from the first master.
 final class NodeWatch: Sendable {
     private struct State {
         var aliveSince: Instant?
-        /// How many looks in a row have found no node that works.
+        /// The number of consecutive checks that found no working node.
         var misses = 0
         var firstMiss = Instant.epoch
     }
 
-    /// Thirty seconds, in which the only node of a cluster may start again.
+    /// The number of misses before alerting: thirty seconds, so that a lone node can restart.
     private static let patience = 15
 
     private let state = Mutex(State())
@@ -35,7 +35,7 @@ final class NodeWatch: Sendable {
     /// Since when no node has worked, while there is a ``trouble``.
     var troubledSince: Instant { state.withLock(\.firstMiss) }
 
-    /// Why no job starts, once that has lasted.
+    /// The reason why no job starts, once the outage has lasted long enough.
     var trouble: Reason? {
         state.withLock { state in
             guard state.misses >= Self.patience else { return nil }
@@ -44,7 +44,7 @@ final class NodeWatch: Sendable {
         }
     }
 
-    /// Takes one look.
+    /// Records one check of the members.
     func see(_ members: [Member], at now: Instant) {
         let nodes = members.filter { $0.role == .node && $0.isPresent }
         state.withLock { state in
@@ -54,7 +54,7 @@ final class NodeWatch: Sendable {
         }
     }
 
-    /// Looks once in a beat, until it is cancelled.
+    /// Checks the nodes once per notifier beat, until cancelled.
     func run(_ master: MasterParts) async {
         var alarm = LocalIncident(.nodeDown, of: Incident.nodesSubject, on: master.name)
         let watch = RuleWatch(master.replica)
@@ -108,7 +108,7 @@ extension MasterParts: SendingHost {
 
     func output(of run: RunRecord, limit: Int) -> String { "" }
 
-    /// Other tenants only where an admin has said what this master may reach.
+    /// The tenants to alert; non-default ones only if an admin has set this master's address rules.
     fileprivate func tenants(toTellBy rules: MessageRules) -> [String] {
         let first = members.filter { $0.role == .master && $0.isPresent }.map(\.name).min()
         guard first ?? name == name else { return [] }

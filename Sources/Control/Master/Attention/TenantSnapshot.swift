@@ -13,9 +13,9 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// All of a tenant that a ``TroubleList`` does not leave to the notifier.
+/// The problems of a tenant that a ``TroubleList`` finds without the notifier.
 struct TenantSnapshot {
-    /// How long the index may take to find jobs that cannot be read; it goes on with the next ask.
+    /// How long the index may search for unreadable jobs; it resumes with the next request.
     private static let patience = Duration.milliseconds(100)
 
     private(set) var entries: [TroubleList.Entry] = []
@@ -24,7 +24,7 @@ struct TenantSnapshot {
     private let master: MasterParts
     private let tenant: String
 
-    /// `open`: Its open runs, the newest first.
+    /// Finds the tenant's problems, given its `open` runs, newest first.
     init(_ master: MasterParts, tenant: String, open: [RunRecord]) async throws(Problem) {
         self.master = master
         self.tenant = tenant
@@ -64,7 +64,7 @@ struct TenantSnapshot {
         }
     }
 
-    /// The time zones that jobs go by and this master lacks; it is read after the index was.
+    /// Reports the time zones that jobs use and this master lacks; the index must be updated first.
     private mutating func findMissingZones() async {
         for zone in await master.upcoming.zones(of: tenant).sorted()
         where master.zones.rules(named: zone) == nil {
@@ -78,7 +78,7 @@ struct TenantSnapshot {
         add(.memberTrouble, master.settings.name.text, view)
     }
 
-    /// Secrets and channels that an export or a restore has brought without their values.
+    /// Reports secrets and channels that came from an export or a restore without their values.
     private mutating func findMissingValues() async throws(Problem) {
         let vault = master.keys.keys.ring.vault
         for kind in ManifestKind.allCases where kind.hasSealedValues {

@@ -1,4 +1,4 @@
-// The one list of what is wrong, as a master answers it.
+// The single list of current problems that a master serves.
 
 internal import API
 internal import Notifier
@@ -12,30 +12,30 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// The incidents that the notifier has stored, and what this master sees at this moment.
+/// The incidents that the notifier has stored, merged with what this master currently observes.
 ///
-/// So it is right also while the notifier is a moment behind, or is gone. `rota status`, the
-/// overview, `/v1/incidents` and the metrics all read it.
+/// The result is correct even while the notifier lags or is gone. `rota status`, the overview,
+/// `/v1/incidents` and the metrics all read it.
 struct TroubleList {
-    /// One incident, with what people are shown of it.
+    /// One incident, with its view for users.
     struct Entry {
         var incident: Incident
         var view: AttentionView
         var silence: Silence?
-        /// Of a job that no node may run: what keeps them all out.
+        /// For a job that no node may run, the reason why all nodes are excluded.
         var obstacle: Reason?
     }
 
-    /// Of members first, then of the cluster, and of jobs last.
+    /// The entries, with those about members first, then the cluster, then jobs.
     private(set) var entries: [Entry] = []
     /// How many jobs, apps and channels have an incident in each of the other tenants.
     private(set) var elsewhere: [String: Int] = [:]
     /// Whether there may be more jobs without a node.
     private(set) var hasMoreHomeless = false
 
-    /// `tenant`: `nil` for all of them.
+    /// Builds the list for `tenant`, or for all tenants if it is `nil`.
     ///
-    /// - Throws: That the store does not answer.
+    /// - Throws: If the store does not respond.
     init(
         _ master: MasterParts,
         of tenant: String?,
@@ -110,8 +110,8 @@ struct TroubleList {
         }
     }
 
-    /// What only the notifier knows of members: failed checks, and deaths that gossip here has
-    /// forgotten.
+    /// Member problems that only the notifier has: failed checks, and deaths that gossip has
+    /// dropped.
     private static func storedMemberTroubles(
         among stored: [Incident],
         besides seen: [Entry],
@@ -125,7 +125,7 @@ struct TroubleList {
                 incident.topic.tenant == Tenancy.standard,
                 incident.isListed, incident.wellSince == nil, !topics.contains(topic)
             else { return nil }
-            // Who was told, and the details of a check, are that tenant's own business.
+            // The recipients and the details of a check are private to the default tenant.
             let reason =
                 topic.kind == .checkFailed ? Reasons.incidents.checkFails() : incident.reason
             let own = Incident(topic, since: incident.since, reason: reason.text)
@@ -133,7 +133,7 @@ struct TroubleList {
         }
     }
 
-    /// Has `alerts` take in how jobs stand by now; answers the runs that were read for that.
+    /// Updates `alerts` with the current state of the jobs, and returns the runs that it read.
     private static func bringUpToDate(
         _ alerts: inout AlertMachine,
         failures: [RunRecord],
@@ -144,7 +144,7 @@ struct TroubleList {
         var failing: Set<ObjectKey> = []
         for (topic, id) in alerts.open {
             guard let key = topic.job else { continue }
-            // A list that cannot be read does not say that the job is gone.
+            // A failed read of the replica does not mean that the job is gone.
             do {
                 alerts.saw(
                     ScanSnapshot.Subject(try await master.replica.record(key), at: now),
@@ -159,10 +159,10 @@ struct TroubleList {
             let runs = try await facts.lastEnds(of: failing) + failures
             return (runs, try await facts.ends(runs.filter { !known.contains($0.id.text) }))
         }
-        // Only the notifier, which sees every end, can count how many were replaced in a row.
+        // Only the notifier sees every run end, so only it can count consecutive replaced runs.
         for end in ends.filter(\.isVerdict) { alerts.ended(end) }
         var read = Dictionary(runs.map { ($0.id, $0) }) { $1 }
-        // A failed part, or the run of another schedule, is not its job's newest.
+        // A failed shard, or a run of another schedule, may not be its job's newest run.
         for id in alerts.incidents.values.filter(\.isListed).compactMap(\.failedRun).map({
             RunID($0)
         }) where read[id] == nil {
@@ -173,7 +173,7 @@ struct TroubleList {
         return read
     }
 
-    /// What is `seen` has the better words, and what is stored knows who was told.
+    /// Merges the `seen` entries, for their wording, with stored incidents, for their recipients.
     private static func merging(
         _ alerts: AlertMachine,
         _ seen: [Entry],
@@ -183,7 +183,7 @@ struct TroubleList {
         let topics = Set(seen.map(\.incident.topic))
         let fresh = seen.map { entry in
             var entry = entry
-            // One that is stored as well again is behind what is seen.
+            // An incident stored as recovered is out of date if the problem is still seen.
             if let stored = alerts[entry.incident.topic], !stored.isOverButForCalm {
                 entry.incident = stored
             }
@@ -200,7 +200,7 @@ struct TroubleList {
 }
 
 extension TroubleList.Entry {
-    /// Something that this master sees; it keeps its id for as long as it lasts.
+    /// Creates an entry for a problem that this master observes; its id is stable while it lasts.
     init(_ topic: Incident.Topic, _ view: AttentionView, since: Instant) {
         let detail = topic.kind == .memberTrouble ? view.reason?.code : nil
         self.init(
@@ -209,7 +209,7 @@ extension TroubleList.Entry {
         )
     }
 
-    /// An incident in its own words; `run`: the one that it names, if that is at hand.
+    /// Creates an entry from an incident's own reason, and from the `run` it names if available.
     fileprivate init(_ incident: Incident, run: RunRecord?) {
         let topic = incident.topic
         var view = AttentionView(
@@ -235,7 +235,7 @@ extension TroubleList.Entry {
         return lateReport(of: failure).map(words.adding(note:)) ?? words
     }
 
-    /// What the node of a lost run has said of it after the takeover.
+    /// The report that a lost run's node sent after the takeover.
     private static func lateReport(of run: RunRecord) -> Reason? {
         guard let values = run.ending.facts?.reason.values,
             values["reason"].flatMap(Reason.init(decoding:))?.code == Reasons.endings.nodeLost.code
@@ -258,12 +258,14 @@ extension TroubleList.Entry {
 extension Incident {
     fileprivate var failedRun: String? { [.failed, .lost].contains(topic.kind) ? self[.run] : nil }
 
-    /// Whether it only waits for its time of calm; an unstable cause is listed by itself.
+    /// Whether the incident has recovered and only waits for its quiet period to end.
+    ///
+    /// An unstable cause is listed as an incident of its own.
     fileprivate var isOverButForCalm: Bool {
         wellSince != nil && (!isUnstable || topic.kind == .noNode && cause != nil)
     }
 
-    /// What to type next.
+    /// The command to suggest next.
     fileprivate var hint: String {
         switch topic.kind.subject {
         case .job:
@@ -280,10 +282,12 @@ extension Incident {
 }
 
 extension TroubleList {
-    /// More jobs than this that no node may run for one reason are told of in one sentence.
+    /// The most jobs listed individually that no node may run for the same reason.
+    ///
+    /// A larger group is summarized in one sentence.
     private static let nameLimit = 10
 
-    /// The entries of each job; first comes the one that says most of those that nobody has.
+    /// Each job's entries, led by the most significant that is neither recovered nor silenced.
     private var byJob: [ObjectKey?: [Entry]] {
         func order(_ entry: Entry) -> (Int, Int, Int) {
             let incident = entry.incident
@@ -299,7 +303,7 @@ extension TroubleList {
         .mapValues { $0.sorted { order($0) < order($1) } }
     }
 
-    /// `entries` as `/v1/incidents` has them.
+    /// Converts `entries` to the views of `/v1/incidents`.
     func views(of entries: [Entry]) -> [IncidentView] {
         let byJob = byJob
         let ids = Dictionary(self.entries.map { ($0.incident.topic, $0.incident.id) }) { $1 }
@@ -313,7 +317,7 @@ extension TroubleList {
         }
     }
 
-    /// The incident `id`, also where ``items`` has another for its job; none if it is over.
+    /// The incident `id`, even if ``items`` shows another for its job; empty if it is over.
     func items(of id: String) -> [AttentionView] {
         entries.filter { $0.incident.id == id && !$0.incident.isOverButForCalm }.map { entry in
             let topic = entry.incident.topic
@@ -322,7 +326,7 @@ extension TroubleList {
         }
     }
 
-    /// The list for people: a job stands in it once, with the trouble that says most.
+    /// The list shown to users, in which each job appears once, with its most significant problem.
     var items: [AttentionView] {
         let entries = entries.filter { !$0.incident.isOverButForCalm }
         let byJob = byJob

@@ -1,4 +1,4 @@
-// What needs somebody.
+// The messages for problems that need attention.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let troubles = TroubleReasons()
 }
 
-/// The troubles of jobs and members, as `/v1/attention` and `/v1/nodes` tell them.
+/// The problems of jobs and members, as `/v1/attention` and `/v1/nodes` report them.
 package final class TroubleReasons: Catalogue {
     package let jobFailing = Sentence<String, String?, Instant>(
         "job-failing",

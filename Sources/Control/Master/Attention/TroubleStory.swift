@@ -1,4 +1,4 @@
-// Since when a trouble lasts, who was told, and what it holds up.
+// The details of a problem: when it began, who was notified, and what it blocks.
 
 internal import API
 internal import CronEval
@@ -10,22 +10,22 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// Adds to the items of `/v1/attention` what takes further reads of the store.
+/// Adds the details that need further store reads to the items of `/v1/attention`.
 struct TroubleStory {
-    /// After that the remaining items go without.
+    /// The time limit after which the remaining items get no details.
     private static let patience = Duration.seconds(2)
-    /// So many recipients are named who were told, and so many who will be.
+    /// The most recipients listed as notified, and the most listed as still to be notified.
     private static let noticeLimit = 10
-    /// The rounds in which an alert is looked for: more than a policy has levels.
+    /// The number of rounds searched for an alert, which exceeds the levels of any policy.
     private static let roundLimit = 10
 
     private let master: MasterParts
     private let tenant: String?
-    /// Before the troubles were looked for.
+    /// The time just before the problems were collected.
     private let began: Instant
     private var rules: [String: MessageRules] = [:]
 
-    /// `tenant`: `nil` for all of them.
+    /// Prepares to add details for `tenant`, or for all tenants if it is `nil`.
     init(_ master: MasterParts, of tenant: String?) {
         self.master = master
         self.tenant = tenant
@@ -41,7 +41,7 @@ struct TroubleStory {
         for index in items.indices {
             guard let entry = items[index].incident.flatMap({ entries[$0] }) else { continue }
             let incident = entry.incident
-            // What only a master sees may have no other beginning than this look at it.
+            // A problem that only a master sees may have no start time but that of this request.
             if incident.isStored || incident.since < began { items[index].since = incident.since }
             guard SystemClock.monotonic < deadline else { continue }
             try await addRun(of: incident, to: &items[index])
@@ -107,7 +107,8 @@ extension AttentionView.Notice {
         self.state = Word(state)
     }
 
-    /// By the first of `alerts` to `address`; `nil` if nothing was ever meant for that.
+    /// Creates the notice from the first of `alerts` to `address`; `nil` if it was never a
+    /// recipient.
     fileprivate init?(of incident: Incident, to address: MessageAddress, among alerts: [Message]) {
         if let alert = alerts.first(where: { $0.address == address }) {
             let state = alert.wasRefused && !alert.state.isFinal ? .refused : alert.state

@@ -13,17 +13,17 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// Finds jobs whose time has come and that nobody will start as things stand.
+/// Finds due jobs that none of the current nodes can start.
 struct UnstartableJobs: Sendable {
     private struct Waiting {
         let name: String
-        /// The first instant that nobody started.
+        /// The first scheduled time that was not started.
         let since: Instant
-        /// What keeps all nodes out.
+        /// The reason why all nodes are excluded.
         let reason: Reason?
     }
 
-    /// So many jobs without a node are looked at.
+    /// The maximum number of jobs without a node that are examined.
     private static let lookLimit = 1_000
 
     let master: MasterParts

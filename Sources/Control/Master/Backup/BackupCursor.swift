@@ -4,7 +4,7 @@ internal import Documents
 internal import Operations
 internal import Vocabulary
 
-/// A place in a backup; the client hands it back as text.
+/// A position in a backup, which the client sends back as a string.
 enum BackupCursor: Equatable {
     case objects(after: ObjectKey?, since: Revision)
     case ledger(after: String)
@@ -37,7 +37,7 @@ enum BackupCursor: Equatable {
         return Base64Codec.text(JSON.bytes(value))
     }
 
-    /// Reads what ``text`` wrote, or `nil` for anything else.
+    /// Parses a string produced by ``text``; `nil` for anything else.
     init?(_ text: String) {
         guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)),
             let value = JSON.parseIfValid(bytes)

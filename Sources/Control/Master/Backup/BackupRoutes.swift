@@ -9,11 +9,11 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `GET /v1/cluster/backup`: each answer has a `page` to keep and the `next` cursor.
+/// `GET /v1/cluster/backup`, whose responses each have a `page` to save and the `next` cursor.
 struct BackupRoutes: Sendable {
     /// The version of the pages; it rises when an older master could not restore them.
     static let format: Int64 = 1
-    /// A page comes back as a request, and a master takes 4 MiB.
+    /// The size limit of a page, which a restore must send in a request of at most 4 MiB.
     private static let textLimit = 4_000_000
 
     let master: MasterParts
@@ -71,8 +71,7 @@ struct BackupRoutes: Sendable {
             return (page, next ?? .timers(after: nil))
         case .timers(let last):
             let timers = try await backup.timers(after: last)
-            // A backup without timers has no word of them, and so an earlier release can restore
-            // it.
+            // Omit the page if there are no timers, so that an earlier release can restore.
             guard let last = timers.last else {
                 return try await contents(at: .skips(.init(job: nil)), of: backup)
             }

@@ -1,4 +1,4 @@
-// The pages of a backup, handed back to a new cluster.
+// Routes that restore the pages of a backup into a new cluster.
 
 internal import API
 internal import Fields

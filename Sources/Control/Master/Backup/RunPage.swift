@@ -8,12 +8,12 @@ internal import MemberAPI
 internal import Platform
 internal import Vocabulary
 
-/// Gathers runs and their logs until it is large enough, or its client has waited long enough.
+/// Collects runs and their logs until the page reaches its size limit or time limit.
 struct RunPage {
     /// A log with its first page, or why there is none.
     private typealias Opening = Result<(log: LogBackup, first: SavedLog), Problem>
 
-    /// So many logs are asked for at once, so a silent node costs one wait and not one for each.
+    /// The number of logs requested at once, so that a silent node costs only one timeout.
     static let runLimit = 32
     private static let byteLimit = 1 << 20
     private static let timeLimit = Duration.seconds(3)
@@ -40,7 +40,7 @@ struct RunPage {
         }
     }
 
-    /// Adds as many of `candidates` as fit; answers where to go on, or `nil` if there are none.
+    /// Adds as many `candidates` as fit, and returns the next cursor; `nil` if there were none.
     mutating func fill(with candidates: [RunRecord]) async -> BackupCursor? {
         let openings = await withTaskGroup(of: (Int, Opening).self) { [origin] group in
             for (place, run) in candidates.enumerated() {
@@ -62,7 +62,7 @@ struct RunPage {
         return runs.last.map { .runs(before: $0.id) }
     }
 
-    /// Goes on with a long log; `run` is `nil` if its record has been pruned meanwhile.
+    /// Continues a long log; `run` is `nil` if its record has been pruned meanwhile.
     mutating func fill(
         with rest: Range<Int64>,
         of id: RunID,
@@ -90,7 +90,7 @@ struct RunPage {
         }
     }
 
-    /// Adds pages of one log; answers what is left for the next request.
+    /// Adds pages of one log, and returns the range that is left for the next request.
     private mutating func read(_ opening: Opening, of run: RunID) async -> Range<Int64>? {
         do throws(Problem) {
             let opened = try opening.get()

@@ -1,4 +1,4 @@
-// The console's scripts and styles, as the program carries them.
+// The console's scripts and styles, embedded in the program.
 
 internal import CConsole
 internal import Platform
@@ -20,12 +20,12 @@ struct ConsoleFiles: Sendable {
             }
         )
     )
-    /// Whoever works on the console names its folder, and sees a change without a build.
+    /// A folder that overrides the embedded files, so that developers see changes without a build.
     private static let folder = ProcessVariables.value(of: "ROTA_CONSOLE_FOLDER")
 
-    /// By paths such as `views/jobs.js`.
+    /// The files' bytes, keyed by paths such as `views/jobs.js`.
     let contents: [String: [UInt8]]
-    /// Changes with any byte, so that browsers may keep what is under it for ever.
+    /// A hash of all files, so that browsers can cache URLs that contain it forever.
     let version: String
 
     private init(_ contents: [String: [UInt8]]) {
@@ -34,7 +34,7 @@ struct ConsoleFiles: Sendable {
         version = String(Hashing.digest(all).description.prefix(12))
     }
 
-    /// The styles, and ``entry`` with all that it imports at once; views load the rest.
+    /// The styles, ``entry`` and its static imports; views load the rest on demand.
     var firstNeeded: [String] {
         var needed = Set(contents.keys.filter { !$0.hasSuffix(".js") })
         var rest = [Self.entry]
@@ -44,7 +44,8 @@ struct ConsoleFiles: Sendable {
         return needed.sorted()
     }
 
-    /// By the lines that end in `from './NAME.js';` or `from '../FOLDER/NAME.js';`.
+    /// A script's imports, from lines that end in `from './NAME.js';` or `from
+    /// '../FOLDER/NAME.js';`.
     private func imports(of path: String) -> [String] {
         let folder = path.prefix { $0 != "/" }
         return (contents[path] ?? []).split(separator: UInt8(ascii: "\n")).compactMap { bytes in
