@@ -1,4 +1,4 @@
-// A running master: edits the list and issues kills, and holds nothing a node needs.
+// A running master, which edits the job list and issues kills, and holds nothing a node needs.
 
 internal import JobIndex
 internal import Compat
@@ -18,12 +18,12 @@ internal import Vocabulary
 
 /// One `rota-master`.
 package struct Master: Sendable {
-    /// How long the store may be asked to wait for something new.
+    /// The timeout of a long poll of the store.
     private static let patience = Duration.seconds(1)
 
     let parts: MasterParts
     private let server: MemberServer
-    /// Where the list stands, for gossip to tell.
+    /// The replica's positions, to be announced by gossip.
     private let positions: AsyncStream<Position>
 
     /// Opens files and sockets.
@@ -40,7 +40,7 @@ package struct Master: Sendable {
             bufferingPolicy: .bufferingNewest(1)
         )
         let parts = try await make(settings, api, server: server, log: log) { queue.yield($0) }
-        // Tokens are in the list: without it nobody could sign in.
+        // Tokens are in the job list, so sign-in needs an up-to-date replica.
         _ = await parts.tailer.catchUp()
         server.gate.open(MasterAPI.router(parts))
         return Master(parts: parts, server: server, positions: positions)
@@ -139,7 +139,7 @@ package struct Master: Sendable {
         server.stop()
     }
 
-    /// All that goes on beside requests, until it is cancelled.
+    /// Runs the master's background loops until cancelled.
     private func work() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await follow() }
@@ -166,7 +166,7 @@ package struct Master: Sendable {
         }
     }
 
-    /// At a cluster's first start, makes its first user; answers the link by which they sign in.
+    /// Creates the first user at a cluster's first start, and returns their sign-in link.
     func welcome() async -> String? {
         let source = AuditSource(name: "rota-master", master: parts.settings.name.text)
         do {
@@ -203,7 +203,7 @@ package struct Master: Sendable {
         }
     }
 
-    /// Has schedules go by time zone data that is installed while this master runs.
+    /// Applies time zone data that is installed while this master runs.
     private func keepZones() async {
         var manager = ZoneManager(parts.zones)
         await parts.monitor.loop(
@@ -220,7 +220,7 @@ package struct Master: Sendable {
         }
     }
 
-    /// Fetches what other masters have committed and gossip has not brought.
+    /// Fetches changes that other masters have committed and gossip has not delivered.
     private func follow() async {
         var last: StorePulse?
         await parts.monitor.loop("store-watch", every: .zero) {

@@ -5,7 +5,7 @@ internal import MemberAPI
 internal import SignIn
 internal import Vocabulary
 
-/// `/` and `/console/…`; all else that the console shows it asks the API for.
+/// Serves `/` and `/console/…`; the console gets all other data from the API.
 struct ConsoleRoutes: Sendable {
     /// - SeeAlso: W3C, Content Security Policy Level 3; Trusted Types.
     private static let policy = """
@@ -27,7 +27,7 @@ struct ConsoleRoutes: Sendable {
     }
 
     private func page(_ call: Call) async -> HTTPResponse {
-        // While the store is away nobody can sign in; the console says so, and waits.
+        // Sign-in is impossible while the store is unavailable; the console says so, and waits.
         let isStranger: Bool
         do { isStranger = try await sessions.principal(of: call.request).session == nil } catch {
             isStranger = error.kind == .notSignedIn
@@ -43,9 +43,9 @@ struct ConsoleRoutes: Sendable {
         )
     }
 
-    /// Names what the first paint needs, so that the browser need not find one through the other.
+    /// The page, which preloads all files for the first paint to avoid a chain of requests.
     ///
-    /// `prefix`: Percent-encoded, and so safe in an attribute.
+    /// `prefix` is percent-encoded, and so is safe in an attribute.
     private static func html(_ files: ConsoleFiles, under prefix: String) -> String {
         let base = "\(prefix)/console/\(files.version)"
         let links = files.firstNeeded.map { path in

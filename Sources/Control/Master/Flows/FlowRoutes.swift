@@ -1,4 +1,4 @@
-// Chains, seen and steered, and approvals.
+// Routes that show and control chains, and approve runs.
 
 internal import API
 internal import HTTPService

@@ -1,4 +1,4 @@
-// Finds out what became of one instant in a graph of jobs.
+// Builds the view of a graph of jobs at one scheduled time.
 
 internal import API
 internal import Platform
@@ -8,15 +8,15 @@ internal import Manifests
 internal import MemberAPI
 internal import Vocabulary
 
-/// Adds to a graph what the store knows of the steps of its jobs.
+/// Combines a graph with the stored steps of its jobs.
 struct GraphViewer {
-    /// After that a grid leaves its older instants blank.
+    /// The time limit after which a grid leaves its older columns blank.
     private static let patience = Duration.seconds(3)
 
     let master: MasterParts
     let graph: JobGraph
 
-    /// `asked`: An instant of the chain that `name` is in; `nil`: its newest.
+    /// The graph around `name` at its chain's scheduled time `asked`, or at the newest if `nil`.
     func view(around name: String, at asked: Instant?) async throws(Problem) -> GraphView {
         let (chain, jobs, instants) = try await chain(of: name)
         var view = GraphView()
@@ -35,7 +35,7 @@ struct GraphViewer {
         return view
     }
 
-    /// The states that ``view(around:at:)`` has at each of the last `count` instants.
+    /// The states that ``view(around:at:)`` shows at each of the last `count` scheduled times.
     func grid(around name: String, count: Int) async throws(Problem) -> GridView {
         let (chain, jobs, instants) = try await chain(of: name)
         var grid = GridView()
@@ -51,7 +51,7 @@ struct GraphViewer {
         where SystemClock.monotonic < deadline {
             let (steps, goesOn) = try await steps(of: jobs, at: instant)
             for (row, step) in steps.enumerated() {
-                // Most are over, and need no further read.
+                // Most steps are finished, and need no further read.
                 grid.items[row].states[column] =
                     if let step, step.phase != .begun {
                         Word(StepState(step, run: nil))
@@ -68,7 +68,7 @@ struct GraphViewer {
         return grid
     }
 
-    /// How many jobs after that of the failed `run` would have run, and were passed over.
+    /// The number of downstream jobs that were skipped because `run` failed.
     func countNotRun(after run: RunRecord) async throws(Problem) -> Int {
         let name = run.name.name
         let meant = graph.followers(onSuccessOf: graph.firsts[name] ?? name)
@@ -80,7 +80,7 @@ struct GraphViewer {
         }
     }
 
-    /// The jobs that have the instants of `name`, in order, and those instants.
+    /// The jobs in the same chain as `name`, in order, and the chain's scheduled times.
     private func chain(
         of name: String
     ) async throws(Problem) -> (names: [String], jobs: [UID], instants: [Instant]) {
@@ -103,13 +103,13 @@ struct GraphViewer {
         return (steps, goesOn)
     }
 
-    /// Whether code has dropped this job and all behind it, so that the chain now ends before it.
+    /// Whether code no longer declares this job or any after it, so the chain now ends before it.
     private func isDroppedTail(_ name: String) -> Bool {
         func isDropped(_ name: String) -> Bool { graph.members[name]?.job.isUndeclared == true }
         return isDropped(name) && graph.followers(of: name).allSatisfy(isDropped)
     }
 
-    /// Each job without a state, by its name.
+    /// The layout of each job by name, without its state.
     private func places() -> [String: GraphView.Step] {
         var items: [String: GraphView.Step] = [:]
         for (name, place) in graph.places() {
@@ -126,7 +126,10 @@ struct GraphViewer {
         return items
     }
 
-    /// `isToCome`: Whether the chain goes on, and so may yet reach a job that has no `step`.
+    /// Adds the state of `step` to `item`.
+    ///
+    /// `isToCome` says whether the chain is still going, and so may yet reach a job that has no
+    /// `step`.
     private func adding(
         _ step: FlowStep?,
         at instant: Instant,
@@ -145,7 +148,7 @@ struct GraphViewer {
         filter.from = instant
         filter.through = instant
         filter.limit = 1
-        // Of parts, one that says why the whole has failed.
+        // For a sharded step, pick a run that explains why the whole step failed.
         if let step, step.phase == .ended, step.parts.count > 0 { filter.states = [step.state] }
         let run = try await master.runs(filter).first
         var item = item
@@ -176,7 +179,9 @@ struct GraphViewer {
 }
 
 extension GraphView {
-    /// A run that belongs to no step, as that of a timer: others may share its job and its instant.
+    /// Creates the graph of a run that belongs to no step, such as a timer's.
+    ///
+    /// Other runs may have the same job and scheduled time.
     init(alone run: RunRecord) {
         self.init()
         let item = Step { item in
@@ -192,7 +197,7 @@ extension GraphView {
 }
 
 extension StepState {
-    /// `run`: Its newest; that counts only while the step is under way.
+    /// Derives the state of `step`; its newest `run` matters only while the step is under way.
     fileprivate init(_ step: FlowStep, run: RunRecord?) {
         self =
             switch step.phase {

@@ -10,10 +10,10 @@ internal import Verdicts
 internal import Vocabulary
 
 extension MasterParts {
-    /// Of a pool so many runs are named, and so many starts.
+    /// The most runs listed for a pool, and the most waiting starts.
     private static let poolUseLimit = 100
 
-    /// Who has the places of a pool, and who gets them next.
+    /// The runs that hold a pool's slots, and the starts that get them next.
     func use(ofPool name: String, in tenant: String) async throws(Problem) -> PoolUseView {
         _ = try await editor.record(ObjectKey(tenant: tenant, kind: .pool, name: name))
         let members = try await jobs(in: tenant).filter { $0.pool == name }
@@ -36,7 +36,7 @@ extension MasterParts {
                 Set(try await store.dueTriggers(perJob: .max).map(\.id))
             )
         }
-        // As a claim decides it: among those that are due, by priority and then by age.
+        // Use the same order as a claim: due starts first, by priority and then by age.
         func turn(_ start: Trigger) -> (Int, Int, Instant, TriggerID) {
             (
                 due.contains(start.id) ? 0 : 1, -(priorities[start.key.job] ?? 0), start.notBefore,

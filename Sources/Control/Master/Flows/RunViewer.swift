@@ -1,4 +1,4 @@
-// Runs with what only their steps and jobs can say of them.
+// Builds the views of runs, with details from their steps and jobs.
 
 internal import API
 internal import JobList
@@ -7,13 +7,13 @@ internal import Operations
 internal import Verdicts
 internal import Vocabulary
 
-/// Adds parts, approvals, values and marks to the views of runs.
+/// Adds shards, approvals, values and manual marks to the views of runs.
 struct RunViewer {
     let master: MasterParts
 
-    /// `runs` for a list.
+    /// The views of `runs` for a listing.
     ///
-    /// - Complexity: With parts, one read of the store, and one for each instant that has failed.
+    /// - Complexity: With shards, one store read, plus one for each scheduled time that failed.
     func views(of runs: [RunRecord]) async throws(Problem) -> [RunView] {
         let live = runs.contains(where: \.state.isOpen) ? try await master.liveSessions() : []
         let parts = try await parts(of: runs)
@@ -43,7 +43,7 @@ struct RunViewer {
         return views
     }
 
-    /// How the instants stand that `runs` are parts of, as far as that is known.
+    /// The overall state of each scheduled time that `runs` are shards of, where it is known.
     func parts(of runs: [RunRecord]) async throws(Problem) -> [RunKey: RunView.Parts] {
         let keys = Array(Set(runs.filter(\.cause.isPart).map(\.key.whole)))
         guard !keys.isEmpty else { return [:] }
@@ -62,7 +62,7 @@ struct RunViewer {
         }
     }
 
-    /// Gives the `view` of a single run what that was given, and who has done it by hand since.
+    /// Adds a single run's inputs and results to `view`, and any later manual mark.
     func addValues(of run: RunRecord, to view: inout RunView) async throws(Problem) {
         var values = run.values
         if values.inputs.isEmpty, run.cause.isPart,
@@ -78,7 +78,7 @@ struct RunViewer {
         view.traceID = run.trace.traceID
         view.startParameters = values.startParameters
         view.results.merge(values.results) { $1 }
-        // The log has what was set before a value that is dropped.
+        // For a dropped result, the log still has the value that was set before it.
         view.results = view.results.filter { [nil, .total].contains(values.dropped[$0.key]) }
         view.dropped = values.dropped.sorted { $0.key < $1.key }.map(RunView.DroppedResult.init)
         guard !run.state.isOpen, !run.state.wentWell else { return }
@@ -101,6 +101,6 @@ extension GraphView.Parts {
 }
 
 extension RunKey {
-    /// That of its instant's first attempt, undivided.
+    /// The key of the first attempt at the same scheduled time, without a shard.
     var whole: Self { Self(job: job, instant: instant) }
 }

@@ -29,7 +29,7 @@ struct DoctorRoutes: Sendable {
         ]
     }
 
-    /// What a master finds without asking members, who check themselves.
+    /// The findings that need no request to other members, which run their own checks.
     func findingsOfOthers() async -> [Finding] {
         let members = await master.listedMembers()
         let snapshot = await MemberSnapshot(master)
@@ -51,7 +51,7 @@ struct DoctorRoutes: Sendable {
         try await master.store.sessions().filter { $0.isLive && !$0.isGone }.map(\.node.name)
     }
 
-    /// A read that has failed is a finding, and never counts as nothing found.
+    /// Runs `find`, and reports a failed read as a finding rather than as an empty result.
     private func askingStore(_ find: () async throws -> [Finding]) async -> [Finding] {
         do { return try await find() } catch {
             return [.fail(.store, Reasons.checks.storeFailed("\(error)"), fix: Self.storeAdvice)]
@@ -105,7 +105,7 @@ struct DoctorRoutes: Sendable {
         return items
     }
 
-    /// What keeps people from hearing of trouble.
+    /// The findings about problems that keep alerts from being delivered.
     private func alerting() async throws -> [Finding] {
         let incidents = try await master.operations.messages.incidents(in: nil)
         let refusing = incidents.filter { $0.isListed && $0.topic.kind == .channelTrouble }.map {

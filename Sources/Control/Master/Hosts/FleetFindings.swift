@@ -7,11 +7,11 @@ internal import MemberAPI
 internal import Membership
 internal import Vocabulary
 
-/// Judges members by what gossip says of them.
+/// Checks members using their state in gossip.
 enum FleetFindings {
     static let update = Reasons.checks.update()
 
-    /// The cluster as a whole; `racing` are the nodes that have a session in the store.
+    /// The findings for the whole cluster; `racing` lists the nodes with a session in the store.
     static func of(_ members: [Member], racing: [NodeName]) -> [Finding] {
         let present = members.filter(\.isPresent)
         var findings = [
@@ -36,7 +36,7 @@ enum FleetFindings {
         return findings + unheard(racing, among: members)
     }
 
-    /// The nodes that have a session, and that gossip does not know or takes for stopped.
+    /// The findings for nodes that have a session, but are missing or shown as stopped in gossip.
     static func unheard(_ racing: [NodeName], among members: [Member]) -> [Finding] {
         racing.filter { name in !members.contains { $0.name == name && $0.state != .left } }.map {
             .fail(.ports, Reasons.checks.gossipUnheard($0), fix: Reasons.checks.openGossip())
@@ -65,7 +65,7 @@ enum FleetFindings {
         return .warn(check, Reasons.checks.differs(what, parts), fix: fix)
     }
 
-    /// One member, whose list is `lag` revisions behind; `nil`: it is of another history.
+    /// The findings for a member that is `lag` revisions behind, or has another history if `nil`.
     static func of(_ member: Member, clockOffset: Duration?, lag: Int64?) -> [Finding] {
         let fix = Reasons.checks.startOrRemove("\(member.role)", member.name)
         switch member.state {

@@ -1,4 +1,4 @@
-// Why a member is not invited or removed, or a key not changed.
+// The errors of inviting and removing members, and of changing keys.
 
 package import Vocabulary
 

@@ -13,7 +13,7 @@ internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// The routes of a cluster that has an authority; one of plain HTTP hands out no secret.
+/// The routes of a cluster with a certificate authority; a plain HTTP cluster gives out no secret.
 struct InvitationRoutes: Sendable {
     let master: MasterParts
 

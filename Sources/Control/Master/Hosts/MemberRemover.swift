@@ -10,18 +10,18 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `rota node rm`: closes the member's runs, marks it as removed, and changes the keys.
+/// `rota node rm`: closes the member's runs, marks it as removed, and rotates the keys.
 ///
-/// Every step may be done again, so a removal that was cut short is finished by asking once more.
+/// Every step is idempotent, so an interrupted removal is finished by repeating the request.
 struct MemberRemover: Sendable {
-    /// How long the others may take for each step of the keys.
+    /// How long to wait for the other members at each step of the key rotation.
     private static let patience = Duration.seconds(20)
     private static let interval = Duration.milliseconds(200)
 
     let master: MasterParts
     let name: NodeName
 
-    /// Removes the member, and answers what was done.
+    /// Removes the member, and returns what was done.
     func remove(audit: AuditEntry) async throws(Problem) -> RemovedMemberView {
         let author = audit.source.name
         let role = try await demandGone()
@@ -42,7 +42,7 @@ struct MemberRemover: Sendable {
         return view
     }
 
-    /// Answers the member's role, as far as it is still known.
+    /// Throws unless the member is known and gone; returns its role if that is still known.
     private func demandGone() async throws(Problem) -> MemberRole? {
         let member = master.gossip.members.first { $0.name == name }
         guard member?.isPresent != true else { throw Refusals.hosts.memberStillThere(name, true) }
@@ -56,7 +56,7 @@ struct MemberRemover: Sendable {
         return member?.role ?? record.flatMap { MemberDocument($0.body)?.role }
     }
 
-    /// The other member that `init` or `join` has set up with it, if that is away as well.
+    /// The member that `init` or `join` set up on the same host, if it is gone as well.
     private func othersOfItsHost() async -> [NodeName] {
         await master.listedMembers().filter { !$0.isPresent }.map(\.name).filter {
             $0.text == "\(name)-master" || "\($0)-master" == name.text
@@ -65,10 +65,10 @@ struct MemberRemover: Sendable {
 
     // MARK: Runs
 
-    /// Does what nodes do for a dead one, since there may be none left; answers how many were lost.
+    /// Takes over the node's runs, since no other node may be left to; returns how many were lost.
     private func closeRuns() async throws(Problem) -> Int {
         for session in try await sessions() where session.isLive {
-            // Its runs may go on, unseen, for as long as it may trust its session.
+            // The node's runs may continue unseen for as long as it may trust its session.
             if !session.isGone { try await pause(session.term * 1.2) }
             _ = try await master.ask { store async throws(StoreError) in
                 try await store.expire(session.id, observed: session.beat)
@@ -90,9 +90,10 @@ struct MemberRemover: Sendable {
         { $0.node.name == name }
     }
 
-    /// Only a session can take runs over.
+    /// Takes over the runs of `dead` sessions, which requires opening a session.
     ///
-    /// It has the removed node's name, so that the next try ends it if this master dies meanwhile.
+    /// That session has the removed node's name, so that a retry ends it if this master dies
+    /// meanwhile.
     private func takeOver(
         _ dead: [SessionID],
         in store: any LeaseStore
@@ -106,7 +107,7 @@ struct MemberRemover: Sendable {
         let own = try await store.openSession(heir, term: .seconds(10))
         var count = 0
         for session in dead {
-            // These may be alive for longer. Any node takes them over when their grace is over.
+            // Runs with an outage grace may still be alive. Any node takes them over when it ends.
             let open = try await store.openRuns(of: session)
             let spared = Set(open.filter { $0.values.outageGrace > .zero }.map(\.id))
             while case let lost = try await store.takeOver(

@@ -1,4 +1,4 @@
-// Past instants that are to run after all.
+// Routes for backfills, which run a job for past scheduled times.
 
 internal import API
 internal import HTTPService
@@ -129,7 +129,7 @@ extension BackfillStatusView {
 }
 
 extension BackfillVerdict {
-    /// Stores keep verdicts by their numbers, and the API tells them by these words.
+    /// The API's name for the verdict, which stores save as a number.
     fileprivate var outcome: BackfillView.Outcome {
         switch self {
         case .starts: .start

@@ -1,4 +1,4 @@
-// When a job is due, where no schedule says it.
+// Messages that say when a job is due if no schedule does.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let due = DueReasons()
 }
 
-/// What stands for a schedule's words in a job's status.
+/// The messages that replace a schedule's description in a job's status.
 package final class DueReasons: Catalogue {
     package let dueAfter = Sentence<[Reason]>("due-after", "after {after}")
     package let expectsPings = Sentence<String?, Duration?>(

@@ -1,4 +1,4 @@
-// Jobs, changed: add, replace, patch, delete.
+// Routes that add, replace, patch and delete jobs.
 
 internal import API
 internal import LockLease

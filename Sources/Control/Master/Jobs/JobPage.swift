@@ -14,16 +14,16 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// Answers `GET /v1/jobs`: finds the jobs, and asks the store once about the runs of them all.
+/// Serves `GET /v1/jobs`: finds the jobs, and reads all their runs in one store query.
 ///
-/// It writes the bytes of a ``JobListing`` by itself, since those of most jobs are at hand.
+/// It assembles the JSON of a ``JobListing`` by hand, since the JSON of most jobs is cached.
 struct JobPage {
     private struct Found {
         var page: ListPage<ObjectRecord>
         var total: Int?
     }
 
-    /// So many jobs are looked at for a page by `q`; where few match, it is short and has a `next`.
+    /// The most jobs scanned for one page of `q`; if few match, the page is short and has a `next`.
     private static let lookLimit = 5_000
     private static let fields = JobView.table.names.filter { $0 != TrialQuery.name }
 
@@ -42,7 +42,7 @@ struct JobPage {
         listing.next = page.next
         listing.more.list = ListRevisionView(revision)
         listing.more.total = found.total
-        // The items sort first among its fields, so the first bracket that closes is theirs.
+        // The items are the listing's first field, so the first closing bracket is theirs.
         let frame = JSON.bytes(listing.value)
         let start = frame.prefix { $0 != UInt8(ascii: "]") }
         var bytes = Array(start)
@@ -58,7 +58,7 @@ struct JobPage {
         )
     }
 
-    /// By name, straight from this master's copy.
+    /// Lists jobs in name order, directly from this master's replica.
     private func browse(_ filter: JobFilter, _ limit: Int) async throws(Problem) -> Found {
         var page = ListPage<ObjectRecord>(limit: limit)
         var after = ListCursor.key(query.page, call, .job)
@@ -109,7 +109,7 @@ struct JobPage {
         return Found(page: page, total: selection.total)
     }
 
-    /// As many of `jobs` as fit once their status and runs are added.
+    /// The JSON of as many `jobs` as fit on the page once their status and runs are added.
     private func texts(of jobs: ListPage<ObjectRecord>) async throws(Problem) -> ListPage<[UInt8]> {
         let paths = (query.search.fields ?? []).map {
             $0.split(separator: ".").map(String.init)[...]
@@ -162,7 +162,7 @@ extension MasterParts {
 }
 
 extension Value {
-    /// Only the members at the ends of `paths`.
+    /// A copy with only the fields that `paths` select.
     fileprivate func keeping(_ paths: [ArraySlice<String>]) -> Value {
         guard let members = object, !paths.contains(where: \.isEmpty) else { return self }
         var kept: [String: Value] = [:]

@@ -1,4 +1,4 @@
-// Jobs as they are: list, show, and when they are next due.
+// Routes that list and show jobs, and their next scheduled times.
 
 internal import API
 internal import CronEval
@@ -55,7 +55,7 @@ struct JobRoutes: Sendable {
         let (record, job) = try await master.editor.job(request.path, tenant: request.call.tenant)
         let now = master.clock.now
         let schedule = try await master.schedules.schedule(of: record, job)
-        // The first instant itself counts, as it does for people.
+        // `from` is inclusive, as users expect.
         let start = query.from?.advanced(by: .milliseconds(-1)) ?? now
         let due = sequence(state: start) { last in
             let next = job.next(after: last, by: schedule, besides: job.plannedPauses)
@@ -72,7 +72,7 @@ struct JobRoutes: Sendable {
 }
 
 extension Schedule {
-    /// The next `count` instants after `instant`, fewer if there are no more.
+    /// The next `count` scheduled times after `instant`, or fewer if the schedule ends.
     func upcoming(_ count: Int, after instant: Instant) -> [Instant] {
         var instants: [Instant] = []
         var last = instant

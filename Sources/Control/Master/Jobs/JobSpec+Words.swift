@@ -1,4 +1,4 @@
-// When a job is due, for people.
+// Describes in words when a job is due.
 
 internal import CronEval
 internal import LockLease
@@ -7,8 +7,9 @@ internal import Verdicts
 internal import Vocabulary
 
 extension JobSpec {
-    /// When its job is due, in words; a job with a schedule and none compiled lacks a calendar
-    /// or its time zone.
+    /// Describes in words when the job is due.
+    ///
+    /// If the job has a schedule but `schedule` is `nil`, a calendar or its time zone is missing.
     func words(for schedule: Schedule?, in language: Language = .english) -> String {
         if let reason = reasonInPlace(of: schedule) { return reason.text }
         let words = schedule?.words(in: language, cooldown: flow.cooldown) ?? ""
@@ -19,7 +20,7 @@ extension JobSpec {
         }
     }
 
-    /// What is said where `schedule` does not say when the job is due; `nil` where it does.
+    /// The message to show if `schedule` does not say when the job is due; otherwise `nil`.
     func reasonInPlace(of schedule: Schedule?) -> Reason? {
         if isFollower { return Reasons.due.dueAfter(flow.jobsBefore) }
         if case .ping(let task) = task {

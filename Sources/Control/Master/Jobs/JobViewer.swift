@@ -28,7 +28,7 @@ struct JobViewer {
         return try await view(record, recent, at: master.clock.now)
     }
 
-    /// Of a job that cannot be read, what is stored, and why not.
+    /// Builds a job's view; that of an unreadable job shows the stored spec and the error.
     func view(
         _ record: ObjectRecord,
         _ recent: RecentRuns,
@@ -57,7 +57,7 @@ struct JobViewer {
         return view
     }
 
-    /// What `record` itself says, which takes no read.
+    /// The part of the view that comes from `record` alone, without further reads.
     fileprivate func stored(
         _ record: ObjectRecord,
         with status: JobView.Status = JobView.Status(),
@@ -93,7 +93,7 @@ struct JobViewer {
         return (view, job)
     }
 
-    /// Its next start, which a cooldown puts off.
+    /// The job's next start, taking its cooldown into account.
     private func next(
         of uid: UID,
         _ job: Job,
@@ -106,7 +106,7 @@ struct JobViewer {
         return job.next(after: end.advanced(by: .zero - length), by: schedule).map { max($0, end) }
     }
 
-    /// `runs`: Newest first.
+    /// Builds a job's status from its `runs`, which must be newest first.
     private func status(
         ofRuns runs: [RunRecord],
         lost: Set<RunID>
@@ -129,7 +129,7 @@ struct JobViewer {
     }
 }
 
-/// Reads the defaults of each tenant at most once for one answer.
+/// Caches each tenant's defaults for the duration of one request.
 private actor TenantDefaults {
     private var known: [String: [String: Value]] = [:]
 
@@ -142,7 +142,7 @@ private actor TenantDefaults {
 }
 
 extension MasterParts {
-    /// Answers a job whose spec was saved, with how its schedule was understood.
+    /// The response for a job whose spec was saved, with a preview of its schedule.
     func reply(
         withSaved record: ObjectRecord,
         to request: APIRequest<some PathSteps, TrialQuery, some Payload>,
@@ -159,9 +159,10 @@ extension MasterParts {
         }
     }
 
-    /// Answers the job that an operation has changed, or would have; `complete` adds to its view.
+    /// The response for a job that an operation changed, or would change; `complete` extends the
+    /// view.
     ///
-    /// Once the change is committed, a read that fails is only a warning.
+    /// Once the change is committed, a failed read is only a warning.
     func reply(
         withJob record: ObjectRecord,
         to request: APIRequest<some PathSteps, TrialQuery, some Payload>,

@@ -4,7 +4,7 @@ internal import API
 internal import MemberAPI
 internal import Vocabulary
 
-/// Where the next page of a list begins: behind a name, and if it is everybody's, a tenant's.
+/// A pagination cursor: the last name, prefixed by its tenant when all tenants are listed.
 enum ListCursor {
     static func text(_ key: ObjectKey, _ call: Call) -> String {
         call.isForAllTenants ? "\(key.tenant):\(key.name)" : key.name

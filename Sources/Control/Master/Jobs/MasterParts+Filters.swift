@@ -1,4 +1,4 @@
-// The jobs that a filter stands for.
+// Finds the jobs that match a filter.
 
 internal import API
 internal import JobIndex
@@ -8,7 +8,8 @@ internal import Operations
 internal import Vocabulary
 
 extension MasterParts {
-    /// Shows `visit` the jobs of `tenant`, or everybody's, that match; with what `order` goes by.
+    /// Calls `visit` for each matching job of `tenant`, or of all, with the facts that `order`
+    /// needs.
     ///
     /// - Complexity: O(jobs), in memory.
     func forEachJob(
@@ -52,7 +53,7 @@ extension MasterParts {
         return found
     }
 
-    /// The job called `name`, or what is left of a deleted one: its runs are kept for longer.
+    /// The job called `name`, or its tombstone, since a deleted job's runs are kept for longer.
     func jobOrTombstone(_ name: String, in tenant: String) async throws(Problem) -> ObjectRecord {
         let key = ObjectKey(tenant: tenant, kind: .job, name: name)
         if let record = try await operations.tenancy.objectOrTombstone(key) { return record }

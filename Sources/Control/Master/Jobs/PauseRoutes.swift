@@ -1,4 +1,4 @@
-// Pauses and their ends.
+// Routes that pause and resume jobs.
 
 internal import API
 internal import Manifests

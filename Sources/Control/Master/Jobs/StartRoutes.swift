@@ -1,4 +1,4 @@
-// Starts by hand: of a job, or of a spec that is not kept.
+// Routes for manual starts, of a job or of an unsaved spec.
 
 internal import API
 internal import Fields
@@ -35,7 +35,8 @@ struct StartRoutes: Sendable {
         return await master.view(ofNew: trigger, waiting: request.query.wait)
     }
 
-    /// A job that is never due carries the run, until a node has claimed it or none will.
+    /// Runs a spec as a temporary, unscheduled job, which is kept until a node claims it or none
+    /// will.
     private func runUnsaved(
         _ request: APIRequest<Nothing, Nothing, UnsavedRunRequest>
     ) async throws(Problem) -> StartView {
@@ -78,7 +79,7 @@ extension MasterParts {
         while start.run == nil, SystemClock.monotonic < deadline,
             await Task.pause(for: pause)
         {
-            // The start is made, whatever becomes of this question.
+            // The start is already committed, even if this query fails.
             start.run = await ifSuccessful {
                 try await runs(filter).last { $0.key.attempt >= trigger.key.attempt }?.id
             }

@@ -1,4 +1,4 @@
-// What somebody should know who starts a job, or changes when it starts.
+// Warnings for users who start a job, or change when it starts.
 
 internal import Gossip
 internal import JobList
@@ -11,13 +11,13 @@ internal import Platform
 internal import Vocabulary
 
 extension MasterParts {
-    /// So many of a job's latest runs are searched for one that may still be alive.
+    /// The number of a job's latest runs that are searched for one that may still be alive.
     private static let searchedRuns = 5
 
-    /// Names the runs of `job` and of its followers that may outlast their takeover.
+    /// Warns of runs of `job` and of its followers that may still be alive after their takeover.
     ///
-    /// A node that is cut off ends its task before the job's next scheduled run, but it cannot know
-    /// of a start that somebody asks for meanwhile.
+    /// A node that is cut off ends its task before the job's next scheduled run, but it cannot
+    /// learn of a manual start in the meantime.
     func overlapWarnings(of job: UID) async -> [Reason] {
         await warnings {
             let jobs = try await chain(from: job)
@@ -35,7 +35,7 @@ extension MasterParts {
         }
     }
 
-    /// Tells somebody who repeats a lost run that it has done its work after all.
+    /// Warns that a lost run which is being retried has succeeded after all.
     func repetitionWarnings(of run: RunID) async -> [Reason] {
         await warnings {
             let hasSucceeded = try await store.run(run)?.ending.lateState == .succeeded
@@ -55,7 +55,7 @@ extension MasterParts {
         return found.sorted()
     }
 
-    /// Tells of the starts of a job that outlast its schedule.
+    /// Warns of starts that still wait although the job's schedule has ended.
     func waitingWarnings(of job: ObjectRecord) async -> [Reason] {
         await warnings {
             let stretches = try JobDocument.decodeBody(job.body).stretches
@@ -65,7 +65,7 @@ extension MasterParts {
         }
     }
 
-    /// Names a time that was waiting out its jitter, and that the schedule no longer has.
+    /// Warns of a run that was waiting out its jitter when an edit removed it from the schedule.
     func withdrawalWarnings(of record: ObjectRecord) async -> [Reason] {
         await warnings {
             let (job, now) = (try JobDocument.decodeBody(record.body), clock.now)
@@ -73,7 +73,7 @@ extension MasterParts {
                 let withdrawn = try await operations.timeline(of: record, job).withdrawnStart(
                     scheduledBy: now
                 ),
-                // Only the edit that has withdrawn it says so.
+                // Warn only in response to the edit that removed the run.
                 withdrawn.editedAt == job.eras.last?.until,
                 withdrawn.editedAt.duration(to: now) < .seconds(15)
             else { return [] }
@@ -81,7 +81,7 @@ extension MasterParts {
         }
     }
 
-    /// The request has taken effect by now, so it does not fail for want of its warnings.
+    /// Runs `find` and only logs its errors, since the request has already taken effect.
     private func warnings(_ find: () async throws -> [Reason]) async -> [Reason] {
         do { return try await find() } catch {
             log.warning("warnings.unavailable", ["error": "\(error)"])

@@ -1,4 +1,4 @@
-// What a job has been.
+// Routes for a job's version history.
 
 internal import API
 internal import HTTPService
