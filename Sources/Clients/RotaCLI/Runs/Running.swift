@@ -1,4 +1,4 @@
-// Starting runs, and waiting for what becomes of them.
+// Starts runs and waits for their outcomes.
 
 internal import API
 internal import CommandTable
@@ -21,25 +21,25 @@ enum Running {
     )
     static let graph = Option.flag("graph", "Wait for the jobs after it as well")
 
-    /// A start that is to be asked for.
+    /// A start request that has not been sent yet.
     private struct Order {
         let question: Question<StartView>
-        /// `nil`: the answer says it.
+        /// The job's name, or `nil` to take it from the response.
         let job: String?
-        /// What people are told once it is taken.
+        /// The message printed once the request is accepted.
         let words: String
     }
 
     private enum Beginning {
         case run(RunID)
-        /// The job has no parts this time, and so has gone well without a run.
+        /// The job has no shards this time, so it succeeded without a run.
         case over(StartEnd)
     }
 
-    /// Between two looks at something that is waited for.
+    /// The polling interval while waiting for a run.
     private static let pace = Duration.milliseconds(250)
     private static let lostLooks = 120
-    /// One in so many looks for a run also asks whether its start still waits.
+    /// While polling for a run, every Nth poll also checks that its start is still pending.
     private static let looksPerCheck = 8
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
@@ -63,7 +63,7 @@ enum Running {
         var seen: Set<String> = []
         let ids = session.invocation.words(RotaTable.runID).filter { seen.insert($0).inserted }
         try checkOptions(for: ids.count, session)
-        // Of several, all are there before any is started.
+        // Check that all the runs exist before retrying any.
         for id in ids where ids.count > 1 {
             _ = try await session.api.get(Endpoints.run(RunID(id)))
         }
@@ -84,7 +84,7 @@ enum Running {
         return try await carryOut(orders, session)
     }
 
-    /// Refuses the options that follow one start, if there are more.
+    /// Rejects `--follow` and `--graph` if there is more than one start.
     private static func checkOptions(for count: Int, _ session: Session) throws(Failure) {
         guard count > 1, let odd = [follow, graph].first(where: session.invocation.has) else {
             return
@@ -92,7 +92,7 @@ enum Running {
         throw .usage("--\(odd.name) goes with one at a time; --wait takes several")
     }
 
-    /// Sends the `orders`, and tells that they are taken or stays until all have ended.
+    /// Sends the `orders`, then either reports that they were accepted or waits for all to end.
     private static func carryOut(
         _ orders: [Order],
         _ session: Session
@@ -107,7 +107,7 @@ enum Running {
             do throws(Failure) {
                 start = try await session.api.change(order.question, key: key).answer
             } catch {
-                // Whoever repeats the command has to know that these run already.
+                // Report the starts already accepted, so that the user does not repeat them.
                 for (taken, order) in zip(starts, orders) {
                     report.add(
                         order.words,
@@ -148,7 +148,7 @@ enum Running {
         return code
     }
 
-    /// Stays with a start until nothing more will come of it.
+    /// Waits for the final outcome of a start, including retries.
     private static func end(
         of start: StartView,
         job name: String,
@@ -165,7 +165,7 @@ enum Running {
             session.note("run \(id) started")
             if given.has(follow) {
                 let follower = LogFollower(run: id.text, session: session, deadline: deadline)
-                // What programs read is the run; the log is for whoever watches them.
+                // In machine-readable formats, stdout carries the run, so the log goes to stderr.
                 let place: LogForm = session.settings.format.isForPeople ? .output : .errors
                 let writer = LogWriter(session, holding: nil, place)
                 try await follower.follow(writer, .reached)
@@ -191,9 +191,9 @@ enum Running {
         }
     }
 
-    /// The run that a start becomes once a node has claimed it.
+    /// Waits until a node claims the start, and returns its run.
     ///
-    /// - Throws: That it has failed without a run.
+    /// - Throws: If the start failed without a run.
     private static func beginning(
         of start: StartView,
         job: String,
@@ -238,7 +238,7 @@ enum Running {
         }
     }
 
-    /// The run that tries the instant of `run` once more; `nil` if none will.
+    /// Waits for the next attempt after `run` and returns its id; `nil` if there will be none.
     private static func attempt(
         after run: RunView,
         _ deadline: Deadline,
@@ -252,7 +252,7 @@ enum Running {
         while true {
             let finding: AttemptSearch.Finding
             do throws(Failure) { finding = try await search.everywhere(&asking) } catch {
-                // The job is deleted, or the master too old to tell.
+                // The job was deleted, or the master is too old to list starts.
                 guard error.code == .notFound else { throw error }
                 return nil
             }
@@ -269,10 +269,10 @@ enum Running {
         }
     }
 
-    /// The run once it is no longer open.
+    /// Waits until the run is no longer open, and returns it.
     ///
-    /// A run whose node was lost is told after its verdict, which says whether it is tried again;
-    /// if nobody is there to give it, after half a minute without it.
+    /// For a lost run, it also waits for the verdict that decides whether the run is retried, but
+    /// for at most half a minute, since no node may be left to give one.
     static func end(
         of id: RunID,
         _ deadline: Deadline,

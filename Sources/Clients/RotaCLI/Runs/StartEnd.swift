@@ -1,15 +1,15 @@
-// What has become of a start that was waited for.
+// The outcome of a start that the command waited for.
 
 internal import API
 internal import Vocabulary
 
-/// The end of a start, with all its attempts.
+/// The final outcome of a start, after all its attempts.
 enum StartEnd {
-    /// Its last attempt.
+    /// The last attempt of a single run.
     case run(Written<RunView>)
-    /// Its parts, or the jobs after it.
+    /// The graph of the start's shards or downstream jobs.
     case chain(Written<GraphView>, wentWell: Bool)
-    /// It has gone well without a run; `words` say so.
+    /// The start succeeded without a run; `words` is the message for the user.
     case nothingToRun(step: Value, words: String)
 
     var wentWell: Bool {
@@ -20,7 +20,7 @@ enum StartEnd {
         }
     }
 
-    /// Tells people at once, and programs by the `report`.
+    /// Prints the outcome for humans immediately, or adds it to `report` for machine output.
     func tell(about job: String, to report: inout ChangeReport, _ session: Session) {
         let isForPeople = session.settings.format.isForPeople
         switch self {

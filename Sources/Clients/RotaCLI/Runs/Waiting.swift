@@ -1,14 +1,14 @@
-// Waiting for what a master will say later: how long, and across how many failures.
+// Polling with a deadline and a limit on consecutive failures.
 
 internal import API
 internal import Vocabulary
 
-/// How many failures in a row are borne by a command whose masters have answered before.
+/// A budget of consecutive connection failures, which applies once a master has responded.
 struct Patience {
-    /// Whether any master has answered; one that never did is not waited for.
+    /// Whether any master has responded yet; until one has, failures are not retried.
     enum Beginning { case unreached, reached }
 
-    /// With a second between them: time for a master to be started anew.
+    /// The limit on consecutive failures, which at one per second gives a master time to restart.
     private static let limit = 60
     static let pause = Duration.seconds(1)
 
@@ -19,7 +19,7 @@ struct Patience {
         self.beginning = beginning
     }
 
-    /// A master has answered, though with nothing that counts.
+    /// Records that a master responded, without resetting the failure count.
     mutating func reach() { beginning = .reached }
 
     mutating func renew() {
@@ -27,7 +27,7 @@ struct Patience {
         failures = 0
     }
 
-    /// Bears one failure more, or throws it.
+    /// Counts `failure`, and throws it if it cannot be retried or the budget is spent.
     mutating func bear(_ failure: Failure) throws(Failure) {
         failures += 1
         guard failure.code == .unreachable, beginning == .reached, failures < Self.limit else {
@@ -36,11 +36,11 @@ struct Patience {
     }
 }
 
-/// Asks again and again, across a master that is away for a while.
+/// Polls the API, tolerating masters that are temporarily unavailable.
 struct RetryingPoller {
     private let session: Session
     private let deadline: Deadline
-    /// By path, so that a question which is answered does not hide one that never is.
+    /// One retry budget per path, so that a working request does not mask one that keeps failing.
     private var patience: [String: Patience] = [:]
     private var hasFailed = false
 
@@ -49,7 +49,7 @@ struct RetryingPoller {
         self.deadline = deadline
     }
 
-    /// The answer; `nil` if there is none now and patience is left.
+    /// Returns the response, or `nil` if the request failed and may be retried.
     mutating func get<Answer>(
         _ question: Question<Answer>
     ) async throws(Failure) -> Written<Answer>? {
@@ -65,7 +65,7 @@ struct RetryingPoller {
         }
     }
 
-    /// Waits until the next question; longer after a failure.
+    /// Sleeps until the next poll, for longer after a failure.
     func pause(_ pace: Duration, while why: String) async throws(Failure) {
         try await deadline.pause(hasFailed ? Patience.pause : pace, while: why)
     }

@@ -1,4 +1,4 @@
-// Starts that nobody has begun yet, among the runs.
+// Lists pending starts, which no node has claimed yet.
 
 internal import API
 internal import CommandTable
@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// What `rota run list --state waiting` shows.
 enum WaitingStarts {
-    /// As titles have it.
+    /// The kind prefix in titles, as in `start/ID`.
     static let word = "start"
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
@@ -58,7 +58,7 @@ enum WaitingStarts {
         return table
     }
 
-    /// Whether `text` is a start's id; those of runs have 26 characters.
+    /// Whether `text` looks like a start's id; run ids have 26 characters.
     static func isID(_ text: String) -> Bool {
         (1...18).contains(text.utf8.count) && text.utf8.allSatisfy { (0x30...0x39).contains($0) }
     }

@@ -2,9 +2,9 @@
 
 internal import Vocabulary
 
-/// A question such as `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
+/// A schedule query such as `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
 struct BatchQuestion {
-    /// What is wrong with a line, as a sentence.
+    /// The reason a line is invalid.
     struct ValidationError: Error {
         let sentence: String
 
@@ -16,7 +16,7 @@ struct BatchQuestion {
     private static let names = [
         "expr", "tz", "after", "before", "n", "seed", "anchor", "jitter", "dst",
     ]
-    /// What the members are called elsewhere, in Rota's own specs too.
+    /// Maps field names used elsewhere, including in Rota's specs, to the names used here.
     private static let synonyms = [
         "zone": "tz", "timezone": "tz", "time_zone": "tz", "count": "n", "limit": "n",
         "schedule": "expr", "expression": "expr", "cron": "expr", "from": "after",
@@ -31,10 +31,10 @@ struct BatchQuestion {
     let seed: String?
     let anchor: String?
     let rules: ScheduleRules
-    /// Members that mean nothing and are like none that does.
+    /// The ignored fields, which are unknown and do not resemble a known field.
     let passedOver: [String]
 
-    /// Reads a line; `isFirst` is the one that may have a byte order mark before it.
+    /// Parses a line, which may begin with a byte order mark if `isFirst`.
     init(_ line: ArraySlice<UInt8>, isFirst: Bool) throws(ValidationError) {
         var line = line
         if isFirst {
@@ -66,7 +66,7 @@ struct BatchQuestion {
         rules = try Self.rules(jitter: try text("jitter"), members["dst"])
     }
 
-    /// A member that is another's name by mistake is a fault: the answer would be another one's.
+    /// Returns the unknown fields, but throws for a likely typo, which would change the result.
     private static func unknown(in members: [String: Value]) throws(ValidationError) -> [String] {
         guard members.keys.contains(where: { !names.contains($0) }) else { return [] }
         let unknown = members.keys.filter { !names.contains($0) }.sorted()

@@ -1,11 +1,11 @@
-// Many questions about schedules, a JSON line each, answered by a JSON line each.
+// Evaluates schedule queries in bulk, with one JSON line per query and per result.
 
 internal import CronEval
 internal import Vocabulary
 
-/// Answers lines such as `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
+/// Evaluates lines such as `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.
 ///
-/// Parsed schedules are kept, so that the same expression asked again costs only the search.
+/// Parsed schedules are cached, so that a repeated expression costs only the search.
 struct ScheduleBatch {
     private struct CacheKey: Hashable {
         let expr: String
@@ -24,16 +24,16 @@ struct ScheduleBatch {
     private var cache: [CacheKey: Result<Schedule, ScheduleError>] = [:]
     private var rest: [UInt8] = []
     private var lineCount = 0
-    /// Members that mean nothing here, which programs may send for themselves.
+    /// The unknown fields seen so far, which callers may include for their own use.
     private(set) var passedOver: Set<String> = []
 
-    /// `now` stands where a question has neither `after` nor `before`.
+    /// Creates a batch that starts from `now` when a query has neither `after` nor `before`.
     init(zones: ZoneCatalog, now: Instant) {
         self.zones = zones
         self.now = now
     }
 
-    /// The answers to all lines that `bytes` complete.
+    /// Consumes `bytes`, and returns the results for all lines that are now complete.
     mutating func answer(_ bytes: [UInt8]) -> [UInt8] {
         var output: [UInt8] = []
         rest += bytes
@@ -43,12 +43,12 @@ struct ScheduleBatch {
             start = end + 1
         }
         rest.removeSubrange(..<start)
-        // What is refused for its length anyway need not be kept.
+        // An overlong line will be rejected anyway, so do not buffer the rest of it.
         if rest.count > Self.lineLimit { rest.removeSubrange((Self.lineLimit + 1)...) }
         return output
     }
 
-    /// The answer to a last line without a newline, if there is one.
+    /// Returns the result for a final line without a newline, if there is one.
     mutating func finish() -> [UInt8] {
         var output: [UInt8] = []
         if !rest.isEmpty { answer(line: rest[...], into: &output) }

@@ -1,4 +1,4 @@
-// What a schedule does, in words: of an expression, or of a job as the cluster has it.
+// Explains a schedule in words, given an expression or a job's name.
 
 internal import API
 internal import CommandTable
@@ -9,14 +9,14 @@ internal import Vocabulary
 
 /// The command `job explain`.
 enum ScheduleExplaining {
-    /// What is told of one schedule.
+    /// The explanation of one schedule.
     private struct Explanation {
         var schedule: ScheduleView
         var calendar: CalendarUse?
-        /// What programs get.
+        /// The machine-readable form.
         var value: Value
 
-        /// Warnings are for `job next`, which tells them.
+        /// Creates an explanation without the warnings, which `job next` prints.
         init(_ schedule: Written<ScheduleView>, of spec: SpecTree<JobSpec>? = nil) {
             self.schedule = schedule.content
             calendar = spec?.read().rules.calendar
@@ -58,7 +58,7 @@ enum ScheduleExplaining {
         }
     }
 
-    /// Explains an expression without asking anybody.
+    /// Explains an expression without contacting a master.
     private static func local(_ text: String, _ session: Session) throws(Failure) -> Explanation {
         let schedule = try ScheduleQuestions.schedule(text, session)
         let now = session.world.clock.now
@@ -87,7 +87,7 @@ enum ScheduleExplaining {
         body.timeZone = spec.timeZone
         body.seed = job.head.uid.text
         body.count = count
-        // The rules go as they are written, with what only a later release knows.
+        // Send the rules as written, to preserve values that only a newer release supports.
         let rules = job.spec.value.object?.filter { ScheduleRules.table.known.contains($0.key) }
         let request = Written<ScheduleRequest>(reading: body.value.with(rules ?? [:]))
         let preview = Endpoints.previewSchedule(Nothing(), passingOn: request)

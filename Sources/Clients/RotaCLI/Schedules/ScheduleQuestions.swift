@@ -1,4 +1,4 @@
-// When something is due: of a job, of an expression, or of many expressions at once.
+// Computes the scheduled times of a job, an expression, or a batch of expressions.
 
 internal import API
 internal import CommandTable
@@ -106,12 +106,12 @@ enum ScheduleQuestions {
         }
     }
 
-    /// Options that say how an expression is read; a job has its own.
+    /// The options that modify an expression; a job takes these settings from its spec.
     static let ruleOptions = [
         firstDayOption, lastDayOption, jitterOption, gapOption, overlapOption,
     ]
 
-    /// `text` without sentences, which masters before 0.4.0 do not read.
+    /// Converts natural-language schedules, which masters before 0.4.0 cannot parse, to cron.
     static func cron(of text: String, warn: (String) -> Void) throws(Failure) -> String {
         do { return try ScheduleSentence.cron(of: text) } catch {
             // Scripts written for 0.3.0 have to keep working.
@@ -148,7 +148,7 @@ enum ScheduleQuestions {
         bounds.anchor = bounds.first == nil ? nil : .firstDay
         let cron = try cron(of: text, warn: session.warn)
         do throws(ScheduleError) {
-            // With a fixed seed H can be tried out; a real job's depends on the job.
+            // A fixed seed makes `H` usable here; a real job has its own seed.
             return try Schedule(
                 parsing: cron,
                 zone: given.text(zoneOption) ?? "UTC",
@@ -268,7 +268,7 @@ enum ScheduleQuestions {
 }
 
 extension Session {
-    /// Times in another zone than the session's.
+    /// Returns the session's time formatter, switched to `zone`.
     func times(in zone: String) -> TimeText {
         TimeText(now: times.now, zone: zone, catalog: zones, form: times.form)
     }

@@ -1,4 +1,4 @@
-// What comes next, and why not.
+// Shows upcoming starts, and explains why a job did or did not run.
 
 internal import API
 internal import CommandTable
@@ -21,7 +21,7 @@ enum Upcoming {
 
     private typealias Start = UpcomingView.Start
 
-    /// How often a master is asked that has not looked at all jobs yet; a list may have millions.
+    /// The maximum number of requests while a master is still scanning up to millions of jobs.
     private static let patience = 20
 
     static func next(_ session: Session) async throws(Failure) -> ExitCode {
@@ -62,7 +62,7 @@ enum Upcoming {
         return .done
     }
 
-    /// The part of `status` with the first few starts; nothing if there are none.
+    /// Prints the first few upcoming starts for `status`, if there are any.
     static func printFirst(_ session: Session) async throws(Failure) {
         let starts = try await soonest(UpcomingQuery { $0.limit = 5 }, session).items
         guard !starts.isEmpty else { return }
@@ -81,7 +81,7 @@ enum Upcoming {
         }
     }
 
-    /// The next starts of what was asked for, and whether all jobs have been looked at.
+    /// Returns the next starts that match the options, and whether all jobs were scanned.
     private static func soonest(
         of limit: Int,
         _ session: Session
@@ -103,14 +103,14 @@ enum Upcoming {
             if !answer.isComplete { isComplete = false }
             starts += answer.items.filter { seen.insert("\($0.job) \($0.instant)").inserted }
         }
-        // One answer is in order already; several have to be put in order.
+        // A single response is already sorted; merged responses are not.
         if queries.count > 1 { starts.sort { $0.instant < $1.instant } }
         return (starts, isComplete)
     }
 
-    /// The next starts of all jobs, the soonest first.
+    /// Returns the next starts of all jobs, soonest first.
     ///
-    /// A master that was not asked before looks at the jobs some thousands at a time.
+    /// When first queried, a master scans only a few thousand jobs per request.
     private static func soonest(
         _ query: UpcomingQuery,
         _ session: Session

@@ -1,15 +1,14 @@
-// Lists, page after page.
+// Pagination for list endpoints.
 
 internal import API
 internal import Vocabulary
 
 extension APIClient {
-    /// Every page of a list, up to `limit` items; `atEnd` is told of the last page, if it is
-    /// reached.
+    /// Fetches pages of a list, up to `limit` items, and calls `atEnd` if it reaches the last page.
     ///
-    /// `question` has no `limit` and no `cursor` of its own. Only the items that `isWanted` count,
-    /// and the list ends before the first that `isBeyond`. One that `isFolded` is left out as well;
-    /// few are expected to be.
+    /// `question` must not set `limit` or `cursor`. Only items that satisfy `isWanted` count, and
+    /// the list ends before the first that satisfies `isBeyond`. Items that satisfy `isFolded` are
+    /// omitted too, and are expected to be rare.
     func list<Item, More>(
         _ question: Question<Listing<Item, More>>,
         limit: Int = .max,
@@ -31,13 +30,13 @@ extension APIClient {
             items += unfolded.filter { isWanted?($0.content) ?? true }
             guard within.count == answer.items.count else { break }
             if answer.next == nil { atEnd(answer.more) }
-            // A cursor that does not move would be asked for ever.
+            // Stop if the cursor does not advance, to avoid an endless loop.
             cursor = answer.next == cursor ? nil : answer.next
         } while cursor != nil && items.count < limit
         return Array(items.prefix(limit))
     }
 
-    /// All that the `questions` find, up to `limit` items for each; `id` tells items apart.
+    /// Merges the results of `questions`, up to `limit` items each, removing duplicates by `id`.
     func list<Item, More, ID: Hashable>(
         each questions: [Question<Listing<Item, More>>],
         by id: (Item) -> ID,

@@ -1,4 +1,4 @@
-// Speaks to the masters: any of them, in order, with the same answer from each.
+// The API client, which tries a cluster's interchangeable masters in order.
 
 internal import API
 internal import ClusterAccess
@@ -7,27 +7,27 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// The answer to a change.
+/// The response to a write request.
 struct Changed<Answer: Payload> {
     let answer: Written<Answer>
-    /// That of the list which the change has made, if it has made one.
+    /// The revision of the job list that the change created, if any.
     let revision: String?
 }
 
 /// Requests to the API of one cluster.
 package final class APIClient: Sendable {
     private struct State {
-        /// The master that answered last, asked first from now on.
+        /// The index of the master that responded last, which is tried first.
         var preferred = 0
         var minimumRevision: String?
         var missingTenantNote: String?
     }
 
-    /// Whether a change that would make a tenant is put to whoever sits at the terminal.
+    /// Whether to ask the user before a change that would create a tenant.
     enum NewTenantRule { case ask, make }
 
     private static let newTenantHeader = "Rota-New-Tenant"
-    /// A master has a second more for so many bytes: giving up leaves a change in doubt.
+    /// The body bytes that add one second to the timeout, since a timeout leaves a write in doubt.
     private static let bodyBytesPerSecond = 16 << 10
 
     private let newTenants: NewTenantRule
@@ -38,7 +38,7 @@ package final class APIClient: Sendable {
     private let memory: RevisionMemory
     private let state: Mutex<State>
 
-    /// `timeout`: How long one master is waited for, if the request is small.
+    /// Creates a client; `timeout` applies per master, and is extended for large requests.
     init(
         settings: Settings,
         world: World,
@@ -55,13 +55,13 @@ package final class APIClient: Sendable {
         state = Mutex(State(minimumRevision: memory.recall()))
     }
 
-    /// What to tell people if a master has said that the tenant is not there, and nothing made it.
+    /// The note to print if a master reported the tenant as missing and no change has created it.
     package var missingTenantNote: String? { state.withLock { $0.missingTenantNote } }
 
-    /// Drops the ``missingTenantNote``, after a change that may have brought any tenant.
+    /// Clears ``missingTenantNote``, for use after a change that may have created any tenant.
     func forgetMissingTenant() { state.withLock { $0.missingTenantNote = nil } }
 
-    /// One page or object; no master is waited for beyond `deadline`.
+    /// Fetches one page or object, waiting no longer than `deadline`.
     func get<Answer>(
         _ question: Question<Answer>,
         until deadline: Deadline? = nil
@@ -69,9 +69,9 @@ package final class APIClient: Sendable {
         try read(await request(question, until: deadline))
     }
 
-    /// Makes a change, whose revision later reads will wait for.
+    /// Sends a write request, whose revision later reads will wait for.
     ///
-    /// `key`: Makes it take effect once, however often it is sent.
+    /// `key` is an idempotency key: the change takes effect once, however often it is sent.
     func change<Answer>(
         _ question: Question<Answer>,
         ifVersion version: Int64? = nil,
@@ -86,7 +86,7 @@ package final class APIClient: Sendable {
         return try await change(question, headers: headers)
     }
 
-    /// The same for a change that would replace an object, only if there is none.
+    /// Sends a replace request on the condition that the object does not exist yet.
     func make<Answer>(_ question: Question<Answer>) async throws(Failure) -> Changed<Answer> {
         try await change(question, headers: [("If-None-Match", "*")])
     }
@@ -116,7 +116,7 @@ package final class APIClient: Sendable {
         return Changed(answer: written, revision: revision ?? written.value["rev"]?.string)
     }
 
-    /// Has `send` make a change with the headers that it is given, and asks before a new tenant.
+    /// Calls `send` with any extra headers, asking the user before the change creates a tenant.
     private func askingForNewTenant(
         _ send: ([(name: String, value: String)]) async throws(Failure) -> APIAnswer
     ) async throws(Failure) -> APIAnswer {
@@ -130,7 +130,7 @@ package final class APIClient: Sendable {
         }
     }
 
-    /// An answer that is no document; `type` is a media type that is preferred to JSON.
+    /// Returns the raw response body; `type` is a media type to prefer over JSON.
     func bytes(
         _ question: Question<Nothing>,
         preferring type: String?
@@ -139,8 +139,8 @@ package final class APIClient: Sendable {
         return try await request(question, headers: headers).body
     }
 
-    /// A feed, handed over as it comes; `nil` if it was cut, or ended by `deadline`, and may be
-    /// asked for again.
+    /// Streams a response to `receive`; returns `nil` if the connection dropped or `deadline`
+    /// passed, in which case the caller may retry.
     func stream(
         _ question: Question<Nothing>,
         until deadline: Deadline,
@@ -201,7 +201,7 @@ package final class APIClient: Sendable {
             state.withLock { $0.preferred = index }
             hearOfTenant(in: answer)
             if (200..<300).contains(answer.status) { return answer }
-            // All that can be wrong with a question is a word that somebody has typed.
+            // A 400 for a GET can come only from the user's arguments, so it is a usage error.
             if question.method == .get, answer.status == 400 {
                 throw Failure(answer: answer).asTrouble
             }
@@ -230,7 +230,7 @@ package final class APIClient: Sendable {
         }
     }
 
-    /// Sends `call`, and up to five times more while the master says to wait a few seconds.
+    /// Sends `call`, retrying up to five times on a 429 with a `Retry-After` of a few seconds.
     private func send(_ call: APICall) async throws(APITransportError) -> APIAnswer {
         for _ in 0..<5 {
             let answer = try await transport.send(call)
@@ -242,7 +242,7 @@ package final class APIClient: Sendable {
         return try await transport.send(call)
     }
 
-    /// The masters, the one that answered last first.
+    /// Returns the masters to try, starting with the one that responded last.
     private func candidates() -> [(Int, String)] {
         let urls = Array(settings.cluster.urls.enumerated())
         let first = state.withLock { $0.preferred }
@@ -289,7 +289,7 @@ package final class APIClient: Sendable {
         return all.isEmpty ? "" : "?" + all.joined(separator: "&")
     }
 
-    /// - Throws: That something else has answered: its defaults would read as good news.
+    /// - Throws: If the response is not from Rota; its default values would suggest all is well.
     private func read<Answer>(
         _ answer: APIAnswer,
         mayBeEmpty: Bool = false

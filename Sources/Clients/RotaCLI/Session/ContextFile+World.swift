@@ -1,4 +1,4 @@
-// Contexts as commands read and write them.
+// Reads and writes the context file for commands.
 
 package import ClusterAccess
 internal import Platform
@@ -7,13 +7,13 @@ internal import Vocabulary
 extension ClusterContext {
     package static let standard = Self(urls: ["http://127.0.0.1:8470"])
 
-    /// Tells clusters and tenants apart where something is kept for them.
+    /// A key that identifies the cluster and tenant in local state.
     package var key: String { "\(tenant ?? "")@\(urls.sorted().joined(separator: ","))" }
 
     /// The masters' addresses as they may be printed: without users and passwords.
     package var shownURLs: [String] { urls.map(\.withoutCredentials) }
 
-    /// Masters in `text`, divided by commas, without slashes at their ends.
+    /// Parses comma-separated master URLs, removing trailing slashes.
     package static func urls(in text: String) throws(Failure) -> [String] {
         let urls = text.split(separator: ",").map { part in
             var url = part.trimmed
@@ -65,9 +65,9 @@ extension ContextFile {
         return file
     }
 
-    /// The file's contexts and that of a running `rota dev`, which is current if no other is.
+    /// Returns the saved contexts plus that of a running `rota dev`, current if no other is.
     ///
-    /// It is not for writing back.
+    /// The result must not be written back to the file.
     static func usable(in world: World) throws(Failure) -> Self {
         var file = try read(in: world)
         guard file.contexts[DevContextFile.contextName] == nil, let dev = world.devCluster() else {

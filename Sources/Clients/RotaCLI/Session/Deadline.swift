@@ -1,4 +1,4 @@
-// The end of a command's patience.
+// The deadline for commands that wait.
 
 internal import Vocabulary
 
@@ -7,20 +7,20 @@ package struct Deadline: Sendable {
     private let end: MonotonicInstant?
     private let clock: any CommandClock
 
-    /// `nil` waits for ever.
+    /// Creates a deadline `limit` from now, or no deadline if `limit` is `nil`.
     package init(_ limit: Duration?, _ clock: any CommandClock) {
         self.clock = clock
         end = limit.map { clock.monotonic.advanced(by: $0) }
     }
 
-    /// What is left, never less than a moment; `nil` without an end.
+    /// The time left, at least one millisecond; `nil` if there is no deadline.
     package var remaining: Duration? {
         end.map { max(.milliseconds(1), clock.monotonic.duration(to: $0)) }
     }
 
     private var isOver: Bool { end.map { clock.monotonic >= $0 } ?? false }
 
-    /// Waits, or says that there is no more time: `why` is what was waited for.
+    /// Sleeps for up to `duration`, or throws a timeout with `why` if the deadline has passed.
     package func pause(_ duration: Duration, while why: String) async throws(Failure) {
         if isOver { throw Failure(.timedOut, "The time for waiting is over", why: why) }
         await clock.wait(min(duration, remaining ?? duration))

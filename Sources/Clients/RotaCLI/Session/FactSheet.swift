@@ -1,4 +1,4 @@
-// What `show` prints of one thing.
+// The label-and-value layout that `show` commands print.
 
 internal import Vocabulary
 
@@ -10,7 +10,7 @@ struct FactSheet {
         for (label, value) in facts { add(label, value) }
     }
 
-    /// What the `columns` of its list say of `item`, each under its heading.
+    /// Creates a sheet from the list `columns` of `item`, using their headings as labels.
     init<Item>(_ columns: [ListColumn<Item>], of item: Item) {
         for column in columns {
             let cell = column.cell(item)
@@ -24,7 +24,7 @@ struct FactSheet {
         if !value.text.isEmpty { facts.append((label.plain, value)) }
     }
 
-    /// Its lines, with the values in one column.
+    /// Returns one line per fact, with the values aligned.
     func text(styler: Styler) -> String {
         let width = (facts.map(\.label.displayWidth).max() ?? 0) + 2
         return facts.map { label, value in

@@ -1,4 +1,4 @@
-// How a command fails: its exit code, and at most three lines that say what, why and what next.
+// Command errors: an exit code, and up to three lines with the problem, cause and next step.
 
 internal import API
 internal import CommandTable
@@ -19,7 +19,7 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
     case unreachable = 8
     /// Refused by a safety check.
     case refused = 9
-    /// A run that was to be killed counts as over, and may still be at work.
+    /// A killed run is considered ended, but its task may still be running.
     case unconfirmed = 10
     case interrupted = 130
 
@@ -55,27 +55,26 @@ package struct Failure: Error, Equatable, Sendable {
     package let what: String
     package let why: String
     package let next: String
-    /// From the answer, which has it only if something before the masters, such as a proxy, adds
-    /// it; shown with `--verbose`.
+    /// The response's request id, shown with `--verbose`; set only by an intermediary like a proxy.
     package let requestID: String
-    /// What was wrong with what was sent, each with its place.
+    /// The validation errors in the request, each with its location.
     package let faults: [Fault]
     /// Whether the command line itself is at fault.
     package let isUsage: Bool
     /// The tenant that a refused change would have made.
     private(set) var newTenant: String?
 
-    /// The refusal as the master has sent it; `nil` for a failure of another origin.
+    /// The master's error response as received; `nil` if the failure has another origin.
     private(set) var answer: Value?
 
-    /// A fault in a request's body, as the answer names it.
+    /// A validation error in a request's body, as reported by the master.
     package struct Fault: Equatable, Sendable {
-        /// As in `items/3/spec/owner`.
+        /// The path of the invalid field, as in `items/3/spec/owner`.
         package let place: String
         package let detail: String
     }
 
-    /// So many faults are told one by one.
+    /// The maximum number of validation errors listed in a message.
     private static let shownFaults = 5
     private static let updating = "update the master, whose release does not have this yet"
 
@@ -96,7 +95,7 @@ package struct Failure: Error, Equatable, Sendable {
         self.requestID = requestID
     }
 
-    /// What the table cannot check.
+    /// Returns a usage error for a mistake that the command table cannot detect.
     package static func usage(_ what: String, next: String = "") -> Self {
         Self(misused: what, example: next)
     }
@@ -111,7 +110,7 @@ package struct Failure: Error, Equatable, Sendable {
         isUsage = true
     }
 
-    /// The failure said by an answer that is no 2xx: `application/problem+json`, or anything else.
+    /// Creates a failure from a non-2xx response, whether or not it is `application/problem+json`.
     package init(answer: APIAnswer) {
         let document = Wire.value(answer.body)
         let problem = ProblemView(lenient: document ?? .null)
@@ -129,8 +128,7 @@ package struct Failure: Error, Equatable, Sendable {
         if !problem.detail.isEmpty { self.answer = document }
     }
 
-    /// The same failure with the names of `items` where the API counts them: people know
-    /// `job/etl`, and not `items/3`.
+    /// Returns a copy that refers to `items` by name, as in `job/etl`, rather than as `items/3`.
     package func naming(_ items: [Value]) -> Self {
         func item(at place: Substring) -> (index: Int, title: String)? {
             let steps = place.split(separator: "/", maxSplits: 2)
@@ -147,7 +145,7 @@ package struct Failure: Error, Equatable, Sendable {
         named.answer = answer
         let field = ProblemView.name(of: \.faults)
         guard let written = answer?[field]?.array else { return named }
-        // As `apply --check` has it.
+        // Add the `object` field, to match the output of `apply --check`.
         let titled = written.map { fault in
             let place = ProblemView.Fault(lenient: fault).pointer.dropFirst("#/".count)
             return item(at: place).map { fault.with(["object": .string($0.title)]) } ?? fault
@@ -156,7 +154,7 @@ package struct Failure: Error, Equatable, Sendable {
         return named
     }
 
-    /// What `application/problem+json` says is wrong, with its faults; of many the first ones.
+    /// Returns the problem's detail, followed by its first few validation errors.
     static func reason(in problem: ProblemView) -> String {
         let why = problem.detail
         let all = faults(in: problem).map { fault in
@@ -169,7 +167,7 @@ package struct Failure: Error, Equatable, Sendable {
         return why + (why.isEmpty ? "" : " ") + "(\(list))"
     }
 
-    /// Whether a master before 0.3.0, which sends no codes, does not know what `rota` has asked.
+    /// Whether the request is too new for a master before 0.3.0, which sends no error codes.
     private static func isTooNew(for problem: ProblemView) -> Bool {
         problem.code.isEmpty
             && ["There is nothing at /v1/", "There is no parameter"].contains(
@@ -194,7 +192,7 @@ package struct Failure: Error, Equatable, Sendable {
         }
     }
 
-    /// At most three lines, four with `--verbose`, each ending with a newline.
+    /// Formats the failure as at most three newline-terminated lines, or four with `--verbose`.
     package func text(styler: Styler, verbosity: Verbosity) -> String {
         var text = styler.apply(.bad, "✕") + " \(what)\n"
         if !why.isEmpty { text += "  \(why)\n" }
@@ -203,15 +201,15 @@ package struct Failure: Error, Equatable, Sendable {
         return text
     }
 
-    /// The failure for a `format` that programs read; a master's refusal comes whole.
+    /// Returns the failure in a machine-readable `format`, passing a master's error on unchanged.
     ///
-    /// `nil` for a misused command, which is told as the table tells its own findings.
+    /// Returns `nil` for a usage error, which is printed like the parser's errors.
     package func document(in format: OutputFormat) -> String? {
         guard format != .name, !isUsage else { return nil }
         return format.text(of: answer ?? asProblem, as: [])
     }
 
-    /// With those fields of a refusal that need no master.
+    /// The failure as a problem document, with the fields that the client can fill in itself.
     private var asProblem: Value {
         let reason = Reason.relaying(why.isEmpty ? what : why)
         var problem = WrittenFields<ProblemView>()
@@ -223,17 +221,17 @@ package struct Failure: Error, Equatable, Sendable {
         return .object(problem.members)
     }
 
-    /// The same failure with other advice.
+    /// Returns a copy with `next` as the suggested next step.
     func advising(_ next: String) -> Self {
         var advised = Self(code, what, why: why, next: next, requestID: requestID, faults: faults)
         advised.answer = answer
         return advised
     }
 
-    /// The same failure, whose advice stays in the `tenant` that was named.
+    /// Returns a copy whose suggested commands include `--tenant`, if `tenant` is set.
     func inTenant(_ tenant: String?) -> Self { isUsage ? self : advising(next.inTenant(tenant)) }
 
-    /// The same failure under the rules of diff(1), where 1 means that things differ.
+    /// The failure with exit code 1 changed to 2, as in diff(1), where 1 means that inputs differ.
     package var asTrouble: Self {
         guard code == .failed else { return self }
         var trouble = Self(.usage, what, why: why, next: next, requestID: requestID)
@@ -242,13 +240,13 @@ package struct Failure: Error, Equatable, Sendable {
     }
 }
 
-/// How much a command says.
+/// How much output a command prints.
 package enum Verbosity: Sendable {
     case quiet, normal, verbose
 }
 
 extension String {
-    /// Advice whose commands stay in `tenant`, unless they name one.
+    /// Adds `--tenant` to the `rota` commands in the string, unless it already has that option.
     func inTenant(_ tenant: String?) -> String {
         let option = "--\(GlobalOption.tenant.name)"
         guard let tenant, !contains(option) else { return self }

@@ -7,7 +7,7 @@ internal import Vocabulary
 /// Reaches masters over HTTP.
 package final class HTTPTransport: APITransport {
     private static let connectTimeout = Duration.seconds(5)
-    /// Of an answer that refuses a feed.
+    /// The maximum bytes kept of an error response to a streaming request.
     private static let refusalBytes = 1 << 20
 
     private let client = HTTPClient()
@@ -47,7 +47,7 @@ package final class HTTPTransport: APITransport {
         }
     }
 
-    /// What an answer says if it is not the feed that was asked for.
+    /// Collects a streaming response's status and headers, and its body if it is an error.
     private struct Refusal {
         enum Meaning { case isFeed, isRefusal }
 
@@ -79,7 +79,7 @@ package final class HTTPTransport: APITransport {
             maximumResponse: 64 << 20,
             identity: identity
         )
-        // A proxy has a loopback of its own, and would be handed the token.
+        // Bypass any proxy: it would connect to its own loopback, and would receive the token.
         if call.url.hasPrefix("http://127.0.0.1:") { request.proxy = .none }
         return request
     }

@@ -1,4 +1,4 @@
-// What a command was given, read by the declarations of its table.
+// Accessors that read an invocation by `Option` and `Argument` declarations.
 
 internal import CommandTable
 
@@ -16,10 +16,10 @@ extension Invocation {
 
     func duration(_ option: Option) -> Duration? { duration(option.name) }
 
-    /// The word for an `argument` that the table demands.
+    /// Returns the value of a required `argument`.
     func word(_ argument: Argument) -> String { words(argument).first ?? "" }
 
-    /// The id of the run that the command is about, be it given by the name of its job.
+    /// The id of the command's run, already resolved if the user gave a job's name.
     var run: String { word(RotaTable.runID) }
 
     /// All words for `argument`.

@@ -1,18 +1,19 @@
-// In which time zone this machine is, by everything that may say so.
+// Detects this machine's time zone from the environment and system files.
 
 package import CronEval
 internal import Vocabulary
 
-/// What this machine says of its time zone.
+/// This machine's time zone setting.
 package enum MachineZone: Equatable, Sendable {
     /// A name of the time zone database.
     case named(String)
-    /// A setting that is no such name, as in `CET-1CEST,M3.5.0,M10.5.0/3`.
+    /// A setting that is not a time zone database name, such as `CET-1CEST,M3.5.0,M10.5.0/3`.
     case nameless(String)
     /// There is no setting; clocks then show UTC.
     case unset
 
-    /// The zone by `TZ`, else by where `/etc/localtime` leads, else by Debian's `/etc/timezone`.
+    /// Reads the zone from `TZ`, else the target of `/etc/localtime`, else Debian's
+    /// `/etc/timezone`.
     ///
     /// - SeeAlso: tzset(3), localtime(5).
     package init(of world: World, _ zones: ZoneCatalog) {
@@ -33,7 +34,7 @@ package enum MachineZone: Equatable, Sendable {
         }
     }
 
-    /// The name, if there is one; clocks without a setting show UTC.
+    /// The zone's name: UTC if there is no setting, and `nil` if the setting is not a name.
     package var name: String? {
         switch self {
         case .named(let name): name
@@ -50,7 +51,7 @@ package enum MachineZone: Equatable, Sendable {
         return ifValid { try SavedText.oneLine(bytes) }
     }
 
-    /// What stands behind the database's folder in a path; other texts as they are.
+    /// Returns the zone name in a `zoneinfo` path, or `text` unchanged if it is not such a path.
     private static func name(in text: String) -> String {
         let steps = text.split(separator: "/", omittingEmptySubsequences: true)
         guard let folder = steps.lastIndex(of: "zoneinfo") else { return text }

@@ -16,13 +16,13 @@ package enum OutputFormat: String, CaseIterable, Sendable {
         self = Self(rawValue: word) ?? .table
     }
 
-    /// Whether people read it.
+    /// Whether the format is human-readable.
     package var isForPeople: Bool { self == .table || self == .wide }
 
-    /// One object as the API has it; `nil` for the forms that people read.
+    /// Formats one API object; returns `nil` for the human-readable formats.
     ///
-    /// `titles`: What ``name`` prints of it, such as `job/etl`. Not every answer says what it is
-    /// about, so the command does.
+    /// `titles` is the output for ``name``, such as `job/etl`. The command supplies it because not
+    /// every response identifies its subject.
     package func text(of object: Value, as titles: [String]) -> String? {
         switch self {
         case .table, .wide: nil
@@ -33,7 +33,7 @@ package enum OutputFormat: String, CaseIterable, Sendable {
         }
     }
 
-    /// Many objects; JSON has them as the API does, under `items`.
+    /// Formats a list of objects; JSON puts them under `items`, as the API does.
     package func text(ofAll items: [Value], as title: (Value) -> String) -> String? {
         switch self {
         case .table, .wide: nil
@@ -44,13 +44,13 @@ package enum OutputFormat: String, CaseIterable, Sendable {
         }
     }
 
-    /// Many answers, each as the master has sent it.
+    /// Formats a list of response items exactly as the master sent them.
     func text<Item>(ofAll items: [Written<Item>], as title: (Item) -> String) -> String? {
         guard self == .name else { return text(ofAll: items.map(\.value)) { _ in "" } }
         return text(of: .null, as: items.map { title($0.content) })
     }
 
-    /// The title of what says its kind and name itself, as manifests do.
+    /// Returns `kind/name` for a document that has those fields, such as a manifest.
     package static func title(of manifest: Value) -> String {
         let name = manifest.text("name")
         return manifest.text("kind") + (name.isEmpty ? "" : "/\(name)")

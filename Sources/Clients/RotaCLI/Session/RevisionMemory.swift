@@ -1,19 +1,19 @@
-// Reading one's own writes: the last revision made here, kept for a minute.
+// Read-your-writes consistency: caches the revision of the last change for a minute.
 
 internal import ClusterAccess
 internal import Platform
 internal import Vocabulary
 
-/// Remembers, per cluster and tenant, the revision of this user's last change.
+/// Caches the revision of this user's last change, per cluster and tenant.
 ///
-/// Sent as `Rota-Min-Revision`, so that another master, which may be behind, first catches up.
-/// Nothing here may fail a command: without a memory the answer may only be older.
+/// It is sent as `Rota-Min-Revision`, so that a lagging master catches up before responding. Cache
+/// errors must never fail a command: at worst, a response is stale.
 package struct RevisionMemory: Sendable {
     private static let term = Duration.seconds(60)
 
     private let path: String
     private let key: String
-    /// A few bits of the token, which is another one in a new cluster at the same address.
+    /// A short hash of the token, which detects a new cluster at the same address.
     private let mark: Value
     private let world: World
 
@@ -41,13 +41,13 @@ package struct RevisionMemory: Sendable {
         bestEffort { try world.files.write(path, Wire.bytes(.object(entries)), mode: 0o600) }
     }
 
-    /// Forgets those of all tenants at `url`, where another cluster may answer from now on.
+    /// Clears the revisions of all tenants at `url`, which a different cluster may now serve.
     func forget(at url: String) {
         let kept = entries().filter { !$0.key.hasSuffix("@" + url) }
         bestEffort { try world.files.write(path, Wire.bytes(.object(kept)), mode: 0o600) }
     }
 
-    /// What is young enough to matter.
+    /// Returns the entries that have not expired.
     private func entries() -> [String: Value] {
         guard let bytes = ifAvailable({ try world.files.read(path) }),
             let members = Wire.value(bytes)?.object

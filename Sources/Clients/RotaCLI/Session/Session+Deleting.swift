@@ -1,13 +1,13 @@
-// How every command deletes something.
+// The confirmation and deletion steps shared by commands.
 
 internal import API
 internal import CommandTable
 internal import Vocabulary
 
 extension Session {
-    /// Fails for a `name` that no `noun` has, before anybody is asked to confirm what cannot be.
+    /// Throws if no `noun` is called `name`, so that the user is not asked to confirm in vain.
     ///
-    /// With `--yes`, and for whoever may not list them, the request itself finds that out.
+    /// With `--yes`, or if the names cannot be listed, the check is left to the request itself.
     func demand(_ noun: Noun, called name: String) async throws(Failure) {
         guard !invocation.has(RotaTable.confirmed),
             let names = await ifSuccessful({ try await noun.names(with: name, self) }),
@@ -16,16 +16,16 @@ extension Session {
         throw noun.missing(name)
     }
 
-    /// Asks whoever types, deletes what is called `title`, and says so.
+    /// Asks for confirmation, deletes the object `title`, and reports the deletion.
     ///
     /// - Parameters:
-    ///   - title: Such as `user/ada`.
-    ///   - belongings: What goes with it, in words.
-    ///   - question: The request that deletes it.
-    ///   - version: That which it still has to have.
-    ///   - client: Another one than the session's.
-    /// - Returns: What the master has answered.
-    /// - Throws: That nobody has said yes, or the master's refusal.
+    ///   - title: The object's kind and name, such as `user/ada`.
+    ///   - belongings: A description of what is deleted with the object.
+    ///   - question: The delete request.
+    ///   - version: The version that the object must still have.
+    ///   - client: A client to use instead of the session's.
+    /// - Returns: The master's response.
+    /// - Throws: If the user does not confirm, or the master rejects the request.
     @discardableResult
     func delete<Answer>(
         _ title: String,

@@ -1,4 +1,4 @@
-// What every save says about the schedules that it has saved.
+// Prints a preview of each saved job's schedule.
 
 internal import Manifests
 internal import CronEval
@@ -6,7 +6,7 @@ internal import API
 internal import Vocabulary
 
 extension Session {
-    /// The next starts are shown for at most so many jobs.
+    /// The maximum number of jobs whose next starts are shown.
     private static let previewLimit = 10
 
     /// Shows the next starts of one saved job, and the notes on its schedule.
@@ -15,7 +15,7 @@ extension Session {
         for text in preview.notes { note("  note: \(text.plain)") }
     }
 
-    /// Shows the same for an apply, where a note that several jobs share is said once.
+    /// Shows the next starts and schedule notes of applied jobs, printing shared notes once.
     func notePreviews(in applied: AppliedView) {
         let jobs = applied.results.compactMap { result in
             result.preview.map { (title: result.title, preview: $0) }
@@ -23,7 +23,7 @@ extension Session {
         notePreviews(of: jobs)
     }
 
-    /// Shows the same for the `manifests` of an import's plan, without asking a cluster.
+    /// Shows the next starts and schedule notes for an import plan, without contacting a cluster.
     func notePreviews(ofPlanned manifests: [Value]) {
         guard settings.format.isForPeople else { return }
         notePreviews(
@@ -41,7 +41,7 @@ extension Session {
         else { return nil }
         spec.chooseAnchor(replacing: nil)
         let now = world.clock.now
-        // H and jitter go by the job's uid, which it does not have yet.
+        // `H` and jitter depend on the job's uid, which is not assigned yet.
         let views = ["example", "second", "third"].compactMap { seed in
             ifValid {
                 let schedule = try Schedule(

@@ -1,4 +1,4 @@
-// How far a long command has come, for somebody who watches.
+// The terminal progress line for long-running commands.
 
 internal import Platform
 
