@@ -9,13 +9,13 @@ package import Vocabulary
 package struct OpenAPI {
     /// An endpoint as one member serves it.
     package struct Operation: Sendable {
-        /// Whose things it touches.
+        /// The scope of the resources that an operation accesses.
         package enum Reach: Sendable {
             /// Anybody may call it without signing in.
             case open
-            /// Those of the tenant that the request is about.
+            /// The resources of the request's tenant.
             case tenant
-            /// The caller's own, or the cluster's.
+            /// The caller's own resources, or the cluster's.
             case other
         }
 
@@ -23,7 +23,7 @@ package struct OpenAPI {
         let access: String
         let reach: Reach
 
-        /// `access`: Who may call it, in words.
+        /// Creates an operation; `access` describes in words who may call it.
         package init(_ endpoint: EndpointDescription, access: String, reach: Reach) {
             self.endpoint = endpoint
             self.access = access
@@ -33,7 +33,7 @@ package struct OpenAPI {
 
     private var components = Components()
 
-    /// The description of `operations`; `summary` says what serves them.
+    /// Returns the OpenAPI document for `operations`; `summary` describes the server.
     package static func document(of operations: [Operation], summary: String) -> Value {
         var writer = Self()
         var paths: [String: [String: Value]] = [:]
@@ -75,7 +75,7 @@ package struct OpenAPI {
         ]
         if operation.reach == .open { members["security"] = [] }
         if let body = endpoint.body {
-            // Spelt out, since a request may have no other fields and an answer may.
+            // Inlined, because a request must not have additional fields, whereas a response may.
             let schema = components.mapping(of: body.fields)
                 .with(endpoint.traits.contains(.takesBytes) ? [:] : ["additionalProperties": false])
             let content: Value = ["schema": schema, "example": endpoint.bodyType.example ?? [:]]
@@ -87,7 +87,7 @@ package struct OpenAPI {
     private mutating func responses(of endpoint: EndpointDescription) -> Value {
         var types = Dictionary(uniqueKeysWithValues: endpoint.media.map { ($0, Value.object([:])) })
         if !endpoint.lineTypes.isEmpty {
-            // OpenAPI 3.1 has no keyword for what each line of an answer is.
+            // OpenAPI 3.1 has no keyword for the schema of each line of a response.
             let lines = endpoint.lineTypes.map { content(of: $0) }
             types[EndpointDescription.lines] = ["x-lines": .array(lines)]
         }

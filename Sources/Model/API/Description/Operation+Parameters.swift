@@ -1,10 +1,10 @@
-// The parameters and headers that routers read for many endpoints alike.
+// The parameters and headers that are common to many endpoints.
 
 internal import Fields
 internal import Vocabulary
 
 extension OpenAPI.Operation {
-    /// The endpoint's own, and `tenant` where that means something.
+    /// The endpoint's query parameters, plus `tenant` where it applies.
     var query: [FieldDescription] {
         let listsAll = endpoint.traits.contains(.listsAllTenants)
         guard listsAll || reach == .tenant, !endpoint.captures.contains("tenant") else {
@@ -14,7 +14,7 @@ extension OpenAPI.Operation {
         return endpoint.query + [.text("tenant", help, as: "default")]
     }
 
-    /// The endpoint's own, and those of every route of its method.
+    /// The endpoint's headers, plus those common to routes with its HTTP method.
     var headers: [FieldDescription] {
         let method = endpoint.method
         let isOfObject = endpoint.captures.contains("name")
@@ -38,7 +38,7 @@ extension OpenAPI.Operation {
 }
 
 extension FieldDescription {
-    /// What stands for `{name}` in a path.
+    /// Returns the description of the path parameter `name`.
     static func step(_ name: String) -> Self {
         let known: [Self] = [
             .text("name", "A name; write a slash in it as `%2F`.", as: "report"),

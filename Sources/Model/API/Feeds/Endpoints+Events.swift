@@ -1,4 +1,4 @@
-// What happens, as it happens.
+// The endpoints that stream live events.
 
 package import Fields
 package import Manifests
@@ -13,7 +13,7 @@ extension Endpoints {
         lines: [EventView.self],
         [.listsAllTenants]
     )
-    /// Of nodes only, which show the list only as it moves, whether that is said or not.
+    /// A node's feed of job list changes; it always streams, even if no watch is requested.
     package static let jobFeed = Endpoint<Nothing, WatchQuery, Nothing, Nothing>(
         .get,
         "/v1/jobs",
@@ -24,7 +24,7 @@ extension Endpoints {
     )
 }
 
-/// What a feed is to tell of, and from where on.
+/// The topics, mode and starting position of a feed.
 package struct EventsQuery: Payload {
     package var since: String?
     package var mode: Word<FeedMode>?
@@ -46,7 +46,7 @@ package struct EventsQuery: Payload {
 
 /// One event of a feed.
 package struct EventView: Payload {
-    /// What has happened.
+    /// The type of an event.
     package enum Happening: String, Worded { case put, delete, bookmark, lagging, reset }
 
     /// Why a reader has to list again.
@@ -63,13 +63,13 @@ package struct EventView: Payload {
 
     package init() {}
 
-    /// `position`: From where a new feed goes on without a hole.
+    /// Creates an event; a new feed can resume from `position` without a gap.
     package init(_ type: Happening, at position: some CustomStringConvertible) {
         self.type = Word(type)
         self.position = position.description
     }
 
-    /// The last event of a feed that cannot go on.
+    /// Creates the last event of a feed that cannot continue.
     package init(reset reason: ResetReason, _ detail: String, head: Revision? = nil) {
         type = Word(.reset)
         self.reason = Word(reason)
@@ -99,9 +99,9 @@ package struct EventView: Payload {
     ])
 }
 
-/// An object of any kind as a feed has it: as it is stored, and without what a master adds.
+/// An object of any kind in a feed, as stored and without the fields that a master adds.
 ///
-/// Feeds copy the stored bytes instead of writing this type; a test holds the two together.
+/// Feeds copy the stored bytes instead of encoding this type; a test checks that the two agree.
 package struct ChangedObjectView: Payload {
     package var head = ObjectHead()
     package var spec: Value?
@@ -132,7 +132,7 @@ package struct ChangedObjectView: Payload {
     )
 }
 
-/// Instants of a job that were left out for one reason.
+/// A range of a job's scheduled times that were skipped for the same reason.
 package struct SkipEventView: Payload {
     package var tenant = ""
     package var job = ""

@@ -1,4 +1,4 @@
-// Chains, seen and steered, and approvals.
+// The endpoints that show, retry and kill chains, and that decide approvals.
 
 package import Fields
 package import Vocabulary
@@ -41,7 +41,7 @@ extension Endpoints {
     )
 }
 
-/// Which instant of a chain is to be shown.
+/// Selects the scheduled time at which a chain is shown.
 package struct GraphQuery: Payload {
     package var at: Instant?
 
@@ -54,7 +54,7 @@ package struct GraphQuery: Payload {
     ])
 }
 
-/// What a retry or a kill of a chain has come to.
+/// The result of retrying or killing a chain.
 package struct SteeredView: Payload {
     package var jobs: [String] = []
 
@@ -67,7 +67,7 @@ package struct SteeredView: Payload {
     ])
 }
 
-/// What a person says with the answer to an approval.
+/// The reason that a person gives for approving or refusing a run.
 package struct ApprovalRequest: Payload {
     package var reason: String?
 
@@ -79,8 +79,8 @@ package struct ApprovalRequest: Payload {
 }
 
 extension SteeredView {
-    /// The code of the refusal that is over once another instant has left the chain.
+    /// The code of a temporary refusal: another scheduled time is still running in the chain.
     package static let busyCode = "chain-busy"
-    /// And of the one that lasts, since another instant has been in it.
+    /// The code of a permanent refusal: another scheduled time has run in the chain since.
     package static let overtakenCode = "instant-overtaken"
 }

@@ -1,4 +1,4 @@
-// A chain's jobs against its last instants.
+// The endpoint for a grid of a chain's jobs by its recent scheduled times.
 
 package import Fields
 package import Vocabulary
@@ -11,7 +11,7 @@ extension Endpoints {
     )
 }
 
-/// How many instants are asked for.
+/// The number of scheduled times to show.
 package struct GridQuery: Payload {
     package var count = 30
 
@@ -22,7 +22,7 @@ package struct GridQuery: Payload {
     ])
 }
 
-/// What became of the last instants of a chain.
+/// The state of each job of a chain at its recent scheduled times.
 package struct GridView: Payload {
     /// One job.
     package struct Row: Payload {

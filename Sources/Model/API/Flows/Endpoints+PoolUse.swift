@@ -1,4 +1,4 @@
-// Who has the places of a pool, and who is next.
+// The endpoint that lists the runs holding a pool's slots, and the starts waiting for one.
 
 package import Fields
 internal import Vocabulary
@@ -11,7 +11,7 @@ extension Endpoints {
     )
 }
 
-/// The first hundred that run in a pool, and that wait for it.
+/// The first hundred runs in a pool, and the first hundred starts waiting for it.
 package struct PoolUseView: Payload {
     package var running: [RunView] = []
     package var waiting: [TriggerView] = []

@@ -1,17 +1,17 @@
-// A graph of jobs, with what became of one instant.
+// A graph of jobs, with their states at one scheduled time.
 
 package import Fields
 package import Vocabulary
 
 extension WantedEnd: Worded {}
 
-/// How far one job of a chain is at one instant.
+/// The state of one job of a chain at one scheduled time.
 package enum StepState: Worded {
-    /// For the jobs before it, or for a node.
+    /// The job is waiting for its upstream jobs, or for a node.
     case waiting
-    /// It is under way or over, be it with several runs or with none.
+    /// The job is running or finished; it may have had several runs, or none.
     case run(RunState)
-    /// The jobs before it have not ended as it wants.
+    /// The upstream jobs did not end in the states that this job requires.
     case notRun
 
     package static let allCases = [.waiting] + RunState.allCases.map(Self.run) + [.notRun]
@@ -25,7 +25,7 @@ package enum StepState: Worded {
     }
 }
 
-/// What `rota job graph`, `rota run tree` and the console draw.
+/// The job graph that `rota job graph`, `rota run tree` and the console draw.
 package struct GraphView: Payload {
     package var instant: Instant?
     package var instants: [Instant] = []
@@ -43,7 +43,7 @@ package struct GraphView: Payload {
 }
 
 extension GraphView {
-    /// One job in its place; only those of the chain that was asked for have a state.
+    /// One job and its position in the graph; only jobs of the requested chain have a state.
     package struct Step: Payload {
         package var name = ""
         package var after: [String: Word<WantedEnd>] = [:]
@@ -54,7 +54,7 @@ extension GraphView {
         package var state: Word<StepState>?
         package var note: String?
         package var reasons: [Reason] = []
-        /// `nil` if it has no state, and `.some(nil)` if it has no run at the instant.
+        /// The job's run; `nil` if it has no state, `.some(nil)` if it has no run at this time.
         package var run: RunView??
         package var results: [String: String]?
         package var parts: Parts?
@@ -62,13 +62,13 @@ extension GraphView {
 
         package init() {}
 
-        /// Whether nothing has gone wrong with it, and no pause has kept it from its turn.
+        /// Whether the job has neither ended badly nor been skipped because of a pause.
         package var isSound: Bool { cutAt == nil && end?.wentWell != false }
 
-        /// Whether more will come of it at the instant.
+        /// Whether the job is still waiting or running at this scheduled time.
         package var goesOn: Bool { [.waiting, .run(.open)].contains(state?.known) }
 
-        /// `nil`: it goes on, was not run, or is of another chain.
+        /// The final state; `nil` if the job is unfinished, was not run, or is in another chain.
         package var end: RunState? {
             guard case .run(let end)? = state?.known, !end.isOpen else { return nil }
             return end
@@ -91,7 +91,7 @@ extension GraphView {
         ])
     }
 
-    /// The parts of one instant, counted.
+    /// The shard counts of one scheduled time.
     package struct Parts: Payload {
         package var count = 0
         package var ended = 0

@@ -1,4 +1,4 @@
-// A backfill that has been asked for.
+// The status of a requested backfill.
 
 package import Fields
 package import Vocabulary
@@ -6,27 +6,27 @@ package import Vocabulary
 /// The newest backfills; there is no next page.
 package typealias BackfillListing = Listing<BackfillStatusView, RestView>
 
-/// How far a backfill is.
+/// The progress of a backfill.
 package struct BackfillStatusView: Payload {
     package static let exampleID = "5f0c9a41d2"
 
-    /// How the whole stands.
+    /// The state of a backfill as a whole.
     package enum State: String, Worded {
         case running, succeeded, failed, cancelled
     }
 
-    /// How one instant stands, in all jobs of its chain.
+    /// The state of one scheduled time, across all jobs of its chain.
     package enum InstantState: String, Worded {
         case waiting, running, succeeded, failed
         /// A job of its chain was paused when its turn came.
         case cut
-        /// Its precondition was not met, or its start was taken back.
+        /// Its precondition was not met, or its start was cancelled.
         case notRun = "not-run"
-        /// Nothing is kept of it: its runs have been pruned, or its start was taken back.
+        /// No record remains: its runs have been pruned, or its start was cancelled.
         case unknown
     }
 
-    /// One instant.
+    /// The status of one scheduled time.
     package struct Item: Payload {
         package var instant = Instant.epoch
         package var state = Word(InstantState.unknown)
@@ -58,13 +58,13 @@ package struct BackfillStatusView: Payload {
     package var state = Word(State.running)
     package var cancelledBy: String?
     package var total = 0
-    /// By the words of ``InstantState``.
+    /// The number of scheduled times in each ``InstantState``, keyed by its `word`.
     package var counts: [String: Int] = [:]
     package var items: [Item]?
 
     package init() {}
 
-    /// How many instants are in `state`.
+    /// Returns how many scheduled times are in `state`.
     package func count(of state: InstantState) -> Int { counts[state.word] ?? 0 }
 
     package static let table = FieldTable<Self>([

@@ -1,4 +1,4 @@
-// Past instants that are to run after all.
+// The endpoints for backfills, which run past scheduled times.
 
 package import Fields
 package import Vocabulary
@@ -27,7 +27,7 @@ extension Endpoints {
     )
 }
 
-/// A stretch of the past, and how much of it is to run.
+/// The past time range to backfill, and which of its scheduled times to run.
 package struct BackfillRequest: Payload {
     /// The highest `limit`.
     package static let mostInstants = 10_000
@@ -74,7 +74,7 @@ package struct BackfillRequest: Payload {
 
 /// What a backfill has done, or would do.
 package struct BackfillView: Payload {
-    /// What becomes of one instant.
+    /// What a backfill does with one scheduled time.
     package enum Outcome: String, Worded {
         case start
         case startAgain = "start-again"
@@ -84,7 +84,7 @@ package struct BackfillView: Payload {
         case unknown
     }
 
-    /// One instant that was due.
+    /// One scheduled time in the range, and its outcome.
     package struct Item: Payload {
         package var instant = Instant.epoch
         package var outcome = Word(Outcome.unknown)
@@ -107,7 +107,7 @@ package struct BackfillView: Payload {
     package var from = Instant.epoch
     package var to = Instant.epoch
     package var starts = 0
-    /// By the words of ``Outcome``.
+    /// The number of scheduled times with each ``Outcome``, keyed by its `word`.
     package var counts: [String: Int] = [:]
     package var items: [Written<Item>] = []
     package var next: Instant?
@@ -120,7 +120,7 @@ package struct BackfillView: Payload {
 
     package init() {}
 
-    /// Takes in the part before this one: their instants and counts together, all else as it is.
+    /// Merges in the range, scheduled times and counts of the preceding `part` of the backfill.
     package mutating func include(earlier part: Self) {
         from = part.from
         starts += part.starts

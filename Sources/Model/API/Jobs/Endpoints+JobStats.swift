@@ -1,4 +1,4 @@
-// One job over weeks.
+// The endpoint for one job's statistics over several weeks.
 
 package import Fields
 internal import Manifests
@@ -29,7 +29,7 @@ package struct JobStatsQuery: Payload {
     ])
 }
 
-/// How a job has fared.
+/// A job's daily totals, edits and trend in duration.
 package struct JobStatsView: Payload {
     /// One change of the spec.
     package struct Edit: Payload {
@@ -46,7 +46,7 @@ package struct JobStatsView: Payload {
         ])
     }
 
-    /// A lasting change in how long good runs take.
+    /// A lasting change in the duration of successful runs.
     package struct Trend: Payload {
         package var version: Int64?
         package var percent = 0

@@ -52,7 +52,7 @@ extension Endpoints {
 /// A page of jobs.
 package typealias JobListing = Listing<JobView, JobCountView>
 
-/// Says of a page of jobs which list it is of, and how many there are.
+/// The job list revision that a page of jobs comes from, and the total number of matches.
 package struct JobCountView: Payload {
     package var list = ListRevisionView()
     package var total: Int?
@@ -70,7 +70,7 @@ package enum JobOrder: String, CaseIterable, Sendable {
     case name, next, last, updated
 }
 
-/// Which jobs a list is to show, and what of them.
+/// The query parameters that select which jobs to list, and which of their fields.
 package struct JobsQuery: Payload {
     package var text: String?
     package var search = JobSearchQuery()
@@ -79,7 +79,7 @@ package struct JobsQuery: Payload {
 
     package init() {}
 
-    /// The jobs that have `text` in them; all, if it is empty.
+    /// Selects the jobs that contain `text`, or all jobs if it is empty.
     package init(containing text: String) { self.text = text.isEmpty ? nil : text }
 
     package static let table = FieldTable<Self>(
@@ -90,7 +90,7 @@ package struct JobsQuery: Payload {
     )
 }
 
-/// What a page of jobs can do, and a watch cannot.
+/// The query parameters that a job listing supports and a watch does not.
 package struct JobSearchQuery: Payload {
     package var filter: String?
     package var sort: String?
@@ -100,7 +100,7 @@ package struct JobSearchQuery: Payload {
 
     package init() {}
 
-    /// Whether all jobs have to be looked at for it.
+    /// Whether the query requires a scan of all jobs.
     package var needsAllJobs: Bool { filter != nil || sort != nil || isCounted == true }
 
     package static let table = FieldTable<Self>(
@@ -126,7 +126,7 @@ package struct JobSearchQuery: Payload {
     )
 }
 
-/// How much is to be said of a job.
+/// The query parameters that control the detail shown for a job.
 package struct JobDetailQuery: Payload {
     package var runCount: Int?
     package var wording = LanguageQuery()

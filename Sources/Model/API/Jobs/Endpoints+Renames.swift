@@ -1,4 +1,4 @@
-// Giving a job another name.
+// The endpoint that renames a job.
 
 package import Fields
 internal import Vocabulary
@@ -11,7 +11,7 @@ extension Endpoints {
     )
 }
 
-/// What a job is to be called.
+/// A request to rename a job.
 package struct RenameRequest: Payload {
     package var name = ""
 

@@ -1,4 +1,4 @@
-// Runs in numbers, by day and by job.
+// The endpoint for run statistics, by day and by job.
 
 package import Fields
 internal import Manifests
@@ -40,9 +40,9 @@ package struct StatsQuery: Payload {
 /// A page of sums.
 package typealias TotalsListing = Listing<TotalsView, Nothing>
 
-/// The runs of one day, of one job or of all.
+/// One day's run totals, for one job or for all.
 package struct TotalsView: Payload {
-    /// Milliseconds over some runs.
+    /// The sum, mean and maximum of a duration over some runs, in milliseconds.
     package struct Times: Payload {
         package var sum: Int64 = 0
         package var mean: Int64 = 0

@@ -1,4 +1,4 @@
-// What a job has been, and going back to it.
+// The endpoints that list, show and restore a job's earlier versions.
 
 package import Fields
 internal import Manifests
@@ -28,7 +28,7 @@ package struct VersionPath: PathSteps {
     package static let stepCount = 2
 
     package let job: String
-    /// As it was typed; what is no number is a version that is not kept.
+    /// The version as typed; a non-numeric one is treated as a version that is not retained.
     package let version: String
 
     package init(job: String, version: String) {
@@ -48,7 +48,7 @@ package typealias JobVersionListing = Listing<JobVersionView, Nothing>
 package struct JobVersionView: Payload {
     package var head = ObjectHead()
     package var spec: SpecTree<JobSpec>?
-    /// As it was stored, be it by another release.
+    /// The pause exactly as stored, possibly by another release.
     package var pause: Value?
     package var isDeleted = false
     package var diff: [String] = []
@@ -67,7 +67,7 @@ package struct JobVersionView: Payload {
 }
 
 extension Field where Owner: Payload {
-    /// The field `diff` of an answer about an edit of a spec.
+    /// The field `diff` of a response about an edit of a spec.
     static func diff(_ path: Path<[String]>) -> Self {
         .always("diff", path, "What changes, a line for each field.", as: ["timeout: 10m → 20m"])
     }

@@ -13,7 +13,7 @@ extension Endpoints {
 
 extension SkipReason: Worded {}
 
-/// Which instant is asked about.
+/// Selects the scheduled time to explain.
 package struct WhyQuery: Payload {
     package var at: Instant?
     package var wording = LanguageQuery()
@@ -26,7 +26,7 @@ package struct WhyQuery: Payload {
     )
 }
 
-/// What became of one instant of a job, and all that speaks for it.
+/// The outcome of one scheduled time of a job, with the supporting evidence.
 package struct VerdictView: Payload {
     package var job = ""
     package var uid = UID("")
@@ -80,7 +80,7 @@ package struct VerdictView: Payload {
 }
 
 extension VerdictView {
-    /// Instants in a row that were not run.
+    /// Consecutive scheduled times that were skipped.
     package struct Skip: Payload {
         package var reason = Word(SkipReason.overlap)
         package var count = 0
@@ -104,7 +104,7 @@ extension VerdictView {
         ])
     }
 
-    /// A stretch of a job's life with one schedule.
+    /// A period during which a job had one schedule.
     package struct Era: Payload {
         package var schedule: String?
         package var timeZone = ""
@@ -121,7 +121,7 @@ extension VerdictView {
         ])
     }
 
-    /// Where a node stands in the race for a job.
+    /// A node's rank in the order in which nodes claim a job.
     package struct Place: Payload {
         package var node = NodeName("")
         package var rank = 0

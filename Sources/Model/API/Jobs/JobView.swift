@@ -1,10 +1,10 @@
-// A job as people and programs see it.
+// The API representation of a job.
 
 package import Fields
 internal import Manifests
 package import Vocabulary
 
-/// One job with what is going on with it.
+/// One job with its current status.
 package struct JobView: Payload {
     package var head = ObjectHead()
     package var spec = SpecTree<JobSpec>(.null)
@@ -31,7 +31,7 @@ extension JobView {
         package var words = ""
         package var codedWords: Reason?
         package var next: Instant?
-        /// Of a job that cannot be read, it is written as it is stored.
+        /// The current pause; for an unreadable job, it is passed through as stored.
         package var pause: Written<PauseView>?
         package var plannedPauses: [PauseView] = []
         package var cut: [Instant] = []
@@ -82,7 +82,7 @@ extension JobView {
         ])
     }
 
-    /// As much of a run as a row of them shows.
+    /// The summary of a run that a row of recent runs shows.
     package struct BriefRun: Payload {
         package var id = RunID("")
         package var state = Word<RunState>(text: "")
@@ -118,9 +118,9 @@ extension Pause.Owner.Kind: Worded {}
 
 /// Why and until when a job is paused.
 ///
-/// Only `since` is described as required: a stored pause may have no more.
+/// The schema requires only `since`, because a stored pause may have no other field.
 package struct PauseView: Payload {
-    /// One of several pauses that stand side by side.
+    /// One of several pauses that are in effect at the same time.
     package struct Part: Payload {
         package var reason = ""
         package var until: Instant?
@@ -155,7 +155,7 @@ package struct PauseView: Payload {
         parts = pause.parts.map(Part.init)
     }
 
-    /// As a job has it.
+    /// The same pause as the model type that a job stores.
     package var pause: Pause { Pause(reason: reason, since: since, until: until) }
 
     /// The reasons of all its parts in one line.
@@ -174,7 +174,7 @@ package struct PauseView: Payload {
 }
 
 extension Field where Owner: Payload {
-    /// The field `warnings` of an answer about a spec.
+    /// The field `warnings` of a response about a spec.
     static func warnings(_ path: Path<[String]>) -> Self {
         .standard(
             "warnings",

@@ -4,14 +4,14 @@ package import Fields
 package import Vocabulary
 
 extension VerdictView {
-    /// One thing that is said of an instant.
+    /// One line of the explanation of a scheduled time.
     package struct Line: Payload {
         /// What a line is about.
         package enum Topic: String, Worded {
             case due, era, calendar, paused, attempt, ran, approval, turn, skipped, missed
             case notRun = "not-run"
             case deleted, pending, pruned, waiting, chain, pool, quota, refused, timers, place, next
-            /// It goes on with the line before it.
+            /// Continues the previous line.
             case more
         }
 
@@ -31,9 +31,9 @@ extension VerdictView {
         ])
     }
 
-    /// A command that runs an instant after all, or has the next one go otherwise.
+    /// A command that runs a scheduled time late, or changes the outcome of the next one.
     package struct Remedy: Payload {
-        /// What the command amounts to, for those who offer a button in its place.
+        /// The kind of action, for clients that offer a button instead of the command.
         package enum Action: String, Worded {
             case backfill
             case backfillAgain = "backfill-again"
@@ -52,7 +52,7 @@ extension VerdictView {
             self.effect = effect
         }
 
-        /// As `fix` has it.
+        /// The command and its effect as one string, as listed in `fixes`.
         package var text: String { command + (effect.map { ": \($0)" } ?? "") }
 
         package static let table = FieldTable<Self>([

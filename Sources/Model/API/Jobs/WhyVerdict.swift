@@ -1,32 +1,32 @@
 // The verdicts of `rota why`.
 
-/// What became, or will become, of an instant.
+/// The past or expected outcome of a scheduled time.
 package enum WhyVerdict: String, Worded {
     /// Started by the node whose turn it was, when it was due.
     case ran
-    /// Started later than that, or caught up.
+    /// Started later than it was due, or caught up.
     case late
     /// Its last attempt was lost with its node.
     case lost
-    /// Not run because of what the job says: overlap, a pause.
+    /// Not run because of the job's own settings, such as its overlap policy or a pause.
     case skipped
-    /// Not run because nobody could in time, or nobody can tell.
+    /// No node could run it in time, or it is unknown whether one did.
     case missed
-    /// A run of it waits for its turn.
+    /// Its run is queued.
     case waiting
     /// Due, and not decided yet.
     case pending
     /// Still to come.
     case toCome = "to-come"
-    /// In a pause that still lasts.
+    /// Falls within a pause that is still in effect.
     case paused
-    /// Taken out or moved by a calendar.
+    /// Excluded or moved by a calendar.
     case calendar
     case notDue = "not-due"
     /// Before the job was made.
     case unborn = "before-the-job"
     /// After the job was deleted.
     case deleted
-    /// It was decided, and what was decided is no longer kept.
+    /// Decided, but the record has since been pruned.
     case pruned
 }

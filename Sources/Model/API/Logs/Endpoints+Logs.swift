@@ -1,4 +1,4 @@
-// What runs have printed: whole, in part, as it grows, and searched.
+// The endpoints that read, follow and search a run's log.
 
 package import Fields
 package import Vocabulary
@@ -21,7 +21,7 @@ extension Endpoints {
 
 /// Which of a log's lines are wanted.
 package enum LogStreams: String, Worded {
-    /// Those of Rota's own as well.
+    /// Both streams, and Rota's own notes.
     case both
     case out
     case err
@@ -56,9 +56,9 @@ package struct LogQuery: Payload {
     ])
 }
 
-/// What is looked for in a log.
+/// The query parameters of a log search.
 package struct LogSearchQuery: Payload {
-    /// Whether capitals count.
+    /// Whether the search is case-sensitive.
     package enum Letters: String, Worded { case exact, any }
 
     /// How many lines can be asked for.
@@ -83,7 +83,7 @@ package struct LogSearchQuery: Payload {
     ])
 }
 
-/// The lines of a log that have a text.
+/// The lines of a log that contain the search string.
 package struct LogHitsView: Payload {
     package var hits: [Written<LogLineView>] = []
     package var count = 0

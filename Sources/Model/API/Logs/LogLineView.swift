@@ -1,13 +1,13 @@
-// The documents of a log that comes line by line.
+// The documents in a line-by-line log response.
 
 package import Fields
 package import Vocabulary
 
 /// One line of a log.
 ///
-/// Members write lines without this table, for speed; a test holds the two together.
+/// For speed, members encode lines without this table; a test checks that the two agree.
 package struct LogLineView: Payload {
-    /// Who has written a line.
+    /// The source of a line.
     package enum Stream: String, Worded { case out, err, note }
 
     package var offset: Int64 = 0
@@ -19,7 +19,7 @@ package struct LogLineView: Payload {
 
     package init() {}
 
-    /// Read only when it is asked for: that is dear, and a log may have millions of lines.
+    /// The timestamp, parsed on demand since parsing is slow and a log may have millions of lines.
     package var time: Instant? { Instant(rfc3339: writtenTime) }
 
     package static let table = FieldTable<Self>([
@@ -38,9 +38,9 @@ package struct LogLineView: Payload {
     ])
 }
 
-/// What closes an answer with lines of a log.
+/// The last document of a line-by-line log response.
 package struct LogEndView: Payload {
-    /// Where the log ends; to whoever has followed it, whether it has.
+    /// The log's end offset or, when following, whether the log has ended.
     package enum End: WireValue {
         case offset(Int64)
         case reached(Bool)
@@ -77,20 +77,20 @@ package struct LogEndView: Payload {
     ])
 }
 
-/// Any document in an answer with lines of a log.
+/// Any document in a line-by-line log response.
 package enum LogEntry: Sendable {
     case line(Written<LogLineView>)
-    /// So many bytes follow it, as the task has printed them.
+    /// A header followed by `size` raw bytes of the task's output.
     case stretch(size: Int)
     case end(LogEndView)
 
-    /// The media type of an answer that may have stretches.
+    /// The media type of a response that may contain `stretch` entries.
     package static let stretchesType = "application/vnd.rota.log"
-    /// The field that a stretch has in place of a line's text.
+    /// The name of the size field, which a `stretch` entry has instead of a line's text.
     package static let sizeField = "n"
     private static let offsetField = LogLineView.name(of: \.offset)
 
-    /// Reads that of any release; `nil` if it is no mapping.
+    /// Parses an entry from any release; returns `nil` if `value` is not a mapping.
     package init?(_ value: Value) {
         guard value.object != nil else { return nil }
         if let size = value.count(Self.sizeField) {
@@ -104,7 +104,7 @@ package enum LogEntry: Sendable {
 }
 
 extension Field where Owner: Payload {
-    /// The field `missing` of an answer about a log.
+    /// The field `missing` of a response about a log.
     static func missingBytes(_ path: Path<Range<Int64>?>) -> Self {
         let pair = Format<[Int64]>.list(of: Int64.wireFormat, count: 2)
         let range: Format<Range<Int64>> = pair.converted { bounds, place in

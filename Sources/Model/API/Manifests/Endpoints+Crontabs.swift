@@ -1,4 +1,4 @@
-// Crontabs, for clients that cannot read them by themselves.
+// The endpoint that imports a crontab, for clients that cannot parse one themselves.
 
 package import Fields
 package import Manifests
@@ -12,7 +12,7 @@ extension Endpoints {
     )
 }
 
-/// A crontab, and what its jobs are to have.
+/// A crontab to import, and the settings for its jobs.
 package struct CrontabRequest: Payload {
     private static let selectorField = JobSpec.name(of: \.selector)
 
@@ -21,7 +21,7 @@ package struct CrontabRequest: Payload {
     package var timeZone: String?
     package var user: String?
     package var hasUserField = false
-    /// A tree, which is checked with each job.
+    /// The node selector, left undecoded and validated with each job.
     private var selector: Value?
 
     package init() {}
@@ -53,12 +53,12 @@ package struct CrontabRequest: Payload {
     ])
 }
 
-/// What has become of a crontab, or would.
+/// The result of importing a crontab, or of a dry run.
 package struct CrontabView: Payload {
-    /// What becomes of a line.
+    /// The result for one line.
     package enum Outcome: Worded {
         case job(Manifest.Action)
-        /// It is no job, and there is something to know of it.
+        /// The line defines no job, but has a note for the user.
         case note
         case refuse
 
@@ -98,7 +98,7 @@ package struct CrontabView: Payload {
     }
 
     package var lines: [Line] = []
-    /// Never `nil` from a master.
+    /// The manifests of the imported jobs; never `nil` in a master's response.
     package var manifests: [Value]?
     package var refused = 0
     package var isTrial = false

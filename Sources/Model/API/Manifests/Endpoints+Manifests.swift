@@ -20,7 +20,7 @@ extension Endpoints {
 
 extension Manifest.Action: Worded {}
 
-/// The set that manifests are, and what is to become of the objects that none of them names.
+/// The query parameters that name the apply set, and say which unlisted objects to prune.
 package struct ApplyQuery: Payload {
     package var prunes = false
     package var prunedKinds: [Word<ManifestKind>] = []
@@ -62,7 +62,7 @@ package struct ApplyQuery: Payload {
 
 /// Manifests that are to take effect together.
 package struct ApplyRequest: Payload {
-    /// Trees, so that a fault is told at the manifest that has it.
+    /// The manifests, left undecoded so that each error is reported at the manifest that has it.
     package var manifests: [Value]?
 
     package init() {}
@@ -72,9 +72,9 @@ package struct ApplyRequest: Payload {
     package static let table = FieldTable<Self>([.manifests(\.manifests, "In any order.")])
 }
 
-/// What manifests have done, or would do.
+/// The result of applying manifests, or of a dry run.
 package struct AppliedView: Payload {
-    /// What becomes of one object.
+    /// The result for one object.
     package struct Result: Payload {
         package var kind = ""
         package var name = ""
@@ -86,7 +86,7 @@ package struct AppliedView: Payload {
 
         package init() {}
 
-        /// As in `job/etl`.
+        /// The object's kind and name, as in `job/etl`.
         package var title: String { "\(kind)/\(name)" }
 
         package static let table = FieldTable<Self>([
@@ -107,15 +107,15 @@ package struct AppliedView: Payload {
     package var isTrial = false
     package var applySet: String?
     package var results: [Result] = []
-    /// By the words of actions.
+    /// The number of results with each action, keyed by its `word`.
     package var summary: [String: Int] = [:]
 
     package init() {}
 
-    /// The titles of what changes.
+    /// The titles of the objects that change.
     package var changed: [String] { results.filter { $0.action != .unchanged }.map(\.title) }
 
-    /// To how many objects `action` is done.
+    /// Returns the number of objects whose action is `action`.
     package func count(of action: Manifest.Action) -> Int { results.count { $0.action == action } }
 
     package static let table = FieldTable<Self>([
@@ -127,7 +127,7 @@ package struct AppliedView: Payload {
     ])
 }
 
-/// A manifest that somebody is still writing; nothing of it is checked.
+/// A draft manifest, which is not validated.
 package struct ManifestDraft: Payload {
     package var kind: Value?
     package var name: Value?
@@ -154,7 +154,7 @@ extension Field where Owner: Payload {
 }
 
 extension Manifest {
-    /// The fields of every kind; which `spec` goes with which `kind` is told by their names.
+    /// The merged schema of all kinds; only their names show which `spec` goes with which `kind`.
     fileprivate static let inAPI = Shape.named(
         "Manifest",
         .mapping(

@@ -1,4 +1,4 @@
-// Who is told of a job, and who uses a channel.
+// The endpoints that show a job's alert recipients and the uses of a channel.
 
 package import Fields
 package import Messages
@@ -17,9 +17,9 @@ extension Endpoints {
     )
 }
 
-/// Who is told if a job fails.
+/// The recipients who are notified if a job fails.
 package struct AudienceView: Payload {
-    /// One level of one policy.
+    /// One escalation level of one policy.
     package struct Item: Payload {
         package var policy = ""
         package var channel = ""
@@ -57,7 +57,7 @@ package struct AudienceView: Payload {
     ])
 }
 
-/// What depends on a channel.
+/// The policies and jobs that use a channel.
 package struct ChannelUseView: Payload {
     package var policies: [String] = []
     package var jobs: [String] = []

@@ -1,4 +1,4 @@
-// What is wrong now, and asking for quiet about it.
+// The endpoints that list, acknowledge and silence incidents.
 
 package import Fields
 package import Messages
@@ -42,7 +42,7 @@ package typealias IncidentListing = Listing<IncidentView, Nothing>
 /// A page of silences.
 package typealias SilenceListing = Listing<SilenceView, Nothing>
 
-/// One trouble of one job, member or store.
+/// One incident of a job, a member or the store.
 package struct IncidentView: Payload {
     static let exampleID: Value = "3e8b0d6a71c94f"
 
@@ -135,7 +135,7 @@ package struct IncidentView: Payload {
 }
 
 extension IncidentView {
-    /// How far one policy has come with an incident.
+    /// One policy's progress in escalating an incident.
     package struct Escalation: Payload {
         package var levels = 0
         package var told = Instant.epoch
@@ -153,7 +153,7 @@ extension IncidentView {
         ])
     }
 
-    /// Somebody who hears of an incident.
+    /// A recipient of an incident's notifications.
     package struct Listener: Payload {
         package var channel = ""
         package var recipient = ""
@@ -178,7 +178,7 @@ extension IncidentView {
     }
 }
 
-/// A time in which nothing new is told of some incidents.
+/// A period in which no new notifications are sent for matching incidents.
 package struct SilenceView: Payload {
     package var id = ""
     package var tenant = ""
@@ -219,7 +219,7 @@ package struct SilenceView: Payload {
     ])
 }
 
-/// For how long nothing is to be told, and why.
+/// The duration of a silence or acknowledgement, and the reason for it.
 package struct QuietRequest: Payload {
     package var length: Duration?
     package var reason = ""
@@ -237,7 +237,7 @@ package struct QuietRequest: Payload {
     ])
 }
 
-/// Of what nothing is to be told.
+/// A request to silence the incidents of some jobs or nodes.
 package struct SilenceRequest: Payload {
     package var subject = ""
     package var start: Instant?

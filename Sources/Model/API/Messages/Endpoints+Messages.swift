@@ -1,4 +1,4 @@
-// Sending messages, their log, and what templates and policies would make of past runs.
+// The endpoints that send and list messages, and try templates and policies on past runs.
 
 package import Fields
 package import Messages
@@ -64,7 +64,7 @@ extension Endpoints {
 /// A page of messages.
 package typealias MessageListing = Listing<MessageView, Nothing>
 
-/// Which messages a list is to show.
+/// The filters for listing messages.
 package struct MessagesQuery: Payload {
     package var page = PageQuery()
     package var channel: String?
@@ -75,7 +75,7 @@ package struct MessagesQuery: Payload {
 
     package init() {}
 
-    /// Whether the list has `message`, of whichever run that is.
+    /// Whether `message` matches every filter other than `run`.
     package func admits(_ message: MessageView) -> Bool {
         guard [nil, message.channel].contains(channel), [nil, message.job].contains(job),
             [nil, message.state].contains(state)
@@ -96,7 +96,7 @@ package struct MessagesQuery: Payload {
     )
 }
 
-/// How long an answer may wait for what becomes of a message.
+/// How long the response may wait for a message's delivery outcome.
 package struct SendingQuery: Payload {
     package var wait = Duration.zero
 
@@ -123,7 +123,7 @@ package struct SendingQuery: Payload {
     }
 }
 
-/// The messages of one request: the first that is not sent stands for all.
+/// The messages of one request; the first unsent one represents them all at the top level.
 package struct SendingView: Payload {
     package var first = MessageView()
     package var items: [Written<MessageView>] = []
@@ -141,7 +141,7 @@ package struct SendingView: Payload {
     )
 }
 
-/// Who gets the test of a channel.
+/// The recipients of a channel's test message.
 package struct ChannelTestRequest: Payload {
     package var recipients: [String] = []
 
@@ -158,7 +158,7 @@ package struct ChannelTestRequest: Payload {
     ])
 }
 
-/// The address at which a provider tells of one message.
+/// The path to which a provider posts the delivery receipt of one message.
 package struct ReceiptPath: PathSteps {
     package static let stepCount = 2
 
@@ -167,14 +167,14 @@ package struct ReceiptPath: PathSteps {
     package init(steps: [String]) { self.steps = steps }
 
     package var message: String { steps[0] }
-    /// Proves that the address was given out.
+    /// The token that proves that Rota issued this address.
     package var token: String { steps[1] }
 }
 
-/// What a template is filled from.
+/// The run and language with which a template is rendered.
 package struct FillingQuery: Payload {
     package var run = RunID("")
-    /// One that is unknown counts as the template's own.
+    /// The language to render in; an unknown one falls back to the template's own.
     package var language: String?
 
     package init() {}
@@ -185,7 +185,7 @@ package struct FillingQuery: Payload {
     ])
 }
 
-/// A template that is not saved, and what it is filled from.
+/// An unsaved template, and the run and language with which to render it.
 package struct FillingRequest: Payload {
     package var spec = SpecTree<TemplateSpec>()
     package var run: RunID?
@@ -200,7 +200,7 @@ package struct FillingRequest: Payload {
     ])
 }
 
-/// A filled template.
+/// A rendered template.
 package struct FilledView: Payload {
     package var text = ""
     package var document = MessageDocumentView()
@@ -220,7 +220,7 @@ package struct FilledView: Payload {
 
 /// Which runs the policies are tried on.
 package struct SimulationQuery: Payload {
-    /// Without it, a week.
+    /// How far back to simulate; `nil` means a week.
     package var age: Duration?
 
     package init() {}
@@ -236,7 +236,7 @@ package struct SimulationQuery: Payload {
     ])
 }
 
-/// A policy that is not saved.
+/// An unsaved policy to simulate.
 package struct SimulationRequest: Payload {
     package var name: String?
     package var spec = SpecTree<PolicySpec>()
@@ -251,7 +251,7 @@ package struct SimulationRequest: Payload {
 
 /// What the policies would have sent.
 package struct SimulationView: Payload {
-    /// What one channel would have got.
+    /// The alerts and messages that one channel would have received.
     package struct Line: Payload {
         package var channel = ""
         package var alerts = 0

@@ -1,11 +1,11 @@
-// A message that a caller asks for.
+// The request to send a message.
 
 package import Fields
 internal import Manifests
 internal import Messages
 package import Vocabulary
 
-/// What a caller wants sent; their `title` and `text` are no templates.
+/// A message that a caller wants sent; its `title` and `text` are literal, not templates.
 package struct MessageRequest: Equatable, Sendable {
     private var message = MessageTask.blank
     private var hasTemplate = false
@@ -23,7 +23,7 @@ package struct MessageRequest: Equatable, Sendable {
         self.text = text
     }
 
-    /// As a job would say it.
+    /// The equivalent message task of a job.
     package var task: MessageTask {
         var task = message
         if !hasTemplate {
