@@ -4,10 +4,10 @@ package import Vocabulary
 
 /// A set of days from 1969-01-01 to 2199-12-31.
 ///
-/// One mask per month, 11 kB in all, shared until it is changed: a question costs about a
-/// nanosecond, however many days were put in.
+/// It stores one mask per month, 11 kB in all, copy-on-write. A lookup takes about a nanosecond,
+/// regardless of the number of days.
 package struct DaySet: Equatable, Sendable {
-    /// From January 1969 on; days are bits 1 to 31.
+    /// One mask per month from January 1969 on, with days at bits 1 to 31.
     private var masks: [UInt32]
 
     private static let firstYear = 1969
@@ -15,7 +15,7 @@ package struct DaySet: Equatable, Sendable {
     /// 1969-01-01.
     private static var firstDay: Int64 { -365 }
 
-    /// No day.
+    /// Creates an empty set.
     package init() {
         masks = Array(repeating: 0, count: Self.monthCount)
     }
@@ -39,7 +39,7 @@ package struct DaySet: Equatable, Sendable {
         contains(date.daysSinceEpoch)
     }
 
-    /// Days outside of 1969 to 2199 are passed over.
+    /// Inserts `dates`, ignoring days outside 1969 to 2199.
     package mutating func insert(_ dates: ClosedRange<CivilDate>) {
         insert(dates.lowerBound.daysSinceEpoch...dates.upperBound.daysSinceEpoch)
     }
@@ -126,7 +126,7 @@ extension DaySet {
 }
 
 extension DaySet: DateSource {
-    /// - Complexity: O(months between) of a nanosecond each.
+    /// - Complexity: O(months scanned), at about a nanosecond each.
     func first(atOrAfter day: Int64) -> Int64? {
         guard day <= DayBounds.last else { return nil }
         let month = CivilMonth(containing: max(day, Self.firstDay))
@@ -140,7 +140,7 @@ extension DaySet: DateSource {
         return Self.month(at: place).firstDay + Int64(mask.trailingZeroBitCount - 1)
     }
 
-    /// - Complexity: As of ``first(atOrAfter:)``.
+    /// - Complexity: The same as ``first(atOrAfter:)``.
     func last(atOrBefore day: Int64) -> Int64? {
         guard day >= Self.firstDay else { return nil }
         let month = CivilMonth(containing: min(day, DayBounds.last))

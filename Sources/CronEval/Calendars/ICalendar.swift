@@ -1,36 +1,36 @@
-// iCalendar files, such as lists of public holidays: which days they name.
+// Extracts days from iCalendar files, such as lists of public holidays.
 
 package import Vocabulary
 
 /// An event that lasts whole days, with all the days on which it recurs.
 package struct AllDayEvent: Equatable, Sendable {
-    /// What the file says of its days in a form that programs can read.
+    /// A machine-readable marker of the kind of day.
     package enum Mark: String, Hashable, Sendable {
         /// A day off (`X-APPLE-SPECIAL-DAY:WORK-HOLIDAY`).
         case holiday
-        /// A day of the weekend that is worked (`X-APPLE-SPECIAL-DAY:ALTERNATE-WORKDAY`).
+        /// A make-up workday on a weekend (`X-APPLE-SPECIAL-DAY:ALTERNATE-WORKDAY`).
         case workday
     }
 
-    /// Whether its days can be said in fewer words than by naming each.
+    /// Whether the event's days can be expressed more compactly than as a list.
     package enum Recurrence: Equatable, Sendable {
-        /// No: they are as many as there are.
+        /// The days form a finite list.
         case listed
-        /// It goes on for ever, on days that differ from year to year or with exceptions.
+        /// The event recurs forever, on days that vary by year or with exceptions.
         case endless
-        /// It is on the same days in every year from its first one on.
+        /// The event falls on the same days every year from its first occurrence.
         case yearly(CalendarDays, since: CivilDate)
     }
 
-    /// The line of the file on which it begins, from 1.
+    /// The 1-based line on which the event begins.
     package let line: Int
-    /// Its title, escapes resolved; empty if it has none.
+    /// The unescaped title, or empty if there is none.
     package let summary: String
-    /// Its description, escapes resolved; some files say only there which days are holidays.
+    /// The unescaped description, which in some files is the only marker of holidays.
     package let remark: String
     package let categories: [String]
     package let mark: Mark?
-    /// Its days from 1970 to 2199, in order and apart: what meets or overlaps is joined.
+    /// The event's days from 1970 to 2199, sorted, with adjacent or overlapping ranges merged.
     package let days: [ClosedRange<CivilDate>]
     package let recurrence: Recurrence
 
@@ -53,51 +53,51 @@ package struct AllDayEvent: Equatable, Sendable {
     }
 }
 
-/// The all-day events of an iCalendar file, and what of the file was passed over.
+/// The all-day events of an iCalendar file, with notes on what was ignored.
 ///
-/// What is decided where the standard is silent or files differ from it is in
-/// `docs/reference/icalendar.md`.
+/// `docs/reference/icalendar.md` documents the choices made where the standard is silent or real
+/// files deviate from it.
 ///
 /// - SeeAlso: RFC 5545.
 package struct ICalendar: Equatable, Sendable {
-    /// What is believed of a file before it is refused.
+    /// Limits on the size and complexity of a file.
     package enum Limits {
         /// Bytes of a file.
         package static let bytes = 4 << 20
         /// Bytes of a line after unfolding.
         package static let lineBytes = 64 << 10
         package static let events = 20_000
-        /// Days of all events together, each counted as often as it is named.
+        /// The total days of all events, counting duplicates.
         package static let days = 100_000
-        /// Months that the recurrence rules together may look at; those that BYMONTH leaves out
-        /// do not count.
+        /// The total months that recurrence rules may scan, not counting months excluded by
+        /// BYMONTH.
         package static let months = 500_000
-        /// Components inside of each other.
+        /// The nesting depth of components.
         package static let depth = 16
         /// Notes that are kept; further ones are only counted.
         package static let notes = 1_000
     }
 
-    /// What the file calls itself, or `nil`.
+    /// The calendar name declared in the file, if any.
     package let name: String?
     /// The all-day events that have days, in the order of the file.
     package let events: [AllDayEvent]
-    /// How many events have a time of day and so were passed over.
+    /// The number of events ignored because they have a time of day.
     package let timedEventCount: Int
-    /// What was passed over, in the order of lines.
+    /// Notes on ignored content, in line order.
     package let notes: [ICalendarNote]
     /// How many notes there were beyond the first thousand.
     package let furtherNoteCount: Int
 
-    /// Reads a file: one or more calendars.
+    /// Parses a file of one or more calendars.
     ///
-    /// What is valid but means nothing here becomes a note. What is invalid and could change which
-    /// days an event has is an error, so that no calendar is believed that was half read.
+    /// Valid but irrelevant content produces a note. Invalid content that could change an event's
+    /// days is an error, so that a partly parsed calendar is never used.
     ///
-    /// - Parameter bytes: The whole file; may be anything. UTF-16 is known by its mark.
-    /// - Throws: The first fault: those of structure before those of dates and rules.
-    /// - Complexity: O(bytes + days), and at most half a million months of rules that match
-    ///   nothing: less than a second whatever comes.
+    /// - Parameter bytes: The whole file, which may hold anything. UTF-16 is detected by its BOM.
+    /// - Throws: The first error, with structural errors before errors in dates and rules.
+    /// - Complexity: O(bytes + days), plus at most half a million months for rules that match
+    ///   nothing. This is under a second for any input.
     package init(parsing bytes: [UInt8]) throws(ICalendarError) {
         guard bytes.count <= Limits.bytes else { throw .tooLarge(bytes.count) }
         let text: [UInt8]
@@ -106,7 +106,7 @@ package struct ICalendar: Equatable, Sendable {
         } catch {
             throw .notText(error)
         }
-        // Without any LF it is CR that ends lines.
+        // In a file without any LF, CR ends the lines.
         let lines = text.contains(0x0A) ? text : text.map { $0 == 0x0D ? 0x0A : $0 }
         var reader = ICalendarReader(bytes: lines)
         try reader.read()
@@ -119,7 +119,7 @@ package struct ICalendar: Equatable, Sendable {
     }
 }
 
-/// What was spent of the limits that hold for all events together.
+/// Tracks usage of the limits that all events share.
 struct ICalendarBudget {
     private var days = 0
     private var months = 0

@@ -2,15 +2,15 @@
 
 internal import Vocabulary
 
-/// A value of DTSTART and its like: RFC 5545, sections 3.3.4 and 3.3.5.
+/// A value of DTSTART or a similar property: RFC 5545, sections 3.3.4 and 3.3.5.
 struct ICalendarDate {
     /// Days since 1970-01-01, or `nil` if there is no such date.
     let day: Int64?
-    /// Whether a time stands behind the date.
+    /// Whether a time follows the date.
     let hasTime: Bool
-    /// Whether that time is midnight, on somebody's wall or in UTC.
+    /// Whether the time is midnight, in local time or UTC.
     let isMidnight: Bool
-    /// Whether that time is midnight on somebody's wall, not in UTC.
+    /// Whether the time is midnight in local time, as opposed to UTC.
     let isLocalMidnight: Bool
 
     /// Reads `20260217`, `20260217T090000` or `20260217T090000Z`; anything else is `nil`.

@@ -1,10 +1,10 @@
-// What is wrong with an iCalendar file, said so that its owner can fix it.
+// Errors in iCalendar files, with advice on how to fix them.
 
 internal import Vocabulary
 
-/// An iCalendar file that could not be understood.
+/// An error that prevents parsing an iCalendar file.
 package struct ICalendarError: Error, Equatable, Sendable {
-    /// The kind of fault; the raw value is the word the API uses.
+    /// The kind of error; the raw value is its code in the API.
     package enum Code: String, CaseIterable, Hashable, Sendable {
         case tooLarge
         case lineTooLong
@@ -26,9 +26,9 @@ package struct ICalendarError: Error, Equatable, Sendable {
     }
 
     package let code: Code
-    /// The line of the file, from 1; the first one of a folded line.
+    /// The 1-based line number; for a folded line, that of its first physical line.
     package let line: Int
-    /// What is wrong, with the value, and what to write instead; without the place.
+    /// The problem, the offending value and a suggested fix, without the line number.
     package let message: String
 
     private init(_ code: Code, line: Int, _ message: String) {
@@ -39,7 +39,7 @@ package struct ICalendarError: Error, Equatable, Sendable {
 }
 
 extension ICalendarError: CustomStringConvertible {
-    /// One line: where, what, and what to write instead.
+    /// The line number and the message, on one line.
     package var description: String { "line \(line): \(message)" }
 }
 
@@ -226,9 +226,9 @@ extension ICalendarError {
 }
 
 extension Collection<UInt8> {
-    /// The text in quotes, cut where it would flood a message; what cannot be seen is its number.
+    /// The text quoted for a message: truncated if long, with invisible characters as code points.
     var quoted: String {
-        // 300 bytes have at least 75 characters: enough to see that there are too many.
+        // 300 bytes hold at least 75 characters, enough to detect that truncation is needed.
         let scalars = String(decoding: prefix(300), as: UTF8.self).unicodeScalars
         let start = String.UnicodeScalarView(scalars.prefix(scalars.count > 40 ? 37 : 40))
         let shown = String(start).showingTheInvisible

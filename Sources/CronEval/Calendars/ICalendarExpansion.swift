@@ -1,8 +1,8 @@
-// From what the lines of iCalendar events say to their days.
+// Expands parsed iCalendar events into their days.
 
 internal import Vocabulary
 
-/// Makes all-day events of the events of a file, one after the other.
+/// Converts a file's entries to all-day events, one at a time.
 struct ICalendarExpansion {
     private(set) var notes: ICalendarNotes
     private(set) var timedEventCount = 0
@@ -51,7 +51,7 @@ struct ICalendarExpansion {
     /// The first day of an event that lasts whole days and is not cancelled.
     private mutating func allDayStart(of entry: ICalendarEntry) throws(ICalendarError) -> Int64? {
         guard !entry.isCancelled else {
-            // One that replaces an occurrence has its effect: the occurrence is taken away.
+            // A cancelled override is not ignored: it removes the occurrence.
             if entry[.recurrenceID] == nil { skip(.cancelledEvent, entry, "is cancelled") }
             return nil
         }
@@ -91,7 +91,7 @@ struct ICalendarExpansion {
         return ICalendarDuration.days(try duration.plainValue()) != nil
     }
 
-    /// Notes which occurrences of all-day series have events of their own, all-day or not.
+    /// Records which occurrences of all-day series are overridden by other events, all-day or not.
     private mutating func replaceOccurrences(
         of entries: [ICalendarEntry],
         by overrides: [ICalendarEntry]
@@ -135,7 +135,8 @@ struct ICalendarExpansion {
         )
     }
 
-    /// What may be said of all its days at once; exceptions and several rules leave nothing.
+    /// Classifies the event's recurrence; exceptions or multiple rules prevent the compact yearly
+    /// form.
     private func recurrence(
         of entry: ICalendarEntry,
         from start: Int64,
@@ -168,7 +169,7 @@ struct ICalendarExpansion {
             guard date.hasTime, !isDeclared, !(date.isLocalMidnight && entry.isMarkedAllDay) else {
                 return max(day - start, 1)
             }
-            // Only midnight leaves its own day out, as a date does.
+            // The end day is exclusive only at midnight, as it is for a plain date.
             let words = "DTEND's \(value.quoted) has a time although DTSTART has none"
             notes.add(
                 .ignoredTime,
@@ -185,7 +186,8 @@ struct ICalendarExpansion {
         return max(days, 1)
     }
 
-    /// The first days of all occurrences, exceptions included, or `nil` if they are beyond us.
+    /// The start days of all occurrences before exceptions apply, or `nil` if a rule is
+    /// unsupported.
     private mutating func starts(
         of entry: ICalendarEntry,
         from start: Int64,
@@ -254,7 +256,7 @@ struct ICalendarExpansion {
 // MARK: - Lists of dates
 
 extension ICalendarExpansion {
-    /// The dates of RDATE or EXDATE; some programs write the name without any.
+    /// The dates of RDATE or EXDATE, which some programs leave empty.
     private mutating func days(_ property: ICalendarProperty) throws(ICalendarError) -> [Int64] {
         let value = try property.plainValue()
         guard !value.isEmpty else { return [] }

@@ -1,9 +1,9 @@
 // The lines of an iCalendar file, unfolded, and the properties they hold.
 
-/// Lines without their folds: RFC 5545, section 3.1.
+/// Iterates over unfolded lines: RFC 5545, section 3.1.
 struct ICalendarLines {
     struct Line {
-        /// Of its first part, from 1.
+        /// The 1-based number of the first physical line.
         let number: Int
         let bytes: [UInt8]
     }
@@ -19,7 +19,7 @@ struct ICalendarLines {
         position = bytes.starts(with: Self.mark) ? Self.mark.count : 0
     }
 
-    /// The next line, or `nil` at the end; lines end with LF, CRLF or, as some do, CR CR LF.
+    /// The next line, or `nil` at the end; lines end with LF, CRLF or, in some files, CR CR LF.
     mutating func next() throws(ICalendarError) -> Line? {
         guard position < bytes.count else { return nil }
         let first = number
@@ -45,10 +45,10 @@ struct ICalendarLines {
 struct ICalendarProperty {
     let line: Int
     let name: String
-    /// What the line has behind its name, beginning with `;` or `:`.
+    /// The rest of the line after the name, beginning with `;` or `:`.
     private let rest: ArraySlice<UInt8>
 
-    /// - Returns: `nil` if the line begins with no name.
+    /// - Returns: `nil` if the line does not begin with a property name.
     init?(_ line: ICalendarLines.Line) {
         let end = line.bytes.firstIndex { !$0.isICalendarName } ?? line.bytes.endIndex
         guard end > 0, end < line.bytes.endIndex, ":;".utf8.contains(line.bytes[end]) else {
@@ -59,15 +59,15 @@ struct ICalendarProperty {
         rest = line.bytes[end...]
     }
 
-    /// What stands behind the parameters.
+    /// The raw value that follows the parameters.
     func value() throws(ICalendarError) -> [UInt8] {
         try Array(rest[(valueStart() + 1)...])
     }
 
-    /// The value of a property that holds no text, without blanks around it.
+    /// The trimmed value of a non-text property.
     ///
-    /// Time zone names with colons but without quotes are common enough to be skipped here: no
-    /// date and no rule has a colon.
+    /// Unquoted time zone names that contain colons are common, so everything up to the last colon
+    /// is skipped. Dates and rules never contain one.
     func plainValue() throws(ICalendarError) -> [UInt8] {
         let value = rest[(try valueStart() + 1)...]
         let start = value.lastIndex(of: UInt8(ascii: ":")).map { $0 + 1 } ?? value.startIndex
@@ -90,14 +90,14 @@ struct ICalendarProperty {
         return nil
     }
 
-    /// Where the colon before the value is: the first one outside of quotes.
+    /// The index of the colon before the value, which is the first one outside quotes.
     private func valueStart() throws(ICalendarError) -> Int {
         let length = Self.lengthOutsideQuotes(of: rest, before: UInt8(ascii: ":"))
         guard length < rest.count else { throw .malformedProperty(name, line: line) }
         return rest.startIndex + length
     }
 
-    /// How many bytes stand before the first `mark` that is not in quotes.
+    /// The number of bytes before the first unquoted `mark`.
     private static func lengthOutsideQuotes(of text: ArraySlice<UInt8>, before mark: UInt8) -> Int {
         var isQuoted = false
         for place in text.indices {
@@ -116,7 +116,7 @@ extension ICalendarProperty {
         try texts(separator: nil)[0]
     }
 
-    /// The value as a list of texts, without empty ones.
+    /// The value as a list of strings, omitting empty ones.
     func textList() throws(ICalendarError) -> [[UInt8]] {
         try texts(separator: UInt8(ascii: ",")).map(\.trimmed).filter { !$0.isEmpty }
     }
@@ -154,7 +154,7 @@ extension UInt8 {
 }
 
 extension Collection<UInt8> {
-    /// Without blanks at both ends.
+    /// The bytes without leading and trailing blanks.
     var trimmed: [UInt8] {
         let tail = drop { $0.isICalendarBlank }
         let count = tail.reversed().drop { $0.isICalendarBlank }.count

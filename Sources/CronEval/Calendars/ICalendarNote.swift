@@ -1,15 +1,15 @@
-// What of an iCalendar file was passed over, said so that nothing is lost in silence.
+// Notes on the ignored parts of an iCalendar file, so that nothing is dropped silently.
 
-/// Something in a file that is right but has no part in its all-day events.
+/// A note about acceptable content that does not contribute to the file's all-day events.
 package struct ICalendarNote: Equatable, Sendable {
     package enum Kind: String, CaseIterable, Hashable, Sendable {
         /// An event with a time of day.
         case timedEvent
         case cancelledEvent
         case eventWithoutStart
-        /// All of its days are excluded, moved, or not in 1970 to 2199.
+        /// An event whose days are all excluded, moved, or outside 1970 to 2199.
         case eventWithoutDays
-        /// An event whose recurrence is beyond this reader.
+        /// An event with a recurrence that this parser does not support.
         case unsupportedRecurrence
         /// A change of an occurrence and all later ones.
         case unsupportedOverride
@@ -17,9 +17,9 @@ package struct ICalendarNote: Equatable, Sendable {
         case ignoredPart
         /// A time where a date is meant.
         case ignoredTime
-        /// A component that is no event.
+        /// A component other than an event.
         case ignoredComponent
-        /// A line that is no property, or belongs to no calendar.
+        /// A line that is not a property, or is outside any calendar.
         case ignoredLine
         /// Text that is not UTF-8.
         case damagedText
@@ -40,7 +40,7 @@ struct ICalendarNotes {
     private var kept: [ICalendarNote] = []
     private(set) var furtherCount = 0
 
-    /// By line; those on one line in the order in which they were made.
+    /// The notes sorted by line, and within a line by insertion order.
     var sorted: [ICalendarNote] {
         kept.enumerated().sorted { ($0.element.line, $0.offset) < ($1.element.line, $1.offset) }
             .map(\.element)

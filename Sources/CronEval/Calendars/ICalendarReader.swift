@@ -1,8 +1,8 @@
 // Finds the events of an iCalendar file among its components.
 
-/// What an event's lines say, before any of it is believed.
+/// An event's raw properties, before validation.
 struct ICalendarEntry {
-    /// The properties that decide on which days it is; each may be there once.
+    /// The properties that determine the event's days and may each appear only once.
     enum Single: String, CaseIterable {
         case start = "DTSTART"
         case end = "DTEND"
@@ -17,7 +17,7 @@ struct ICalendarEntry {
     var categories: [String] = []
     var mark: AllDayEvent.Mark?
     var isCancelled = false
-    /// Whether Outlook says that its times, which are midnights, mean whole days.
+    /// Whether Outlook has marked the event's midnight times as meaning whole days.
     var isMarkedAllDay = false
     var rules: [ICalendarProperty] = []
     var moreDates: [ICalendarProperty] = []
@@ -40,14 +40,14 @@ struct ICalendarEntry {
     }
 }
 
-/// Goes through the lines and keeps the events.
+/// Scans the lines and collects the events.
 struct ICalendarReader {
     private var lines: ICalendarLines
     /// The components that are open, outermost first.
     private var open: [(name: String, line: Int)] = []
     private var hasCalendar = false
     private var hasSummary = false
-    /// The event that is open, if one is.
+    /// The event currently being read, if any.
     private var entry: ICalendarEntry?
 
     private(set) var entries: [ICalendarEntry] = []
@@ -56,7 +56,7 @@ struct ICalendarReader {
 
     private static let calendar = "VCALENDAR"
     private static let event = "VEVENT"
-    /// Components that say nothing of days and are no loss.
+    /// Components that do not affect days, and are ignored without a note.
     private static let silent: Set = ["VTIMEZONE", "VALARM"]
 
     init(bytes: [UInt8]) {
@@ -65,7 +65,7 @@ struct ICalendarReader {
 
     mutating func read() throws(ICalendarError) {
         while let line = try lines.next() {
-            // Blank lines, as after the last one, are no offence.
+            // Tolerate blank lines, such as a trailing one.
             guard !line.bytes.trimmed.isEmpty else { continue }
             guard let property = ICalendarProperty(line) else {
                 guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
@@ -170,7 +170,7 @@ struct ICalendarReader {
             let uid = try property.value().trimmed
             entry?.uid = uid
         case "SUMMARY":
-            // Further ones are the same in other languages.
+            // Later summaries are translations of the first.
             guard !hasSummary else { return }
             let summary = text(try property.text(), of: property)
             entry?.summary = summary

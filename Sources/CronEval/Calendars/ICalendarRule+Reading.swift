@@ -4,13 +4,13 @@ internal import Vocabulary
 
 extension ICalendarRule {
     enum Reading {
-        /// A rule, and what is to be noted of its line.
+        /// A parsed rule, with notes about its line.
         case rule(ICalendarRule, remarks: [(kind: ICalendarNote.Kind, text: String)])
-        /// What of a valid rule is beyond us, with its value.
+        /// The unsupported part of a valid rule, with its value.
         case unsupported(String)
     }
 
-    /// Reads the value of an RRULE, in letters of any case, parts in any order.
+    /// Parses an RRULE value, case-insensitively and with its parts in any order.
     static func read(_ property: ICalendarProperty) throws(ICalendarError) -> Reading {
         var reader = ICalendarRuleReader(line: property.line)
         return try reader.read(String(decoding: try property.plainValue(), as: UTF8.self))
@@ -25,7 +25,7 @@ private struct ICalendarRuleReader {
     private static let weekdays = ["SU", "MO", "TU", "WE", "TH", "FR", "SA"]
     private static let subDaily: Set = ["SECONDLY", "MINUTELY", "HOURLY"]
     private static let subDailyParts: Set = ["BYSECOND", "BYMINUTE", "BYHOUR"]
-    /// The parts that say which days are meant, and so are worth a position.
+    /// The rule parts that select days, from which BYSETPOS can choose.
     private static let dayParts: Set = [
         "BYMONTH", "BYWEEKNO", "BYYEARDAY", "BYMONTHDAY", "BYDAY",
     ]
@@ -62,7 +62,7 @@ private struct ICalendarRuleReader {
         return .rule(rule, remarks: remarks)
     }
 
-    /// Cuts the text at semicolons; some programs write one too many.
+    /// Splits the text at semicolons, tolerating the extra one that some programs write.
     private mutating func split(_ text: String) throws(ICalendarError) {
         for part in text.utf8.split(separator: UInt8(ascii: ";")) {
             let bytes = part.trimmed
@@ -114,7 +114,7 @@ private struct ICalendarRuleReader {
         case "BYDAY":
             for word in elements(value) { try readWeekday(word, into: &rule) }
         case "BYHOUR", "BYMINUTE", "BYSECOND":
-            // RFC 5545, section 3.3.10, wants them to be ignored for dates.
+            // RFC 5545, section 3.3.10, requires ignoring these for dates.
             let part = "\(name)=\(value)".utf8.quoted
             remarks.append((.ignoredPart, "\(part) means nothing for whole days: ignored"))
         case _: break
@@ -179,7 +179,7 @@ private struct ICalendarRuleReader {
         rule.numberedWeekdays[day].insert(number)
     }
 
-    /// Of a time, the date is the last day, even if it is given in UTC.
+    /// Parses UNTIL; for a date-time, its date is the last day, even if it is in UTC.
     private mutating func until(_ value: String) throws(ICalendarError) -> Int64 {
         guard let date = ICalendarDate(value.utf8), let day = date.day else {
             throw invalid("UNTIL", value, "Write the last day, as in 20261231")

@@ -1,13 +1,13 @@
-// Recurrence rules of iCalendar files: RFC 5545, section 3.3.10, as far as it is about days.
+// The day-level subset of iCalendar recurrence rules: RFC 5545, section 3.3.10.
 
 internal import Vocabulary
 
-/// A set of places in a row, counted from its beginning or, below zero, from its end.
+/// A set of positions in a sequence, counted from its start or, if negative, from its end.
 struct ICalendarPlaces: Equatable, Sendable {
     /// One bit per place: from the beginning in the first half, from the end in the second.
     private var bits: [UInt64] = []
 
-    /// As many as a year has days; no list of RFC 5545 goes further.
+    /// The highest position in any RFC 5545 list: the number of days in a year.
     static let last = 366
     private static let half = 384
 
@@ -20,7 +20,7 @@ struct ICalendarPlaces: Equatable, Sendable {
         bits[bit / 64] |= 1 << UInt64(bit % 64)
     }
 
-    /// Whether the place is in that is `place` from the beginning and `fromEnd` from the end.
+    /// Whether the set has the position that is `place` from the start and `fromEnd` from the end.
     func contains(_ place: Int, fromEnd: Int) -> Bool {
         guard !bits.isEmpty else { return false }
         return hasBit(place) || hasBit(Self.half + fromEnd)
@@ -29,7 +29,7 @@ struct ICalendarPlaces: Equatable, Sendable {
     private func hasBit(_ bit: Int) -> Bool { bits[bit / 64] >> UInt64(bit % 64) & 1 == 1 }
 }
 
-/// On which days an event recurs, without the event's own first day.
+/// A rule for the days on which an event recurs, without the event's own first day.
 struct ICalendarRule: Equatable, Sendable {
     enum Frequency: String, CaseIterable, Sendable {
         case daily = "DAILY"
@@ -39,42 +39,42 @@ struct ICalendarRule: Equatable, Sendable {
     }
 
     var frequency: Frequency
-    /// Every so many days, weeks, months or years.
+    /// The step between occurrences, in units of `frequency`.
     var interval: Int64 = 1
     /// How many occurrences there are, the event's first one included.
     var count: Int?
-    /// The last day on which it may recur, since 1970-01-01.
+    /// The last day on which the event may recur, in days since 1970-01-01.
     var until: Int64?
-    /// 0 for Sunday: where weeks begin.
+    /// The first day of the week, with 0 for Sunday.
     var weekStart = 1
 
-    /// One bit per month, at 1 to 12; 0 if any will do.
+    /// One bit per month, at 1 to 12; 0 means every month.
     var months: UInt32 = 0
-    /// Of a month.
+    /// The selected days of the month (BYMONTHDAY).
     var monthDays = ICalendarPlaces()
-    /// Of a year.
+    /// The selected days of the year (BYYEARDAY).
     var yearDays = ICalendarPlaces()
-    /// Of a year, as in ISO 8601 but for where weeks begin.
+    /// The selected weeks of the year, numbered as in ISO 8601 but beginning on `weekStart`.
     var weekNumbers = ICalendarPlaces()
     /// Bits 0 for Sunday to 6 for Saturday.
     var weekdays: UInt8 = 0
-    /// For each weekday which ones of the month or year, as in `2MO`; empty if none has such.
+    /// Each weekday's selected occurrences in the month or year, as in `2MO`; empty if unused.
     var numberedWeekdays: [ICalendarPlaces] = []
-    /// Which of the days that are found in one day, week, month or year.
+    /// The positions to keep among the matching days of each period (BYSETPOS).
     var positions = ICalendarPlaces()
 
     var namesWeekdays: Bool { weekdays != 0 || !numberedWeekdays.isEmpty }
     var namesDays: Bool { namesWeekdays || !monthDays.isEmpty || !yearDays.isEmpty }
 
-    /// The days that the rule finds if they are the same in every year, or `nil`.
+    /// The rule's days if they are the same every year, or else `nil`.
     ///
-    /// A stretch across the end of February has another end in leap years.
+    /// A range that spans the end of February ends on a different date in leap years.
     func daysOfEveryYear(from start: Int64, length: Int64) -> CalendarDays? {
         let first = CivilDate(daysSinceEpoch: start)
         guard length < 365, let from = MonthDay(month: first.month, day: first.day) else {
             return nil
         }
-        // What the rule says beyond the event's own day must say the same once more.
+        // Any explicit parts of the rule must only restate the event's own date.
         var plain = Self(frequency: .yearly)
         plain.weekStart = weekStart
         var named = plain
@@ -92,9 +92,9 @@ struct ICalendarRule: Equatable, Sendable {
         return .yearly(from: from, through: through)
     }
 
-    /// With what it leaves out taken from the event's first day: RFC 5545, section 3.3.10.
+    /// The rule with omitted parts filled in from the event's first day: RFC 5545, section 3.3.10.
     ///
-    /// Yearly in January, from a 7th on, means 7 January; weekly, from a Tuesday on, Tuesdays.
+    /// Yearly in January, starting on a 7th, means 7 January. Weekly from a Tuesday means Tuesdays.
     func completed(by start: CivilDate) -> Self {
         guard !namesDays else { return self }
         var rule = self

@@ -5,16 +5,16 @@ internal import Vocabulary
 /// One search for the days on which one event recurs by one rule.
 struct ICalendarScan {
     private let rule: ICalendarRule
-    /// Of the event, and the day on which it is.
+    /// The event's line number and start date.
     private let line: Int
     private let start: CivilDate
     private let startDay: Int64
-    /// Days of each occurrence.
+    /// The length of each occurrence, in days.
     private let length: Int64
     /// The last day that may be found.
     private let lastDay: Int64
 
-    /// How many occurrences may still be found, if the rule counts them.
+    /// The number of occurrences left, if the rule has a COUNT.
     private var remaining: Int?
     private var found: [Int64] = []
     private var isDone = false
@@ -23,10 +23,10 @@ struct ICalendarScan {
     private var period: Int64 = .min
 
     /// - Parameters:
-    ///   - rule: As it was read.
-    ///   - startDay: Of the event, in days since 1970-01-01.
-    ///   - length: In days, at least 1.
-    ///   - line: Of the event.
+    ///   - rule: The rule as parsed.
+    ///   - startDay: The event's start, in days since 1970-01-01.
+    ///   - length: The event's length in days, at least 1.
+    ///   - line: The event's line number.
     init(_ rule: ICalendarRule, from startDay: Int64, length: Int64, line: Int) {
         start = CivilDate(daysSinceEpoch: startDay)
         self.rule = rule.completed(by: start)
@@ -38,14 +38,13 @@ struct ICalendarScan {
         remaining = rule.count.map { $0 - 1 }
     }
 
-    /// The first days of all occurrences after the event's own that touch 1970 to 2199, in order.
+    /// The sorted start days of all occurrences after the first that overlap 1970 to 2199.
     ///
-    /// - Complexity: 40 to 300 ns per month, from 1970 or, if the rule counts, from the event's
-    ///   start on.
+    /// - Complexity: 40 to 300 ns per month, from 1970 or, with COUNT, from the event's start.
     mutating func days(spending budget: inout ICalendarBudget) throws(ICalendarError) -> [Int64] {
         guard remaining != 0 else { return [] }
         var month = firstMonth
-        // Positions are counted in whole periods, so the last one is looked at to its end.
+        // Positions refer to whole periods, so the last period must be scanned to its end.
         let end = rule.positions.isEmpty ? lastDay : lastDay + 366
         while !isDone, month.firstDay <= end {
             if let later = firstInStep(from: month) {
@@ -53,7 +52,8 @@ struct ICalendarScan {
                 month = later
                 continue
             }
-            // Months that are not named cost next to nothing, and there is one that is named.
+            // Unselected months are not charged: they cost almost nothing, and some month is
+            // selected.
             if rule.months == 0 || rule.months >> UInt32(month.month) & 1 == 1 {
                 try budget.spendMonth(line: line)
                 try search(month, spending: &budget)
@@ -64,9 +64,9 @@ struct ICalendarScan {
         return found
     }
 
-    /// The month where the first period begins in which something may be found.
+    /// The month in which the first period that can match begins.
     private var firstMonth: Month {
-        // Who counts must begin at the beginning; others at the first day that matters.
+        // A rule with COUNT must be scanned from its start, others from the first relevant day.
         let earliest =
             rule.count == nil
             ? max(startDay, ICalendarExpansion.bounds.lowerBound - length) : startDay
@@ -79,7 +79,7 @@ struct ICalendarScan {
         )
     }
 
-    /// The next month that the interval leaves in, or `nil` if `month` is in.
+    /// The next month that the interval selects, or `nil` if it selects `month` itself.
     private func firstInStep(from month: Month) -> Month? {
         switch rule.frequency {
         case .daily, .weekly: return nil
@@ -130,7 +130,7 @@ struct ICalendarScan {
         }
     }
 
-    /// Ends a period: takes the chosen ones of its days.
+    /// Ends a period by adding the candidate days that BYSETPOS selects.
     private mutating func choose(
         spending budget: inout ICalendarBudget
     ) throws(ICalendarError) {
@@ -183,7 +183,7 @@ struct ICalendarScan {
         return rule.weekNumbers.contains(week, fromEnd: fromEnd)
     }
 
-    /// Whether the weekday is named with its number, as in `2MO`: in the month or the year.
+    /// Whether a numbered weekday such as `2MO` selects the day, within its month or year.
     private func hasNumbered(
         _ weekday: Int,
         _ number: Int,
@@ -199,19 +199,19 @@ struct ICalendarScan {
 }
 
 extension ICalendarScan {
-    /// One month, with what a search asks of it and of its year.
+    /// A month, with the precomputed facts about it and its year that the scan needs.
     private struct Month {
         private(set) var year: Int64
         private(set) var month: Int
         private(set) var firstDay: Int64
-        /// Its first day's place in the year, from 1.
+        /// The 1-based day of the year on which the month begins.
         private(set) var firstPlace: Int
         private(set) var length = 0
         /// 0 for Sunday.
         private(set) var firstWeekday = 0
         private(set) var yearLength = 0
-        /// Where weeks begin, if they are numbered, and the first days of those numbered 1 in the
-        /// years around.
+        /// If weeks are numbered, the first weekday, and the start of week 1 in the surrounding
+        /// years.
         private let weekStart: Int?
         private var firstWeeks: [Int64] = []
 

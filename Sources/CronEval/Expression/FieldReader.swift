@@ -20,7 +20,7 @@ struct FieldReader {
         item = word
     }
 
-    /// - Throws: The first fault, reading from the left.
+    /// - Throws: The leftmost error.
     mutating func read() throws(ScheduleError) -> FieldSelection {
         let first = bytes[position]
         selection.isStarred = first == UInt8(ascii: "*")
@@ -142,7 +142,7 @@ struct FieldReader {
         return value
     }
 
-    /// Digits; at most ten of them make a number.
+    /// Parses a number of at most ten digits within `bounds`.
     private mutating func readNumber(within bounds: ClosedRange<Int>) throws(ScheduleError) -> Int {
         let start = position
         var value = 0
@@ -162,7 +162,7 @@ struct FieldReader {
         return value
     }
 
-    /// `/n`, or `nil` if there is none; ends the item.
+    /// Parses a `/n` step, which ends the item, or returns `nil` if there is none.
     private mutating func readStep() throws(ScheduleError) -> Int? {
         guard next == UInt8(ascii: "/") else { return nil }
         let range = position + 1..<item.upperBound
@@ -179,7 +179,7 @@ struct FieldReader {
         return step
     }
 
-    /// What follows the `L` of `L`, `L-n`, `LW` and `L-nW`.
+    /// Parses the rest of `L`, `L-n`, `LW` or `L-nW` after the `L`.
     private mutating func readFromLast() throws(ScheduleError) {
         var days = 0
         if next == UInt8(ascii: "-") {
@@ -192,7 +192,7 @@ struct FieldReader {
         if isNearest { selection.nearestFromLast |= bit } else { selection.fromLast |= bit }
     }
 
-    /// What follows the `#` of `d#k` and `d#L`.
+    /// Parses the rest of `d#k` or `d#L` after the `#`.
     private mutating func readOccurrence(of day: Int) throws(ScheduleError) {
         if accept(letter: "L") {
             try endSpecial()
@@ -204,7 +204,7 @@ struct FieldReader {
         }
     }
 
-    /// What follows the `H`.
+    /// Parses the rest of an item after its `H`.
     private mutating func readHash() throws(ScheduleError) {
         let start = position - 1
         guard field != .year else { throw .hashInYear(at: start) }
@@ -235,7 +235,7 @@ struct FieldReader {
         }
     }
 
-    /// `n-n)`.
+    /// Parses the `n-n)` that follows `H(`.
     private mutating func readHashBounds() throws(ScheduleError) -> ClosedRange<Int> {
         let start = position
         let low = try readNumber(within: field.allowed)
@@ -271,7 +271,7 @@ struct FieldReader {
         }
     }
 
-    /// Ends an item that may stand in a list, but neither in a range nor with a step.
+    /// Ends an item that is allowed in a list, but not in a range or with a step.
     private func endSpecial() throws(ScheduleError) {
         switch next {
         case UInt8(ascii: "-"): throw .special(.invalidRange, in: field, bytes: bytes, at: item)
@@ -294,7 +294,7 @@ struct FieldReader {
         }
     }
 
-    /// Selects every `step`-th value; beyond the cycle's end it goes on at its beginning.
+    /// Selects every `step`-th value, wrapping around at the end of the field's cycle.
     private mutating func select(from low: Int, through high: Int, by step: Int = 1) {
         let cycle = field.cycle
         if field == .year {

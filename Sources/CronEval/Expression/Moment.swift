@@ -2,11 +2,11 @@
 
 internal import Vocabulary
 
-/// A time with a place, or on the wall of whoever asks.
+/// An absolute time, or a wall-clock time that depends on the time zone.
 enum Moment: Hashable, Sendable {
     /// Seconds since 1970 in UTC.
     case elapsed(Int64)
-    /// Seconds since 1970 on the wall.
+    /// Seconds since 1970 in wall-clock time.
     case wall(Int64)
 
     /// Reads `1893456000` or `2030-01-01T09:00[:00][Z|+08:00]`; `nil` for anything else.
@@ -20,7 +20,7 @@ enum Moment: Hashable, Sendable {
         self = moment
     }
 
-    /// Whether it depends on who asks.
+    /// Whether the moment depends on the time zone.
     var isOnWall: Bool {
         switch self {
         case .elapsed: false
@@ -28,7 +28,7 @@ enum Moment: Hashable, Sendable {
         }
     }
 
-    /// In UTC, where `zone` is kept: the first time that the wall shows it.
+    /// The moment in UTC seconds, using the first occurrence of a wall-clock time in `zone`.
     func seconds(in zone: TimeZoneRules) -> Int64 {
         switch self {
         case .elapsed(let seconds): seconds

@@ -1,6 +1,6 @@
 // Puts the fields of an expression together.
 
-/// What one field selects, as its text says it.
+/// The values that one field's text selects.
 struct FieldSelection {
     /// One bit per value; for the year, see ``years``.
     var values: UInt64 = 0
@@ -19,7 +19,7 @@ struct FieldSelection {
     /// The text begins with `+`.
     var hasPlus = false
     var hasExcessiveStep = false
-    /// What its `H`s take a hash modulo.
+    /// The modulus that each `H` in the field applies to the hash.
     var moduli: [UInt64] = []
 }
 

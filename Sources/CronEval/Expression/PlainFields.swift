@@ -1,9 +1,9 @@
-// What the quick reader found.
+// The result of the fast-path parser.
 
-/// Five fields, read.
+/// Five parsed fields.
 ///
-/// Whole words, because they go through memory: what is stored and loaded in the same pieces need
-/// not wait.
+/// Each is a full machine word because they pass through memory, where a load that matches the size
+/// of the preceding store does not stall.
 struct PlainFields {
     private struct Traits: OptionSet {
         let rawValue: UInt64
