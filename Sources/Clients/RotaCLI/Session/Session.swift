@@ -1,4 +1,4 @@
-// One call of one command: what it was asked, what it goes by, and how it prints.
+// The state of one command invocation: its arguments, settings and output helpers.
 
 internal import API
 package import CommandTable
@@ -7,7 +7,7 @@ internal import Fields
 internal import Platform
 package import Vocabulary
 
-/// What every command works with.
+/// The arguments, settings and API client available to a running command.
 package struct Session: Sendable {
     package private(set) var invocation: Invocation
     package let world: World
@@ -54,37 +54,37 @@ package struct Session: Sendable {
         return MachineZone(of: world, zones).name ?? "UTC"
     }
 
-    /// The same session with other words for what its command was given.
+    /// Returns a copy of the session with a different invocation.
     package func with(_ invocation: Invocation) -> Self {
         var session = self
         session.invocation = invocation
         return session
     }
 
-    /// The API, for requests at which a master waits for other members.
+    /// An API client with a long timeout, for requests in which a master waits for other members.
     package var patientAPI: APIClient {
         APIClient(settings: settings, world: world, newTenants: newTenants, timeout: .seconds(300))
     }
 
-    /// Prints data.
+    /// Writes data to standard output.
     package func print(_ text: String) {
         world.terminal.write(Array(text.utf8), to: .output)
     }
 
-    /// Says something that is no data.
+    /// Writes an informational line to standard error, unless `--quiet` is set.
     package func note(_ text: String) {
         guard settings.verbosity != .quiet else { return }
         world.terminal.write(Array((text + "\n").utf8), to: .errors)
     }
 
-    /// Says what nobody may overlook, also under `--quiet`.
+    /// Writes a warning to standard error, even with `--quiet`.
     func warn(_ text: String) {
         let line = settings.styler.apply(.warning, "!") + " \(text)\n"
         world.terminal.write(Array(line.utf8), to: .errors)
     }
 
-    /// Says what was changed: to people in one line with its revision, to programs as an object,
-    /// which is of `titles`.
+    /// Reports a change: as one line with its revision for humans, as `titles` for `-o name`, and
+    /// otherwise as `object`.
     package func report(_ change: String, revision: String?, object: Value, as titles: [String]) {
         let object = object == .null ? Self.bare(titles.first ?? "") : object
         if let text = settings.format.text(of: object, as: titles) {
@@ -95,7 +95,7 @@ package struct Session: Sendable {
         noteWarnings(in: object, about: titles.first ?? "")
     }
 
-    /// Passes on the preview and the warnings in the status of `object`, which is called `title`.
+    /// Prints the schedule preview and the warnings in the status of `object`, named `title`.
     func noteWarnings(in object: Value, about title: String) {
         let status = object[JobView.name(of: \.status)]
         if let preview = status?[JobView.Status.name(of: \.preview)] {
@@ -105,7 +105,7 @@ package struct Session: Sendable {
         noteWarnings(warnings?.allTexts ?? [], about: title)
     }
 
-    /// Passes on what the master warns of in the object called `title`.
+    /// Prints the master's `warnings` about the object named `title`.
     package func noteWarnings(_ warnings: [String], about title: String) {
         for warning in warnings {
             note(settings.styler.apply(.warning, "!") + " \(title): \(warning)".plain)
@@ -118,7 +118,7 @@ package struct Session: Sendable {
         print(settings.styler.apply(.good, "✓") + " \(change.plain)\(tail)\n")
     }
 
-    /// What programs read of something that no answer describes.
+    /// Returns an object with only a kind and a name, for when no response describes it.
     fileprivate static func bare(_ title: String) -> Value {
         let parts = title.split(separator: "/", maxSplits: 1).map(String.init)
         guard parts.count == 2 else { return [:] }
@@ -130,7 +130,7 @@ package struct Session: Sendable {
         print(table.text(styler: settings.styler, width: width))
     }
 
-    /// Prints `items` as programs want them, or as a table of their `row`s.
+    /// Prints `items` in the machine-readable format, or as a table built by `row`.
     func print<Item>(
         _ items: [Written<Item>],
         as title: (Item) -> String,
@@ -147,7 +147,7 @@ package struct Session: Sendable {
         }
     }
 
-    /// Prints `items` as programs want them, or as their `table`.
+    /// Prints `items` in the machine-readable format, or as their `table`.
     func print<Item>(
         _ items: [Written<Item>],
         as title: (Item) -> String,
@@ -159,27 +159,27 @@ package struct Session: Sendable {
         print(table(items.map(\.content)))
     }
 
-    /// Prints one `object` as programs want it, or its `page` for people.
+    /// Prints `object` in the machine-readable format, or else its human-readable `page`.
     func print(_ object: Value, as title: String, page: () -> String) {
         print(settings.format.text(of: object, as: [title]) ?? page())
     }
 
-    /// The same where the page is no more than `facts`.
+    /// Prints `object` in the machine-readable format, or else `facts`.
     func print(_ object: Value, as title: String, facts: FactSheet) {
         print(object, as: title) { facts.text(styler: settings.styler) }
     }
 
-    /// Prints one `part` of `object` alone, so that a script can take it, and says what it is.
+    /// Prints only `part` of `object` to stdout, for scripts to capture, and `words` to stderr.
     func print(alone part: String, of object: Value, as title: String, saying words: String) {
         if let text = settings.format.text(of: object, as: [title]) { return print(text) }
         note(words.plain)
         print(part.plain + "\n")
     }
 
-    /// Whether a question can be asked and answered.
+    /// Whether the user can be prompted interactively.
     package var canAsk: Bool { world.canAsk }
 
-    /// Goes on only with a yes: from `--yes`, or from whoever sits at the terminal.
+    /// Throws unless `effect` is confirmed by `--yes` or at an interactive prompt.
     package func confirm(_ effect: String) throws(Failure) {
         if invocation.has(RotaTable.confirmed) { return }
         guard canAsk else {
@@ -197,7 +197,7 @@ package struct Session: Sendable {
 extension World {
     fileprivate var canAsk: Bool { terminal.isTerminal(.input) && terminal.isTerminal(.errors) }
 
-    /// Asks whoever sits at the terminal whether `effect` is wanted, and goes on only with a yes.
+    /// Prompts the user to confirm `effect`, and throws unless the answer is yes.
     func demandYes(to effect: String) throws(Failure) {
         terminal.write(Array("\(effect.plain)? [y/N] ".utf8), to: .errors)
         var line: [UInt8] = []
@@ -217,10 +217,10 @@ extension World {
     }
 }
 
-/// Several changes of one command: people read each at once, programs one document at the end.
+/// Reports a command's changes as they happen for humans, or as one final document for programs.
 package struct ChangeReport {
     private let session: Session
-    /// How many things the command names; one alone is no list.
+    /// The number of objects that the command names; a single one is not printed as a list.
     private let count: Int
     private var done: [(object: Value, title: String)] = []
 
@@ -237,7 +237,7 @@ package struct ChangeReport {
         done.append((object == .null ? Session.bare(title) : object, title))
     }
 
-    /// Prints what was done, also if a later change failed.
+    /// Prints the completed changes, even if a later change failed.
     package func finish() {
         let format = session.settings.format
         let titles = done.map(\.title)

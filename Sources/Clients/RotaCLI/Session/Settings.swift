@@ -1,4 +1,4 @@
-// Flags before environment before context file before defaults.
+// Resolves settings in order of precedence: flags, environment, context file, defaults.
 
 package import ClusterAccess
 package import CommandTable
@@ -6,7 +6,7 @@ internal import CronEval
 internal import Platform
 package import Vocabulary
 
-/// What one call of the program goes by.
+/// The effective settings for one invocation of the program.
 package struct Settings: Sendable {
     private static let clusterVariables: Set = [
         "ROTA_URL", "ROTA_TOKEN", "ROTA_TOKEN_FILE", "ROTA_TENANT", "ROTA_AUTHORITY_FILE",
@@ -14,7 +14,7 @@ package struct Settings: Sendable {
 
     package let contextName: String?
     package let cluster: ClusterContext
-    /// A token that cannot be read stops only the commands that need one.
+    /// The API token, or a read error that fails only the commands that need a token.
     package let token: Result<String?, Failure>
     /// Whether the tenant comes from `--tenant`, and not from the environment or a context.
     package let isTenantNamed: Bool
@@ -47,7 +47,7 @@ package struct Settings: Sendable {
         }
     }
 
-    /// For a command's own requests to `cluster`, of which nothing is printed.
+    /// Creates quiet settings for a command's internal requests to `cluster`.
     init(reaching cluster: ClusterContext, in world: World) throws(Failure) {
         contextName = nil
         self.cluster = cluster
@@ -61,7 +61,7 @@ package struct Settings: Sendable {
         errorPaint = styler
     }
 
-    /// Where commands go without any option, if that is not `context`.
+    /// Describes the cluster that commands use by default, or returns `nil` if it is `context`.
     func otherCluster(than context: ClusterContext, in world: World) -> String? {
         guard world.variable("ROTA_CONTEXT") != DevContextFile.contextName else { return nil }
         if let url = world.variable("ROTA_URL") { return url.withoutCredentials }
@@ -73,10 +73,10 @@ package struct Settings: Sendable {
 
     /// `world` without the variables that are not meant for `invocation`.
     private static func world(_ world: World, for invocation: Invocation) -> World {
-        // The context that it is about to make is not there yet.
+        // Ignore the variable: it may name the context that `rota dev` is about to create.
         guard invocation.path != Dev.command.path else { return world.without(["ROTA_CONTEXT"]) }
         let named = invocation.text(GlobalOption.context) ?? world.variable("ROTA_CONTEXT")
-        // Whoever asks for a cluster to play with must not get the one that their shell is set to.
+        // A user who selects the dev cluster must not reach the one in their environment.
         let isSetElsewhere =
             named == DevContextFile.contextName && world.variable("ROTA_URL") != nil
         return isSetElsewhere ? world.without(clusterVariables) : world
@@ -102,13 +102,13 @@ package struct Settings: Sendable {
             }
             cluster = found
         }
-        // The last --url of a new channel is its own, and must never get the token.
+        // In `channel add`, the last --url is the channel's, and must never receive the token.
         let masters = invocation.texts(GlobalOption.url).dropLast(
             invocation.path == ["channel", "add"] ? 1 : 0
         )
         if let urls = masters.last ?? world.variable("ROTA_URL") {
             let given = try ClusterContext.urls(in: urls)
-            // A token belongs to the masters it was made for: it does not follow to others.
+            // Never send a context's token to masters outside that context.
             if !Set(given).isSubset(of: cluster.urls) {
                 cluster.token = nil
                 cluster.tokenFile = nil
@@ -179,7 +179,7 @@ package struct Settings: Sendable {
 }
 
 extension SavedTextError {
-    /// The description as a sentence by itself.
+    /// The description, capitalized and with a final period.
     package var sentence: String {
         let text = description
         return text.prefix(1).uppercased() + text.dropFirst() + "."

@@ -1,10 +1,10 @@
-// The signs and colours of states.
+// The symbols and colours of states.
 
 internal import API
 internal import Messages
 internal import Vocabulary
 
-/// How a state looks in every list and page: colour is never alone.
+/// The symbol and colour of a state, so that colour is never the only cue.
 enum StateSign {
     case active, good, bad, over, doubtful, paused, other
 
@@ -18,7 +18,7 @@ enum StateSign {
         return (RunState(rawValue: word)?.sign ?? others[word] ?? .other).cell(word)
     }
 
-    /// `word` behind this sign.
+    /// Returns a cell that shows `word` after this symbol.
     func cell(_ word: String) -> Cell {
         switch self {
         case .active: Cell(word, .active, sign: "▶")
@@ -32,13 +32,13 @@ enum StateSign {
     }
 }
 
-/// The states of something, each with its sign.
+/// A state type whose values each have a display symbol.
 protocol Signed: Worded {
     var sign: StateSign { get }
 }
 
 extension Signed {
-    /// All that a list may show, and so all that a filter takes.
+    /// The state names that a list can show and a filter accepts.
     static var words: [String] { spoken.map(\.word) }
 }
 

@@ -1,4 +1,4 @@
-// Addresses as they may be shown.
+// Removes credentials from URLs for display.
 
 extension String {
     /// This URL without the `user:password@` before its host.

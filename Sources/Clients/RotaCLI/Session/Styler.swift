@@ -1,8 +1,8 @@
-// Colours: only where somebody looks.
+// Terminal colours, and the rules for enabling them.
 
 package import Platform
 
-/// Marks text by meaning, or leaves it as it is.
+/// Applies semantic ANSI styles to text, if colours are enabled.
 package struct Styler: Equatable, Sendable {
     package enum Style: String, Sendable {
         case good = "32"

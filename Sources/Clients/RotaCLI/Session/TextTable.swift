@@ -6,7 +6,7 @@ internal import Vocabulary
 package struct Cell: Sendable {
     package let text: String
     package let style: Styler.Style?
-    /// The text without its sign, as a filter compares it.
+    /// The text without its state symbol, which is what filters match.
     let word: String
 
     package init(_ text: String, _ style: Styler.Style? = nil, sign: String? = nil) {
@@ -20,14 +20,14 @@ package struct Cell: Sendable {
 package struct TextTable {
     package struct Column: Sendable {
         package let heading: String
-        /// Whether it may lose its middle where the terminal is too narrow.
+        /// Whether cells may be truncated in the middle to fit the terminal.
         let isElastic: Bool
-        /// Whether it may go where the terminal is too narrow even then.
+        /// Whether the column may be dropped if the table is still too wide after truncation.
         let isOptional: Bool
-        /// All that may stand in it; `nil`: anything.
+        /// The possible values of the column, or `nil` if any value is possible.
         private(set) var words: [String]?
 
-        /// The same for one of some `words`, so that a filter can refuse another.
+        /// Returns a copy restricted to `words`, so that a filter can reject other values.
         func of(_ words: [String]) -> Self {
             var column = self
             column.words = words
@@ -108,14 +108,14 @@ package struct TextTable {
 }
 
 extension BinaryInteger {
-    /// `1 job`, `2 jobs`.
+    /// Returns the number followed by `noun`, as in `1 job` or `2 jobs`.
     package func counted(_ noun: String) -> String {
         "\(self) \(noun)\(self == 1 ? "" : "s")"
     }
 }
 
 extension String {
-    /// Columns on a terminal: East Asian wide characters take two.
+    /// The width in terminal columns, where East Asian wide characters count as two.
     package var displayWidth: Int {
         var width = 0
         for character in self {
@@ -125,7 +125,7 @@ extension String {
         return width
     }
 
-    /// The text within `width` columns, its middle left out: names differ at both ends.
+    /// Truncates the string in the middle to `width` columns, since names differ at both ends.
     func shortened(to width: Int) -> String {
         guard displayWidth > width, width > 1 else { return self }
         var head = ""

@@ -1,4 +1,4 @@
-// The world as it is: this process's streams, files and clocks.
+// The production `World`, backed by this process's streams, files and clocks.
 
 internal import FoundationEssentials
 internal import Platform
@@ -16,7 +16,7 @@ extension World {
             transport: transport
         )
         world.output = { program, words in
-            // The one beside this program is of the same release.
+            // Prefer the program next to this one, because it is from the same release.
             let path = OwnProgram.sibling(program) ?? program
             let line = ([path] + words).map(\.shellQuoted).joined(separator: " ")
             return ifAvailable { try Terminal.output(of: line + " 2>/dev/null") } ?? []
@@ -92,7 +92,7 @@ private struct MachineUsers: CommandUsers {
     var home: String { HostUser.own.home }
 
     func isUser(_ name: String) -> Bool {
-        // A name service that does not answer knows nobody.
+        // Treat a failed name service lookup as an unknown user.
         ifSuccessful { try HostUser.named(name) } != nil
     }
 }

@@ -1,4 +1,4 @@
-// What `--verbose` shows: each request, and what came of it.
+// Logs each request and its outcome for `--verbose`.
 
 internal import Platform
 internal import Vocabulary

@@ -4,12 +4,12 @@ internal import Documents
 internal import Manifests
 package import Vocabulary
 
-/// Documents to and from masters and people.
+/// Encodes and decodes the documents exchanged with masters and users.
 package enum Wire {
-    /// More than a request holds, so that what is too much for one can be read and measured.
+    /// The parse limit, which exceeds the request limit so that oversized input can be measured.
     private static let byteLimit = 64 << 20
 
-    /// The JSON value of `bytes`, or `nil` if they are none.
+    /// Parses `bytes` as JSON, returning `nil` if they are invalid.
     package static func value(_ bytes: [UInt8]) -> Value? {
         // A page has one item at least, and a job with its changes can be larger than a request.
         JSON.parseIfValid(bytes, limit: byteLimit)
@@ -19,12 +19,12 @@ package enum Wire {
         JSON.bytes(value, pretty: false)
     }
 
-    /// On one line, and safe to print.
+    /// Returns `value` as single-line JSON that is safe to print.
     package static func json(_ value: Value) -> String {
         JSON.printable(value)
     }
 
-    /// Over several lines, ending with a newline.
+    /// Returns `value` as multi-line JSON that ends with a newline.
     package static func pretty(_ value: Value) -> String {
         let text = JSON.printable(value, pretty: true)
         return text.hasSuffix("\n") ? text : text + "\n"
@@ -35,14 +35,14 @@ package enum Wire {
         return text.hasSuffix("\n") ? text : text + "\n"
     }
 
-    /// The JSON value of text that stands for a member's value; `nil` if it is none.
+    /// Parses `text` as the JSON value of a field, returning `nil` if it is invalid.
     package static func value(_ text: String, as place: TextFields.Place) -> Value? {
         ifValid { try JSON.parse(Array(text.utf8), texts: .ofManifests, as: place) }
     }
 
-    /// The documents of a manifest: JSON if it begins like it, YAML otherwise.
+    /// Parses a manifest file, as JSON if it starts with a brace or bracket and otherwise as YAML.
     ///
-    /// A list, or a mapping with nothing but `items`, counts as the documents in it.
+    /// A list, or a mapping with `items` and no `kind`, expands to the documents it contains.
     package static func manifests(_ bytes: [UInt8], from source: String) throws(Failure) -> [Value]
     {
         let documents: [Value]
@@ -63,7 +63,7 @@ package enum Wire {
         }
     }
 
-    /// Refuses a `manifest` of which only the spec is sent, if a field has slipped out of that.
+    /// Throws if `manifest` has an unknown top-level field, which sending only the spec would lose.
     static func checkNames(in manifest: Value, from source: String, next: String) throws(Failure) {
         let names = (manifest.object ?? [:]).keys.filter { !Manifest.knownNames.contains($0) }
         guard let stranger = names.min() else { return }
@@ -79,7 +79,7 @@ package enum Wire {
         try YAML.parse(text, limit: byteLimit, texts: .ofManifests)
     }
 
-    /// What begins with a brace is JSON, or YAML that is written like it: `{kind: job, …}`.
+    /// Parses `text` as JSON, falling back to flow-style YAML such as `{kind: job, …}`.
     private static func braced(_ text: [UInt8]) throws(DocumentError) -> [Value] {
         do throws(DocumentError) {
             return [try JSON.parse(text, limit: byteLimit, texts: .ofManifests)]

@@ -1,10 +1,10 @@
-// What a command sees of the machine it runs on, so that tests can give it another.
+// Abstracts the machine that a command runs on, so that tests can replace it.
 
 package import ClusterAccess
 package import Platform
 package import Vocabulary
 
-/// Everything a command may touch.
+/// The environment, terminal, files, clock, users and network available to a command.
 package struct World: Sendable {
     package private(set) var environment: [String: String]
     package let terminal: any CommandTerminal
@@ -12,7 +12,7 @@ package struct World: Sendable {
     package let clock: any CommandClock
     package let users: any CommandUsers
     package let transport: any APITransport
-    /// Runs one of Rota's other programs, and answers its output; empty if it is not installed.
+    /// Runs another Rota program and returns its output, which is empty if it is not installed.
     package var output: @Sendable (_ program: String, _ words: [String]) -> [UInt8] = { _, _ in [] }
     /// The cluster of the caller's `rota dev`, while that runs.
     package var devCluster: @Sendable () -> ClusterContext? = { nil }
@@ -36,7 +36,7 @@ package struct World: Sendable {
     /// Where the caller's contexts and state are kept.
     package var folders: UserFolders { UserFolders(environment, home: users.home) }
 
-    /// The same without these variables.
+    /// Returns a copy without the given environment variables.
     func without(_ variables: Set<String>) -> Self {
         var world = self
         world.environment = environment.filter { !variables.contains($0.key) }
@@ -56,27 +56,27 @@ package protocol CommandTerminal: Sendable {
     func write(_ bytes: [UInt8], to stream: Terminal.Stream)
     /// The next bytes of standard input as soon as there are any; empty at its end.
     func read(limit: Int) throws(SystemError) -> [UInt8]
-    /// A line that is typed without being shown, and all that was pasted behind it.
+    /// Reads a line without echoing it, along with anything pasted after it.
     func readHidden() throws(SystemError) -> [UInt8]
-    /// Runs a shell command on the terminal and answers its exit code.
+    /// Runs a shell command on the terminal and returns its exit code.
     func run(_ line: String, arguments: [String]) throws(SystemError) -> Int32
 }
 
-/// Small files.
+/// File system access for small files.
 package protocol CommandFiles: Sendable {
     func read(_ path: String) throws(SystemError) -> [UInt8]
-    /// The bytes of a file that is no device or pipe; `nil` if there are more than `limit`.
+    /// Reads a regular file; returns `nil` if it has more than `limit` bytes.
     func readRegular(_ path: String, limit: Int) throws(SystemError) -> [UInt8]?
-    /// The folder that `path` names a regular file in, without links; `nil` for anything else.
+    /// Returns the folder of `path` with symlinks resolved; `nil` if it is not a regular file.
     func realFolder(ofRegular path: String) -> String?
-    /// Replaces the file, making the folders above it.
+    /// Replaces the file, creating its parent folders as needed.
     func write(_ path: String, _ bytes: [UInt8], mode: UInt32) throws(SystemError)
     func remove(_ path: String) throws(SystemError)
-    /// The names in a folder, or `nil` if `path` is none.
+    /// Returns the entries of a folder, or `nil` if `path` is not a readable folder.
     func names(in path: String) -> [String]?
-    /// Whether `path` is a folder, be it one that may be read or not.
+    /// Whether `path` is a folder, even an unreadable one.
     func isFolder(_ path: String) -> Bool
-    /// Where the symbolic link at `path` leads, or `nil` if it is none.
+    /// Returns the target of the symbolic link at `path`, or `nil` if it is not a link.
     func link(at path: String) -> String?
     /// The permission bits, or `nil` if there is no such file.
     func mode(of path: String) -> UInt32?
@@ -84,7 +84,7 @@ package protocol CommandFiles: Sendable {
     func zone(named name: String) -> [UInt8]?
 }
 
-/// Time, and what must differ each time.
+/// A source of time and of unique keys.
 package protocol CommandClock: Sendable {
     var now: Instant { get }
     var monotonic: MonotonicInstant { get }
@@ -94,11 +94,11 @@ package protocol CommandClock: Sendable {
     func uniqueKey() -> String
 }
 
-/// Who there is on this machine.
+/// Access to this machine's user accounts.
 package protocol CommandUsers: Sendable {
-    /// The name of whoever runs this program.
+    /// The name of the user running this program.
     var caller: String { get }
-    /// The caller's home folder, as the host's list of users has it.
+    /// The caller's home folder, according to the host's user database.
     var home: String { get }
     func isUser(_ name: String) -> Bool
 }
@@ -106,10 +106,10 @@ package protocol CommandUsers: Sendable {
 /// How requests reach a master.
 package protocol APITransport: Sendable {
     func send(_ call: APICall) async throws(APITransportError) -> APIAnswer
-    /// Sends `call` and hands over a good answer's body as it comes.
+    /// Sends `call`, and streams the body of a successful response to `receive`.
     ///
-    /// The answer has the body only if its status is none of 200 to 299. A cut in the middle is
-    /// ``APITransportError/cut(_:)``.
+    /// The returned response has a body only if its status is outside 200 to 299. A connection lost
+    /// midway throws ``APITransportError/cut(_:)``.
     func stream(
         _ call: APICall,
         receive: @escaping @Sendable ([UInt8]) -> Void
@@ -122,7 +122,7 @@ package struct APICall: Sendable {
     package let url: String
     package let headers: [(name: String, value: String)]
     package let body: [UInt8]
-    /// For the whole exchange; `nil`, of a stream, is for ever.
+    /// The timeout for the whole exchange, or `nil` for a stream without one.
     package let timeout: Duration?
     package var trust: Trust
 
@@ -138,17 +138,17 @@ package struct APICall: Sendable {
         (self.timeout, self.trust) = (timeout, trust)
     }
 
-    /// Which servers an encrypted connection is made to.
+    /// Which server certificates a TLS connection accepts.
     package enum Trust: Equatable, Sendable {
         case system
-        /// Those of these authorities, in PEM, and no others.
+        /// Trusts only the given certificate authorities, in PEM.
         case authority(String)
-        /// Only for fetching what is then checked by its fingerprint.
+        /// Skips verification; only for fetching data that is then checked against a fingerprint.
         case anybody
     }
 }
 
-/// What a master answered.
+/// An HTTP response from a master.
 package struct APIAnswer: Sendable {
     package let status: Int
     package let headers: [(name: String, value: String)]
@@ -165,11 +165,11 @@ package struct APIAnswer: Sendable {
     }
 }
 
-/// Why there is no answer.
+/// The reason a request got no response.
 package enum APITransportError: Error, Equatable, Sendable {
-    /// Nothing was sent: another master may be asked without harm.
+    /// The request was not sent, so it is safe to try another master.
     case unreachable(String)
-    /// Something may have been done.
+    /// The exchange was interrupted, so the request may have taken effect.
     case cut(String)
 
     package var reason: String {
@@ -180,7 +180,7 @@ package enum APITransportError: Error, Equatable, Sendable {
 }
 
 extension Failure {
-    /// Runs `work` and tells a refusal of the system as a failure.
+    /// Runs `work`, converting a system error to a `Failure`.
     package static func reading<Result>(
         _ work: () throws(SystemError) -> Result
     ) throws(Failure) -> Result {

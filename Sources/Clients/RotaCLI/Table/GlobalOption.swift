@@ -2,7 +2,7 @@
 
 internal import CommandTable
 
-/// What may stand before and after any command's words.
+/// The options that every command accepts, before or after the command's name.
 enum GlobalOption {
     static let output = Option.text(
         "output",
@@ -48,7 +48,7 @@ enum GlobalOption {
         "Show each request and its answer's status"
     )
 
-    /// In the order of help.
+    /// All global options, in help order.
     static let all = [
         output, json, context, url, tenant, tokenFile, authorityFile, zone, utc, iso, color, quiet,
         verbose,

@@ -1,4 +1,4 @@
-// Pages of `rota help` that are about no single command.
+// The general topics of `rota help`.
 
 internal import Vocabulary
 

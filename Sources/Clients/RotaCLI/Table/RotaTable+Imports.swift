@@ -1,4 +1,4 @@
-// The commands that take over the jobs of other schedulers.
+// The commands that import jobs from other schedulers.
 
 internal import CommandTable
 

@@ -6,7 +6,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension RotaTable {
-    /// Those of `job add`.
+    /// The options of `job add`.
     static let jobOptions =
         scheduleOptions + ScheduleQuestions.ruleOptions + [SpecDocument.cooldownOption]
         + shellOptions + ContainerOptions.all + httpOptions + sqlOptions

@@ -1,11 +1,11 @@
-// What people try to type, and the lines that do it.
+// Suggestions for commands and options that users expect but that do not exist.
 
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
 extension RotaTable {
-    /// By the words of a command or an option that does not exist.
+    /// The command line to suggest, keyed by the nonexistent command or option.
     static var options: [String: String] {
         let calendar = "\(ScheduleRules.name(of: \.calendar)).\(CalendarUse.name(of: \.except))"
         let rows: KeyValuePairs<[String], String> = [

@@ -5,7 +5,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension RotaTable {
-    /// Those that count objects, and say so by their names.
+    /// The self-explanatory names of the object-count quotas other than `jobs`, for help.
     private static let objectQuotas = ObjectKind.allCases.compactMap(\.quota).filter { $0 != .jobs }
         .map(\.rawValue).joined(separator: ", ")
 
