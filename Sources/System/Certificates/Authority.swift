@@ -1,4 +1,4 @@
-// A certificate authority of one's own.
+// A private certificate authority.
 
 internal import CGnuTLS
 internal import Glibc
@@ -6,15 +6,15 @@ package import Vocabulary
 
 /// Issues certificates for servers.
 package struct Authority: Sendable {
-    /// Certificates hold from this long before they were made, for clients whose clocks are behind.
+    /// How far certificates are backdated, for clients whose clocks are behind.
     package static let backdating = Duration.seconds(3_600)
-    /// Twenty years: every client has to be told of a new authority.
+    /// The authority's lifetime, twenty years, because replacing it means updating every client.
     private static let lifetime = Duration.seconds(7_305 * 86_400)
 
     package let certificate: Certificate
     package let key: PrivateKey
 
-    /// The one of `certificates` that `key` belongs to.
+    /// Creates the authority from whichever of `certificates` matches `key`.
     package init(among certificates: [Certificate], key: PrivateKey) throws(CertificateError) {
         guard
             let own = certificates.first(where: { certificate in
@@ -27,7 +27,7 @@ package struct Authority: Sendable {
         self.key = key
     }
 
-    /// A new authority, which can issue certificates for servers and for no further authority.
+    /// Creates an authority that can issue server certificates, but no intermediate authorities.
     package init(named name: String, at now: Instant) throws(CertificateError) {
         key = try PrivateKey.random()
         let draft = try Self.draft(
@@ -44,9 +44,9 @@ package struct Authority: Sendable {
         certificate = try Self.sign(draft, as: draft, with: key)
     }
 
-    /// A certificate for the server that has the other half of `publicKey`.
+    /// Issues a server certificate for `publicKey`.
     ///
-    /// It names `hosts`, which are names and addresses, and holds for `lifetime` from `now`.
+    /// It covers `hosts`, which are names or addresses, and is valid for `lifetime` from `now`.
     package func issue(
         to name: String,
         hosts: [String],

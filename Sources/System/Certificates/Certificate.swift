@@ -1,4 +1,4 @@
-// One X.509 certificate, and what Rota wants to know of it.
+// An X.509 certificate and the properties that Rota needs from it.
 
 internal import CGnuTLS
 package import Vocabulary
@@ -9,7 +9,7 @@ package import Vocabulary
 package struct Certificate: Equatable, Sendable {
     private static let heading = "-----BEGIN CERTIFICATE-----"
 
-    /// This certificate alone, without whatever stood around it.
+    /// The PEM of this certificate alone, without any surrounding text.
     package let pem: String
     package let notBefore: Instant
     package let notAfter: Instant
@@ -42,14 +42,14 @@ package struct Certificate: Equatable, Sendable {
         }
     }
 
-    /// Whether a client that dials `host`, a name or an address, finds it here; RFC 6125.
+    /// Whether the certificate is valid for `host`, a name or an address; RFC 6125.
     package func names(_ host: String) -> Bool {
         guard let handle = ifValid({ try Self.open(pem) }) else { return false }
         defer { withExtendedLifetime(handle) {} }
         return unsafe gnutls_x509_crt_check_hostname(handle.pointer, host) != 0
     }
 
-    /// Whether it says that `authority` has issued it; the signature is for clients to check.
+    /// Whether the certificate names `authority` as its issuer; only clients verify the signature.
     package func isIssued(by authority: Certificate) -> Bool {
         guard let own = ifValid({ try Self.open(pem) }),
             let issuer = ifValid({ try Self.open(authority.pem) })

@@ -2,19 +2,19 @@
 
 internal import CGnuTLS
 
-/// What a server proves itself by.
+/// The certificate chain and private key with which a server authenticates itself.
 // Guarded by never changing once it is made; GnuTLS lets sessions share such credentials.
 package final class Credentials: @unchecked Sendable {
-    /// The server's own, the first of its chain.
+    /// The server's own certificate, the first in its chain.
     package let certificate: Certificate
     private let handle = unsafe Handle(
         gnutls_certificate_allocate_credentials,
         gnutls_certificate_free_credentials
     )
 
-    /// `chain`: The server's certificate in PEM, and behind it those of intermediate authorities.
+    /// Loads `chain`: the server's certificate in PEM, followed by any intermediate certificates.
     ///
-    /// - Throws: ``CertificateError``, also if `key` is not the certificate's.
+    /// - Throws: ``CertificateError``, including when `key` does not match the certificate.
     package init(chain: String, key: PrivateKey) throws(CertificateError) {
         certificate = try Certificate(pem: chain)
         let code = unsafe GnuTLS.lend(chain) { chain in
@@ -30,7 +30,7 @@ package final class Credentials: @unchecked Sendable {
         try GnuTLS.check("use the certificate", code)
     }
 
-    /// Has `session`, a `gnutls_session_t`, use these; keep them for as long as it lives.
+    /// Sets these credentials on `session`, a `gnutls_session_t`, which they must outlive.
     package func attach(to session: OpaquePointer) {
         unsafe gnutls_credentials_set(
             session,

@@ -1,4 +1,4 @@
-// What all calls of GnuTLS have in common: its objects, its bytes and its errors.
+// Helpers for GnuTLS objects, buffers and errors.
 
 internal import CGnuTLS
 
@@ -29,7 +29,7 @@ package struct CertificateError: Error, Equatable, Sendable, CustomStringConvert
     }
 }
 
-/// The conventions of the library.
+/// Adapters for the calling conventions of GnuTLS.
 enum GnuTLS {
     /// Throws for the first negative code; `work` is what was tried, as in `read the key`.
     static func check(_ work: String, _ codes: Int32...) throws(CertificateError) {
@@ -40,7 +40,7 @@ enum GnuTLS {
         )
     }
 
-    /// Lends `text` to a call.
+    /// Passes `text` to `call` as a `gnutls_datum_t` that is valid only during the call.
     static func lend(_ text: String, to call: (UnsafePointer<gnutls_datum_t>) -> Int32) -> Int32 {
         var bytes = Array(text.utf8) + [0]
         return unsafe bytes.withUnsafeMutableBufferPointer { bytes in
@@ -52,7 +52,7 @@ enum GnuTLS {
         }
     }
 
-    /// The text that a call allocates.
+    /// Returns the string that `call` allocates, and frees its buffer.
     static func text(
         from call: (UnsafeMutablePointer<gnutls_datum_t>) -> Int32
     ) throws(CertificateError) -> String {

@@ -1,12 +1,12 @@
-// The secret half behind a certificate.
+// The private key of a certificate.
 
 internal import CGnuTLS
 
-/// A private key that never prints itself.
+/// A private key that is redacted when printed.
 package struct PrivateKey: Equatable, Sendable {
-    /// Write it only where the key is kept.
+    /// The secret key in PEM; write it only to where the key is stored.
     package let pem: String
-    /// The public half, which an authority needs for a certificate; RFC 7468, section 13.
+    /// The public key in PEM, which an authority needs for a certificate; RFC 7468, section 13.
     package let publicPEM: String
 
     /// Reads the first key in `pem`, which must have no password.
@@ -28,7 +28,7 @@ package struct PrivateKey: Equatable, Sendable {
         }
     }
 
-    /// A new key for ECDSA on the curve P-256, which every client and browser knows.
+    /// Generates an ECDSA key on the P-256 curve, which every client and browser supports.
     package static func random() throws(CertificateError) -> PrivateKey {
         let key = unsafe Handle(gnutls_x509_privkey_init, gnutls_x509_privkey_deinit)
         defer { withExtendedLifetime(key) {} }

@@ -1,10 +1,10 @@
-// Which addresses a request may reach, decided when they are known.
+// Rules for which addresses a request may reach, checked after name resolution.
 
-/// Lists of networks that may be reached or may not; where two fit, the narrower one counts.
+/// Lists of allowed and denied networks, in which the most specific match wins.
 ///
-/// What no list names may be reached, but for addresses of the link and of nobody: there the
-/// metadata services of clouds are found, which hand out keys to whoever asks. An owner who wants
-/// them reached says so with a network at least as narrow.
+/// Unlisted addresses are allowed, except link-local, unspecified and cloud metadata addresses,
+/// since metadata services give credentials to any caller. To reach them, the host's owner must
+/// allow a network that is at least as specific.
 package struct AddressRule: Equatable, Sendable {
     package enum Verb: String, Sendable {
         case allow
@@ -16,27 +16,27 @@ package struct AddressRule: Equatable, Sendable {
         let network: Network
     }
 
-    /// Why a text is no rule, with what to write instead.
+    /// Explains why a string is not a valid rule, and what to write instead.
     package struct ValidationError: Error, Equatable, Sendable, CustomStringConvertible {
         package let description: String
     }
 
     private let entries: [Entry]
 
-    /// In force beneath whatever is written.
+    /// The built-in deny entries, which apply in addition to the configured ones.
     private static let standard: [Entry] = [
         "169.254.0.0/16", "fe80::/10", "fd00:ec2::254/128", "fd20:ce::254/128",
         "100.100.100.200/32", "168.63.129.16/32", "192.0.0.192/32", "0.0.0.0/8", "::/128",
     ].compactMap { text in Network(text).map { Entry(verb: .deny, network: $0) } }
 
-    /// Only what is forbidden anyway.
+    /// Creates a rule with only the built-in deny entries.
     package init() {
         entries = []
     }
 
-    /// Reads `deny 10.0.0.0/8, allow 10.1.2.3`: verbs and networks, with commas between them.
+    /// Parses comma-separated verbs and networks, such as `deny 10.0.0.0/8, allow 10.1.2.3`.
     ///
-    /// A network without a verb takes the one before it; `all` is every address.
+    /// A network without a verb uses the previous verb; `all` means every address.
     package init(_ text: String) throws(ValidationError) {
         var entries: [Entry] = []
         var verb: Verb?
@@ -78,15 +78,16 @@ package struct AddressRule: Equatable, Sendable {
         return networks
     }
 
-    /// Whether `address`, 4 or 16 bytes in the network's order, may be reached.
+    /// Whether `address`, 4 or 16 bytes in network byte order, may be reached.
     ///
-    /// An address of version 6 that carries one of version 4 in it is judged as both.
+    /// If an IPv6 address embeds an IPv4 address, both are checked; if it is IPv4-mapped, only the
+    /// latter.
     package func allows(_ address: [UInt8]) -> Bool {
         Self.meanings(of: address).allSatisfy(isAllowed)
     }
 
     private func isAllowed(_ address: [UInt8]) -> Bool {
-        // The owner's word goes before ours, and no before yes.
+        // On equal prefix lengths, configured entries beat built-in ones, and deny beats allow.
         let fitting = (entries.map { ($0, 1) } + Self.standard.map { ($0, 0) })
             .filter { $0.0.network.contains(address) }
         let best = fitting.max { one, other in
@@ -100,7 +101,7 @@ package struct AddressRule: Equatable, Sendable {
         return best?.0.verb != .deny
     }
 
-    /// The address, and the one of version 4 that a translator would make of it.
+    /// The addresses to check for `address`, including any IPv4 address that it translates to.
     ///
     /// - SeeAlso: RFC 4291 section 2.5.5, RFC 6052 section 2.1, RFC 8215, RFC 3056 section 2.
     private static func meanings(of address: [UInt8]) -> [[UInt8]] {
@@ -121,8 +122,8 @@ package struct AddressRule: Equatable, Sendable {
         return [address]
     }
 
-    /// Where a translator finds the address of version 4 behind prefixes of 48, 56, 64 and 96 bits;
-    /// the byte at 8 is always left out.
+    /// Returns `address` and the IPv4 addresses embedded after prefixes of 48, 56, 64 and 96 bits,
+    /// always skipping byte 8.
     ///
     /// - SeeAlso: RFC 6052, section 2.2.
     private static func localMeanings(of address: [UInt8]) -> [[UInt8]] {

@@ -4,7 +4,7 @@ internal import CCurl
 
 /// The parts of a URL that matter before sending.
 struct CheckedURL {
-    /// For messages: without user, password, query and fragment.
+    /// The URL for messages, without user, password, query and fragment.
     let shown: String
     let host: String
 
@@ -38,7 +38,7 @@ struct CheckedURL {
         return unsafe String(cString: found)
     }
 
-    /// What can be shown of a text that is no URL: nothing before an `@` or behind a `?` or `#`.
+    /// Redacts a malformed URL by dropping everything before an `@` or after a `?` or `#`.
     private static func withoutSecrets(_ text: String) -> String {
         let start = text.lastIndex(of: "@").map { text.index(after: $0) } ?? text.startIndex
         let shown = text[start...].prefix { $0 != "?" && $0 != "#" }.prefix(200)

@@ -7,7 +7,7 @@ internal import Glibc
 @safe
 struct EasyHandle: ~Copyable {
     let pointer: UnsafeMutableRawPointer
-    /// Of a mail: its recipient.
+    /// The request headers or, for a mail, its recipient.
     private let headers: UnsafeMutablePointer<curl_slist>?
     private let mailText: UnsafeMutablePointer<FILE>?
 
@@ -17,7 +17,7 @@ struct EasyHandle: ~Copyable {
         unsafe headers = Self.list(call)
         unsafe mailText = call.mail == nil ? nil : fmemopen(nil, call.body.count + 1, "w+")
         set(CURLOPT_NOSIGNAL, 1)
-        // By itself curl reads 16 KB a call.
+        // By default curl reads only 16 KB per call.
         set(CURLOPT_BUFFERSIZE, 128 << 10)
         set(CURLOPT_URL, call.mail?.greeting(at: call.url) ?? call.url)
         set(CURLOPT_PROTOCOLS_STR, "http,https")
@@ -30,11 +30,12 @@ struct EasyHandle: ~Copyable {
         }
         set(CURLOPT_TCP_KEEPALIVE, 1)
         if call.needsNewConnection || call.identity.keyText != nil {
-            // libcurl shares connections by the certificate alone, which anybody may name.
+            // libcurl reuses connections by certificate alone, which a caller could name without
+            // its key.
             set(CURLOPT_FRESH_CONNECT, 1)
             set(CURLOPT_FORBID_REUSE, 1)
         }
-        // All that curl can unpack; `CURLOPT_ACCEPT_ENCODING(3)`.
+        // The empty string accepts every encoding that curl supports; `CURLOPT_ACCEPT_ENCODING(3)`.
         if call.unpacksBody { set(CURLOPT_ACCEPT_ENCODING, "") }
         unsafe ccurl_set_list(
             pointer,
@@ -95,7 +96,7 @@ struct EasyHandle: ~Copyable {
         }
         if let text = identity.keyText {
             unsafe ccurl_set_blob(pointer, CURLOPT_SSLKEY_BLOB, text)
-            // It would share sessions as it would connections.
+            // libcurl would reuse TLS sessions by certificate alone too.
             set(CURLOPT_SSL_SESSIONID_CACHE, 0)
         } else if let file = identity.key ?? identity.certificate {
             set(CURLOPT_SSLKEY, file)
@@ -115,10 +116,10 @@ struct EasyHandle: ~Copyable {
                     CURLOPT_POSTFIELDSIZE_LARGE,
                     curl_off_t(call.body.count)
                 )
-                // curl keeps a copy, so the array may go.
+                // curl copies the body, so the array need not outlive this call.
                 unsafe ccurl_set_bytes(pointer, CURLOPT_COPYPOSTFIELDS, call.body)
             }
-            // With POST unsaid, curl turns it into GET where a redirect wants that.
+            // Leave POST implicit, so that curl can switch to GET when a redirect requires it.
             if call.method != "POST" { set(CURLOPT_CUSTOMREQUEST, call.method) }
         }
     }
@@ -139,8 +140,8 @@ struct EasyHandle: ~Copyable {
         unsafe ccurl_set_receiver(pointer, CURLOPT_WRITEFUNCTION, body, CURLOPT_WRITEDATA, context)
     }
 
-    /// Sets who is asked before a socket is opened, and before a request is sent on one that is
-    /// open already; `context` must outlive the transfer.
+    /// Sets the callbacks that approve opening a socket, and sending a request on an open one;
+    /// `context` must outlive the transfer.
     func guardAddresses(
         socket: @escaping curl_opensocket_callback,
         request: @escaping curl_prereq_callback,
@@ -149,17 +150,17 @@ struct EasyHandle: ~Copyable {
         unsafe ccurl_set_guard(pointer, socket, request, context)
     }
 
-    /// Lets a transfer go on that was held up; its callbacks may run in here.
+    /// Resumes a paused transfer; its callbacks may run during this call.
     func resume() {
         unsafe curl_easy_pause(pointer, CURLPAUSE_CONT)
     }
 
     var status: Int { unsafe ccurl_status(pointer) }
-    /// On a connection that was kept, connecting has taken no time.
+    /// Whether a connection was established, including a reused one, whose connect time is zero.
     var isConnected: Bool { unsafe ccurl_connect_time(pointer) > 0 || hasSent }
     var hasSent: Bool { unsafe ccurl_sent(pointer) > 0 }
 
-    /// Why the kernel did not connect, as `errno` has it.
+    /// The `errno` of the failed connection attempt.
     var connectError: Int32 { unsafe Int32(truncatingIfNeeded: ccurl_errno(pointer)) }
 
     private func set(_ option: CURLoption, _ number: Int) {
@@ -170,7 +171,7 @@ struct EasyHandle: ~Copyable {
         unsafe ccurl_set_text(pointer, option, text)
     }
 
-    /// curl would call a body a form unless told otherwise.
+    /// Builds the header or recipient list, suppressing curl's default form `Content-Type`.
     private static func list(_ call: HTTPCall) -> UnsafeMutablePointer<curl_slist>? {
         if let mail = call.mail { return unsafe curl_slist_append(nil, mail.recipient) }
         var lines = call.headers.map {

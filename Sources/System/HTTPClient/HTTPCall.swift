@@ -1,30 +1,31 @@
-// What to send and what comes back, as plain values.
+// HTTP client requests and responses as plain values.
 
 /// One request.
 package struct HTTPCall: Sendable {
     package var method: String
-    /// `http` or `https`; anything else is refused.
+    /// The URL, whose scheme must be `http` or `https` unless the call is a mail.
     package var url: String
     package var headers: [(name: String, value: String)]
     package var body: [UInt8]
-    /// From the start to the last byte of the answer; `nil` for feeds, which have no end.
+    /// The time limit until the last byte of the response; `nil` for endless feeds.
     package var timeout: Duration?
-    /// Until the connection stands, with name look-up and encryption.
+    /// The time limit for connecting, including name resolution and the TLS handshake.
     package var connectTimeout: Duration
-    /// How many redirects are followed; at 0 a redirect is an answer like any other.
+    /// The maximum number of redirects to follow; with 0, a redirect is returned as the response.
     package var redirectLimit: Int
-    /// The most bytes of an answer's body; for a feed, of the whole feed.
+    /// The maximum size of the response body, or of a whole feed, in bytes.
     package var maximumResponse: Int
-    /// Whether a packed body may come, and is unpacked; the limit holds for what comes out.
+    /// Whether to accept and decompress a compressed body; the size limit applies afterwards.
     package var unpacksBody = false
-    /// Whom to trust and who to be on an encrypted connection.
+    /// The trusted authorities and the client certificate for TLS.
     package var identity: HTTPIdentity
     package var proxy: ProxyChoice
-    /// Which addresses may be reached, as they come from the resolver; `nil`: any.
+    /// The rule that resolved addresses must pass, or `nil` to allow any.
     package var addresses: AddressRule?
-    /// Holds up the answer's body while it is closed.
+    /// Flow control that pauses the response body while it is closed.
     package var valve: TransferFlowControl?
-    /// curl sends a request again if a kept connection ends without an answer; a new one never.
+    /// Whether to use a new connection, since curl resends a request if a reused one closes without
+    /// a response.
     package var needsNewConnection = false
     package var mail: MailEnvelope?
 
@@ -53,21 +54,22 @@ package struct HTTPCall: Sendable {
     }
 }
 
-/// The files behind an encrypted connection, all PEM; a connection is shared by equal ones only.
+/// The TLS certificates and keys of a call, all PEM; only equal identities share a connection.
 package struct HTTPIdentity: Hashable, Sendable {
-    /// The authorities whose servers are trusted, and no others; `nil`: the system's.
+    /// The path of the only authorities to trust, or `nil` for the system's.
     package var authorities: String?
-    /// The same as text rather than as a file.
+    /// The trusted authorities as PEM text instead of a file.
     package var authorityText: String?
-    /// Whether any server will do; only for fetching what is then checked by its fingerprint.
+    /// Whether to skip server verification; only for fetching data that is then checked by
+    /// fingerprint.
     package var trustsAnybody = false
-    /// The certificate that a server asks its clients for.
+    /// The path of the client certificate.
     package var certificate: String?
-    /// The same as text rather than as a file.
+    /// The client certificate as PEM text instead of a file.
     package var certificateText: String?
-    /// The certificate's private key; `nil`: it is in the same file.
+    /// The path of the certificate's private key, or `nil` if the certificate's file contains it.
     package var key: String?
-    /// The same as text rather than as a file; such a call shares no connection and no session.
+    /// The private key as PEM text; a call that uses it shares no connection or TLS session.
     package var keyText: String?
 
     package init(authorities: String? = nil, certificate: String? = nil, key: String? = nil) {
@@ -77,17 +79,17 @@ package struct HTTPIdentity: Hashable, Sendable {
     }
 }
 
-/// Whether a request may take a way round.
+/// Whether a request may use a proxy.
 package enum ProxyChoice: Sendable {
-    /// As `http_proxy` and its kin say.
+    /// Follows `http_proxy` and the related environment variables.
     case environment
     case none
 }
 
-/// One answer, read whole.
+/// A complete response.
 package struct HTTPAnswer: Sendable {
     package let status: Int
-    /// Names in lower case, in the order sent.
+    /// The headers in the order sent, with lowercase names.
     package let headers: [(name: String, value: String)]
     package let body: [UInt8]
 
@@ -97,16 +99,16 @@ package struct HTTPAnswer: Sendable {
         self.body = body
     }
 
-    /// The first header called `name`, in any case.
+    /// The value of the first header called `name`, ignoring case.
     package func header(_ name: String) -> String? {
         let wanted = name.lowercased()
         return headers.first { $0.name == wanted }?.value
     }
 }
 
-/// A piece of an answer that is read while it comes.
+/// A piece of a streamed response.
 package enum HTTPStreamEvent: Sendable {
-    /// Once, before any chunk; names in lower case.
+    /// The status and headers, with lowercase names, delivered once before any chunk.
     case head(status: Int, headers: [(name: String, value: String)])
     case chunk([UInt8])
 }

@@ -1,13 +1,14 @@
-// An HTTP client by libcurl: any number of requests at a time on one thread.
+// An HTTP client built on libcurl, which runs any number of concurrent requests on one thread.
 
 internal import Synchronization
 
-/// Sends requests and keeps connections for the next ones.
+/// Sends requests and reuses connections.
 ///
-/// One client is enough for a process; it owns one thread, from the first request on. `http_proxy`
-/// and its kin in the environment are honoured, as by every program that uses curl.
+/// One client is enough for a process. It starts its one thread at the first request. Like any
+/// program that uses curl, it honours `http_proxy` and the related environment variables.
 package final class HTTPClient: Sendable {
-    /// Starting libcurl starts OpenSSL: megabytes that a node without HTTP tasks never needs.
+    /// The transfer loop, started lazily: libcurl starts OpenSSL, which costs megabytes that a node
+    /// without HTTP tasks never needs.
     private let started = Mutex<TransferLoop?>(nil)
 
     package init() {}
@@ -24,18 +25,18 @@ package final class HTTPClient: Sendable {
         }
     }
 
-    /// Sends `call` and waits for the whole answer; any status is an answer.
+    /// Sends `call` and returns the complete response, whatever its status.
     ///
     /// Cancelling the task ends the transfer at once.
     package func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPAnswer {
         try await perform(call, receive: nil)
     }
 
-    /// Sends `call` and hands its answer to `receive` piece by piece; returns at its end.
+    /// Sends `call`, streams its response to `receive`, and returns when the response ends.
     ///
-    /// `receive` runs on the client's thread, in order, and must be quick: while it works no
-    /// other transfer goes on. Cancelling the task ends the transfer at once; a piece already on
-    /// its way may still arrive.
+    /// `receive` runs on the client's thread, in order, and must be quick because it blocks all
+    /// other transfers. Cancelling the task ends the transfer at once; a chunk in flight may still
+    /// arrive.
     package func stream(
         _ call: HTTPCall,
         receive: @escaping @Sendable (HTTPStreamEvent) -> Void
@@ -59,7 +60,8 @@ package final class HTTPClient: Sendable {
                         continuation.resume(returning: outcome)
                     }
                 )
-                // A task cancelled before this ran its handler when there was nothing to cancel.
+                // If the task was already cancelled, its handler ran before there was a transfer to
+                // cancel.
                 if Task.isCancelled { loop.cancel(number) }
             }
         } onCancel: {

@@ -1,34 +1,34 @@
-// Why there is no answer.
+// The errors of the HTTP client.
 
 internal import Glibc
 
-/// A request without an answer.
+/// The failure of a request to get a complete response.
 package struct HTTPClientError: Error, Equatable, Sendable {
     package enum Problem: Equatable, Sendable {
         case malformedURL
         case unsupportedScheme(String)
         case unsendable(String)
         case cannotResolve(host: String)
-        /// Refused or reset before the connection stood.
+        /// The connection was refused or reset before it was established.
         case cannotConnect(String)
-        /// This host has no way there.
+        /// This host has no route to the server.
         case noRoute(String)
-        /// A mail server offered STARTTLS, which was not demanded, and then failed before the text.
+        /// The mail server offered optional STARTTLS, and then failed before the message was sent.
         case offeredTLSFailed(String)
         case connectTimedOut(after: Duration)
-        /// By the call's rule about addresses; nothing was sent there.
+        /// The call's address rule denied this address; nothing was sent to it.
         case forbiddenAddress(String)
         case timedOut(after: Duration)
         case notTrusted(String)
-        /// Ours: the file is missing, no certificate, or not the key's.
+        /// The client certificate is missing, invalid, or does not match its key.
         case unusableCertificate(String)
         case tooLarge(limit: Int)
         case tooManyRedirects(limit: Int)
-        /// The connection broke, or what came was no HTTP.
+        /// The connection broke, or the response was not HTTP.
         case broken(String)
         case cancelled
 
-        /// Whether no server can have got the request.
+        /// Whether the request certainly did not reach a server.
         package var isBeforeSending: Bool {
             switch self {
             case .malformedURL, .unsupportedScheme, .unsendable, .cannotResolve, .cannotConnect,
@@ -40,7 +40,7 @@ package struct HTTPClientError: Error, Equatable, Sendable {
         }
     }
 
-    /// Without user, password, query and fragment: webhooks carry their secret there.
+    /// The URL without user, password, query and fragment, where webhooks carry their secrets.
     package let url: String
     package let problem: Problem
 
@@ -51,10 +51,10 @@ package struct HTTPClientError: Error, Equatable, Sendable {
 }
 
 extension HTTPClientError.Problem {
-    /// By what connect(2) has left in `errno`; 0: it was not asked.
+    /// Classifies the `errno` from connect(2), where 0 means that it was not called.
     init(connectError code: Int32) {
         let words = code == 0 ? "no answer" : unsafe String(cString: strerror(code))
-        // A firewall of this host answers with the last two.
+        // A local firewall causes `EACCES` or `EPERM`.
         let isLocal = [ENETUNREACH, EHOSTUNREACH, ENETDOWN, EACCES, EPERM].contains(code)
         self = isLocal ? .noRoute(words) : .cannotConnect(words)
     }
@@ -97,7 +97,8 @@ extension HTTPClientError: CustomStringConvertible {
 }
 
 extension Duration {
-    /// Rounded down, from 0 to 24 days: curl ignores a timeout beyond `Int32.max` milliseconds.
+    /// Milliseconds, rounded down and clamped from 0 to 24 days, since curl ignores a timeout above
+    /// `Int32.max`.
     var wholeMilliseconds: Int {
         let (seconds, attoseconds) = components
         let bounded = min(max(0, seconds), Int64(Int32.max) / 1_000 - 1)

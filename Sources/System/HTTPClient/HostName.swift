@@ -1,10 +1,10 @@
-// What this host calls itself towards a mail server.
+// The host name that this host presents to a mail server.
 
 internal import Glibc
 
 /// The name of this host with its domain.
 enum HostName {
-    /// As `hostname --fqdn` finds it; the first use may wait for the resolver.
+    /// The name that `hostname --fqdn` reports; the first use may block on the resolver.
     static let full: String = {
         var buffer = [CChar](repeating: 0, count: 256)
         guard unsafe gethostname(&buffer, buffer.count - 1) == 0 else { return "localhost" }
@@ -12,9 +12,9 @@ enum HostName {
         return completed(String(decoding: bytes, as: UTF8.self), by: canonicalName)
     }()
 
-    /// `name` if it has a domain; else what `lookUp` makes of it, unless that is another name.
+    /// Adds a missing domain to `name` using `lookUp`, unless that returns a different host name.
     ///
-    /// `/etc/hosts` often has a host as an alias of `localhost.localdomain`.
+    /// `/etc/hosts` often lists a host as an alias of `localhost.localdomain`.
     static func completed(_ name: String, by lookUp: (String) -> String?) -> String {
         guard !name.contains("."), let found = lookUp(name),
             found.lowercased().hasPrefix(name.lowercased() + ".")

@@ -1,16 +1,16 @@
-// Mail by SMTP, which libcurl speaks as well.
+// Sending mail over SMTP with libcurl.
 
-/// Makes the body of a call a mail, and its URL one of `smtp` or `smtps`.
+/// Turns a call into a mail, with its body as the message and an `smtp` or `smtps` URL.
 ///
-/// The answer has the server's last code and line. libcurl 7.88 waits for that line on its thread,
-/// so give mail a client of its own. It also passes on line ends in addresses: the caller refuses
-/// those.
+/// The response has the server's last code and line. libcurl 7.88 blocks its thread waiting for
+/// that line, so use a separate client for mail. It also passes on line breaks in addresses, so the
+/// caller must reject them.
 package struct MailEnvelope: Sendable {
-    /// When a connection that begins in clear is encrypted.
+    /// When to upgrade a plaintext connection to TLS.
     package enum StartTLS: Sendable {
         case never
         case whereOffered
-        /// Nothing is said before it has succeeded.
+        /// Nothing is sent unless STARTTLS succeeds.
         case demanded
     }
 
@@ -18,7 +18,7 @@ package struct MailEnvelope: Sendable {
     let recipient: String
     package var login: (user: String, password: String)?
     package var startTLS = StartTLS.never
-    /// What EHLO says unless the URL has a path; `nil`: this host's full name.
+    /// The name sent in EHLO unless the URL has a path, or `nil` for this host's full name.
     package var clientName: String?
 
     package init(from sender: String, to recipient: String) {
@@ -26,7 +26,7 @@ package struct MailEnvelope: Sendable {
         self.recipient = recipient
     }
 
-    /// `url` with a path, which is what libcurl says in EHLO; by itself it drops the domain.
+    /// Adds the EHLO name to `url` as its path, since libcurl's default name omits the domain.
     ///
     /// - SeeAlso: RFC 5321, section 4.1.4.
     func greeting(at url: String) -> String {
@@ -35,7 +35,7 @@ package struct MailEnvelope: Sendable {
     }
 }
 
-/// How far a mail has come, by what its server has said.
+/// Tracks a mail's progress from the server's replies.
 struct MailProgress {
     private var isTLSOffered = false
     private var isTextAskedFor = false
@@ -46,7 +46,7 @@ struct MailProgress {
         if text.hasPrefix("354") { isTextAskedFor = true }
     }
 
-    /// Whether a failure after the reply `status` may be that of STARTTLS, with nothing sent yet.
+    /// Whether STARTTLS may have caused a failure after the reply `status`, with no mail sent yet.
     ///
     /// - SeeAlso: RFC 3207, section 4, for 454.
     func mayBlameTLS(lastStatus status: Int) -> Bool {

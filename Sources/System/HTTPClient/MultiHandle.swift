@@ -3,7 +3,8 @@
 internal import CCurl
 
 /// The handle of all transfers of one thread.
-// Guarded by confinement to the loop's thread; `wake` alone is for others, under the loop's lock.
+// Guarded by confinement to the loop's thread; other threads call only `wake`, under the loop's
+// lock.
 @safe struct MultiHandle: @unchecked Sendable {
     private let pointer: UnsafeMutableRawPointer
 
@@ -12,7 +13,7 @@ internal import CCurl
         unsafe pointer = made
     }
 
-    /// Ends the wait of the thread in ``wait()``, now or the next time.
+    /// Interrupts the current or the next ``wait()``.
     func wake() {
         unsafe curl_multi_wakeup(pointer)
     }
@@ -25,7 +26,7 @@ internal import CCurl
         unsafe curl_multi_remove_handle(pointer, transfer.handle)
     }
 
-    /// Moves every transfer as far as it goes without waiting; callbacks run in here.
+    /// Advances every transfer as far as possible without blocking, and runs their callbacks.
     func perform() {
         var count: Int32 = 0
         unsafe curl_multi_perform(pointer, &count)
@@ -37,7 +38,7 @@ internal import CCurl
         unsafe curl_multi_poll(pointer, nil, 0, 60_000, nil)
     }
 
-    /// A transfer that is over, by its key.
+    /// Returns the key and result of the next finished transfer, if any.
     func nextResult() -> (key: Transfer.Key, code: CURLcode)? {
         var left: Int32 = 0
         while let message = unsafe curl_multi_info_read(pointer, &left) {

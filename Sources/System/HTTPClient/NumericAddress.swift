@@ -1,10 +1,10 @@
-// Addresses as text and as the kernel has them.
+// Converting IP addresses between text and binary form.
 
 internal import Glibc
 
-/// IPv4 and IPv6 addresses, as 4 or 16 bytes in the network's order.
+/// IPv4 and IPv6 addresses, as 4 or 16 bytes in network byte order.
 enum NumericAddress {
-    /// `nil` unless `text` is one address and nothing else.
+    /// Parses `text`, or returns `nil` unless it is exactly one address.
     static func bytes(_ text: String) -> [UInt8]? {
         for (family, count) in [(AF_INET, 4), (AF_INET6, 16)] {
             var bytes = [UInt8](repeating: 0, count: count)
@@ -13,7 +13,7 @@ enum NumericAddress {
         return nil
     }
 
-    /// `nil` for sockets of other kinds.
+    /// Extracts the IP address, or returns `nil` for other address families.
     static func bytes(of address: UnsafePointer<sockaddr>) -> [UInt8]? {
         let raw = unsafe UnsafeRawPointer(address)
         switch unsafe Int32(address.pointee.sa_family) {

@@ -1,14 +1,14 @@
-// Where a redirect leads, seen from where it came.
+// Resolving a redirect's target against the request's URL.
 
 internal import CCurl
 
 /// The target of a `Location` header.
 package struct Redirect: Equatable, Sendable {
-    /// Absolute.
+    /// The absolute URL of the target.
     package let url: String
-    /// Scheme, host and port are those of the request.
+    /// Whether the scheme, host and port match the request's.
     package let isSameOrigin: Bool
-    /// From encrypted to plain.
+    /// Whether the redirect leads from HTTPS to an unencrypted scheme.
     package let isDowngrade: Bool
 
     /// - Parameters:

@@ -1,18 +1,18 @@
-// Whom a call trusts if it names nobody.
+// The certificate authorities that a call trusts by default.
 
 internal import Glibc
 
-/// The host's certificate authorities, where they are not where Debian's libcurl looks.
+/// Finds the host's CA bundle when it is not where Debian's libcurl expects it.
 enum SystemAuthorities {
     private static let debians = "/etc/ssl/certs/ca-certificates.crt"
-    /// Those of Red Hat, SUSE and Alpine.
+    /// The bundle paths of Red Hat, SUSE and Alpine.
     private static let others = [
         "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem",
     ]
 
-    /// The file to give libcurl; `nil` if its own choice is there, or nothing is.
+    /// The bundle to give libcurl, or `nil` if its default exists or no bundle is found.
     ///
-    /// The last resort is a file beside the running program, which `packaging/dist` brings.
+    /// The last resort is a file next to the running program, which `packaging/dist` ships.
     static let file: String? = {
         guard !isReadable(debians) else { return nil }
         return (others + [besideProgram].compactMap(\.self)).first(where: isReadable)

@@ -1,14 +1,14 @@
-// One request on its way: what came so far, and who waits for it.
+// One request in flight, with the response received so far and its completion handler.
 
 internal import CCurl
 internal import Glibc
 
-/// A transfer on the client's thread; nothing here is touched by another one.
+/// A transfer, confined to the client's thread.
 @safe
 final class Transfer {
     typealias Outcome = Result<HTTPAnswer, HTTPClientError>
 
-    /// Tells transfers apart; the address of curl's handle.
+    /// Identifies a transfer by the address of its curl handle.
     typealias Key = Int
 
     let number: TransferLoop.Number
@@ -59,7 +59,7 @@ final class Transfer {
         unsafe context.map { unsafe Unmanaged<Transfer>.fromOpaque($0).takeUnretainedValue() }
     }
 
-    /// A socket for `address`, which is what the name was resolved to just now.
+    /// Opens a socket for the freshly resolved `address`, if the call's rule allows it.
     private func openSocket(
         to address: UnsafeMutablePointer<curl_sockaddr>
     ) -> curl_socket_t {
@@ -74,7 +74,8 @@ final class Transfer {
         return unsafe socket(address.pointee.family, type, address.pointee.`protocol`)
     }
 
-    /// Connections that were kept may have been opened under another rule.
+    /// Checks a connection's address again, since a reused one may have been opened under another
+    /// rule.
     private func allows(_ address: String) -> Bool {
         let bytes = NumericAddress.bytes(address)
         guard let bytes, order.call.addresses?.allows(bytes) != false else {
@@ -84,7 +85,7 @@ final class Transfer {
         return true
     }
 
-    /// Takes up the body again after its valve was opened.
+    /// Resumes receiving the body after its `valve` has opened.
     func resume() {
         easy.resume()
     }
@@ -105,15 +106,16 @@ final class Transfer {
         return unsafe take(transfer, bytes) ? count : -1
     }
 
-    /// Whether the body is to wait; curl then offers the same bytes again.
+    /// Whether the body is paused; curl delivers the same bytes again when it resumes.
     private var isHeldUp: Bool { order.call.valve?.isClosed == true }
 
-    /// One line with its end; a status line starts the headers anew, as after a redirect.
+    /// Handles one header line with its line ending; a status line resets the headers, as after a
+    /// redirect.
     private func takeHeader(_ bytes: UnsafeRawBufferPointer) -> Bool {
         let line = unsafe [UInt8](bytes)
         if order.call.mail != nil {
             mailProgress.hear(line)
-            // The answer to QUIT says nothing of the mail.
+            // The reply to QUIT says nothing about the mail.
             if !line.starts(with: "221".utf8) { body = Array(line.dropFirst(4)) }
         } else if line.starts(with: "HTTP/".utf8) {
             headers = []
@@ -128,7 +130,7 @@ final class Transfer {
         return true
     }
 
-    /// Without the white space of RFC 9110 section 5.6.3 and the line's end around it.
+    /// Trims surrounding whitespace (RFC 9110, section 5.6.3) and the line ending.
     private static func trimmed(_ bytes: ArraySlice<UInt8>) -> String {
         func isSpace(_ byte: UInt8) -> Bool {
             byte == 0x20 || byte == 0x09 || byte == 0x0D || byte == 0x0A
@@ -138,7 +140,7 @@ final class Transfer {
         return String(decoding: start[..<end], as: UTF8.self)
     }
 
-    /// After 100 Continue and a redirect that is followed, another head comes.
+    /// Delivers the head, unless another will follow, as after 100 Continue or a followed redirect.
     private func sendHeadUnlessMoreComes() {
         let status = easy.status
         let isFollowed =
@@ -163,7 +165,7 @@ final class Transfer {
             sendHead()
             unsafe receive(.chunk([UInt8](bytes)))
         } else {
-            // In few steps, since each copies it all; memory costs only once it is written.
+            // Grow in large steps: each one copies the body, and untouched memory costs nothing.
             if received > max(body.capacity, 65_536) {
                 body.reserveCapacity(received + min(15 * received, max(received, 16 << 20)))
             }
@@ -172,7 +174,7 @@ final class Transfer {
         return true
     }
 
-    /// curl is done with the transfer; this or ``cancel()`` is called once, at its end.
+    /// Reports curl's result; every transfer ends with one call of either this or ``cancel()``.
     func finish(_ code: CURLcode) {
         if code != CURLE_OK, order.call.mail?.startTLS == .whereOffered,
             mailProgress.mayBlameTLS(lastStatus: easy.status)
@@ -195,7 +197,7 @@ final class Transfer {
 
     private func problem(of code: CURLcode) -> HTTPClientError.Problem {
         let words = unsafe String(cString: curl_easy_strerror(code))
-        // curl has sent the request on a kept connection, lost that, and could not make another.
+        // curl sent the request on a reused connection, lost it, and could not reconnect.
         if [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_SSL_CONNECT_ERROR].contains(
             code
         ),
@@ -229,7 +231,7 @@ final class Transfer {
     }
 }
 
-/// What the caller wants, handed over to the client's thread.
+/// A request with its callbacks, handed to the client's thread.
 struct TransferOrder: Sendable {
     let call: HTTPCall
     let url: CheckedURL

@@ -1,11 +1,10 @@
-// Holds up an answer for somebody who cannot take it yet.
+// Backpressure for a response whose consumer is not ready.
 
 internal import Synchronization
 
-/// A valve in one transfer's body; the connection then fills up, and the server waits.
+/// Pauses a transfer's body while closed, so that the connection fills up and the server waits.
 ///
-/// A piece that is on its way already may still come. Use one for each transfer, or for several
-/// one after the other.
+/// A chunk already in flight may still arrive. An instance serves one transfer at a time.
 package final class TransferFlowControl: Sendable {
     private struct State {
         var isClosed = false
@@ -30,7 +29,7 @@ package final class TransferFlowControl: Sendable {
         reopen?()
     }
 
-    /// Sets what takes up the transfer again.
+    /// Sets the callback that resumes the transfer.
     func attach(_ reopen: @escaping @Sendable () -> Void) {
         state.withLock { $0.reopen = reopen }
     }

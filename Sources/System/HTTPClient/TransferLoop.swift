@@ -64,7 +64,7 @@ final class TransferLoop: Sendable {
         send(.cancel(number))
     }
 
-    /// Lets the thread end; nothing may be under way.
+    /// Stops the thread; no transfer may be in progress.
     func stop() {
         state.withLock { state in
             state.isStopping = true

@@ -6,6 +6,7 @@ package protocol CertificateSource: Sendable {
     ///
     /// Called on the server's thread; it must not block.
     ///
-    /// - Returns: What has to live as long as the connection; `nil` lets the handshake fail.
+    /// - Returns: An object to retain for the life of the connection, or `nil` to fail the
+    ///   handshake.
     func certify(_ session: OpaquePointer) -> AnyObject?
 }

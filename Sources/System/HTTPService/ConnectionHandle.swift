@@ -13,12 +13,12 @@ internal import Vocabulary
         unsafe self.pointer = pointer
     }
 
-    /// Takes the connection out of the daemon's sight; only from within one of its callbacks.
+    /// Stops the daemon from polling the connection; call it only from a daemon callback.
     func suspend() {
         unsafe MHD_suspend_connection(pointer)
     }
 
-    /// Gives it back, from any thread; exactly once for each ``suspend()``.
+    /// Resumes the connection; call it from any thread, exactly once per ``suspend()``.
     func resume() {
         unsafe MHD_resume_connection(pointer)
     }
@@ -39,12 +39,13 @@ internal import Vocabulary
         return unsafe SocketAddress.read(address, length: socklen_t(length))?.host ?? ""
     }
 
-    /// Names in lower case, in the order sent.
+    /// The request headers in the order sent, with lowercase names.
     var headers: [(name: String, value: String)] {
         values(.HEADER_KIND).map { ($0.name.lowercased(), $0.value) }
     }
 
-    /// Decoded, in the order sent; the daemon has already read `+` as a space.
+    /// The decoded query parameters in the order sent; the daemon has already turned `+` into a
+    /// space.
     var query: [(name: String, value: String)] {
         values(.GET_ARGUMENT_KIND).map {
             (PercentCoding.decode($0.name), PercentCoding.decode($0.value))
@@ -68,9 +69,9 @@ internal import Vocabulary
         return list.pairs
     }
 
-    /// Hands the answer to the daemon.
+    /// Queues the response with the daemon.
     ///
-    /// - Returns: `false` if the connection cannot take one any more.
+    /// - Returns: `false` if the connection can no longer take a response.
     func queue(_ response: borrowing NativeResponse, status: Int) -> Bool {
         unsafe MHD_queue_response(pointer, UInt32(status), response.pointer) == .YES
     }

@@ -1,16 +1,16 @@
-// Keeps room for new connections, at the cost of those on which nothing happens.
+// Evicts idle connections to keep room for new ones.
 
 internal import Glibc
 internal import Synchronization
 
-/// The open connections by their descriptors; only the daemon's thread calls it.
+/// The open connections by descriptor, used only on the daemon's thread.
 ///
-/// A connection waits while it is the client's turn: to send a request, or to read an answer that
-/// is ready. When few are left, each new one takes the place of the one that has waited longest.
+/// A connection is waiting while the client has yet to send a request or read a ready response.
+/// Near the limit, each new connection evicts the one that has waited longest.
 final class ConnectionTable: Sendable {
     private struct State {
         var busy: Set<Int32> = []
-        /// The lower the number, the longer it has waited.
+        /// A sequence number for each waiting connection; the lowest has waited longest.
         var waiting: [Int32: UInt64] = [:]
         var count: UInt64 = 0
 
@@ -29,7 +29,8 @@ final class ConnectionTable: Sendable {
     private let limit: Int
     private let state = Mutex(State())
 
-    /// The daemon accepts nobody at `maximum`, and needs a moment to let go of a connection.
+    /// Starts evicting below `maximum`, where the daemon stops accepting, since closing takes a
+    /// moment.
     init(maximum: Int) { limit = maximum - maximum / 16 }
 
     func opened(_ descriptor: Int32) {
@@ -41,23 +42,24 @@ final class ConnectionTable: Sendable {
             state.waiting[oldest.key] = nil
             return oldest.key
         }
-        // The daemon sees the end and closes it; until then the descriptor is nobody else's.
+        // The daemon sees the shutdown and closes the socket; until then the descriptor is not
+        // reused.
         if let evicted { shutdown(evicted, Int32(SHUT_RDWR)) }
     }
 
-    /// It is the server's turn: a handler works, or a stream is open.
+    /// Marks a connection as busy, because a handler is running or a stream is open.
     func beganWork(_ descriptor: Int32) {
         state.withLock { if $0.remove(descriptor) { $0.busy.insert(descriptor) } }
     }
 
-    /// An answer is ready to be read.
+    /// Marks a connection as waiting for the client to read its response.
     func beganWaiting(_ descriptor: Int32) {
         state.withLock { if $0.remove(descriptor) { $0.wait(descriptor) } }
     }
 
-    /// An answer was sent; its connection is kept for the next request only if there is room.
+    /// Keeps a connection open after its response was sent, but only if there is room.
     ///
-    /// A server that has filled up with busy connections sees no new one that could evict them.
+    /// A server that has filled up with busy connections accepts no new one that could evict them.
     func becameIdle(_ descriptor: Int32) {
         let isEvicted = state.withLock { state in
             guard state.remove(descriptor) else { return false }

@@ -1,9 +1,9 @@
-// Notices that a reader left while its connection is suspended, which the daemon cannot.
+// Detects clients that disconnect from a suspended connection, which the daemon cannot do.
 
 internal import Glibc
 internal import Synchronization
 
-/// One thread in `poll(2)` over the sockets of all feeds; it starts with the first.
+/// A thread that polls the sockets of all feeds with `poll(2)`, started for the first feed.
 final class DisconnectWatcher: Sendable {
     typealias Number = UInt64
     typealias Callback = @Sendable () -> Void
@@ -24,7 +24,7 @@ final class DisconnectWatcher: Sendable {
     static let peerClosed: Int16 = 0x2000
 
     private let state = Mutex(State())
-    /// Read end, write end.
+    /// The read and write ends of the socket pair that wakes the thread.
     private let pipe: (Int32, Int32)
 
     init() {
@@ -52,7 +52,7 @@ final class DisconnectWatcher: Sendable {
         return number
     }
 
-    /// Call this before the descriptor is closed.
+    /// Stops watching a descriptor; call this before closing it.
     func unwatch(_ number: Number) {
         if state.withLock({ $0.watched.removeValue(forKey: number) }) != nil { wake() }
     }
@@ -100,7 +100,8 @@ final class DisconnectWatcher: Sendable {
             guard unsafe poll(&polls, nfds_t(polls.count), -1) > 0 else { continue }
             if polls[0].revents != 0 { drain() }
             for (number, poll) in zip(numbers, polls.dropFirst()) where poll.revents != 0 {
-                // The number, not the descriptor, says whether this is still the same connection.
+                // Look up by number, since the descriptor may have been reused for another
+                // connection.
                 state.withLock { $0.watched.removeValue(forKey: number) }?.callback()
             }
         }

@@ -1,9 +1,9 @@
-// One request and its answer, from the first header to the last byte.
+// One request and its response, from the first header to the last byte.
 
 internal import CMicroHTTPD
 internal import Synchronization
 
-/// What the daemon's callbacks, the handler's task and the stopping server share of one request.
+/// The state of one request, shared by the daemon's callbacks, the handler's task and shutdown.
 final class Exchange: Sendable {
     private enum Phase {
         case reading
@@ -14,7 +14,7 @@ final class Exchange: Sendable {
         case answered(HTTPResponse)
         case sending
         case feeding(Feed, watch: DisconnectWatcher.Number)
-        /// Whatever comes now is too late.
+        /// The exchange has ended, and later events are ignored.
         case over
     }
 
@@ -23,8 +23,8 @@ final class Exchange: Sendable {
         var body: [UInt8] = []
     }
 
-    /// A body up to this many times the limit is read to its end and dropped, so that the sender
-    /// gets to read the answer and may use the connection again.
+    /// The multiple of the size limit up to which an oversized body is read and discarded, so that
+    /// the client can read the response and reuse the connection.
     private static let patience = 16
 
     private let service: Service
@@ -42,7 +42,7 @@ final class Exchange: Sendable {
 
     // MARK: Called by the daemon, on its thread
 
-    /// The headers are there; `version` is the first line's.
+    /// Validates the request's headers; `version` is the HTTP version from the request line.
     func begin(_ version: String) -> MHD_Result {
         if let validationError = RequestFraming.validationError(in: head.headers, version: version)
         {
@@ -53,14 +53,14 @@ final class Exchange: Sendable {
         }
         guard let length = head.header("content-length").map({ Int($0) ?? .max }), length > limit
         else { return .YES }
-        // Whoever waits for 100 sends no body after this answer; a giant one is not worth reading.
+        // Reject at once if the client waits for 100 Continue, or the body is too large to drain.
         let waits = head.header("expect")?.lowercased() == "100-continue"
         if waits || length / Self.patience > limit { return send(.bodyTooLarge(limit: limit)) }
         state.withLock { $0.phase = .discarding(0) }
         return .YES
     }
 
-    /// A piece of the body is there.
+    /// Handles a chunk of the request body.
     func receive(_ bytes: UnsafeRawBufferPointer) -> MHD_Result {
         state.withLock { state in
             switch state.phase {
@@ -80,7 +80,7 @@ final class Exchange: Sendable {
         }
     }
 
-    /// The request is complete, or its handler has answered.
+    /// Starts the handler once the request is complete, or sends the response once there is one.
     func proceed() -> MHD_Result {
         enum Step {
             case handle(body: [UInt8])
@@ -90,7 +90,8 @@ final class Exchange: Sendable {
         let step: Step = state.withLock { state in
             switch state.phase {
             case .reading:
-                // Under the lock, so that whoever sees `.handling` finds it suspended.
+                // Suspend under the lock, so that `.handling` always implies a suspended
+                // connection.
                 connection.suspend()
                 state.phase = .handling
                 defer { state.body = [] }
@@ -105,7 +106,7 @@ final class Exchange: Sendable {
         case .handle(let body):
             service.connections.beganWork(connection.descriptor)
             var request = head.with(body: body)
-            // A client that has only closed its sending side looks the same, and gets a second.
+            // A half-closed connection looks like a disconnect, so allow one second of grace.
             let graceEnd = ContinuousClock.now + .seconds(1)
             request.isAbandoned = { [weak self] in graceEnd <= .now && self?.isAbandoned == true }
             Task { [request] in answer(await service.handler(request).packed(for: request)) }
@@ -115,7 +116,7 @@ final class Exchange: Sendable {
         }
     }
 
-    /// The answer was sent or the connection is lost.
+    /// Cleans up after the response was sent or the connection was lost.
     func complete() {
         service.connections.becameIdle(connection.descriptor)
         let last = state.withLock { state in
@@ -150,13 +151,13 @@ final class Exchange: Sendable {
         if !isWanted { response.body.cancel() }
     }
 
-    /// The server stops: a feed gets its end, a handler may still answer.
+    /// Begins a graceful shutdown: a feed is ended, but a handler may still respond.
     func wind() {
         let phase = state.withLock { $0.phase }
         if case .feeding(let feed, _) = phase { feed.close(.stopping) }
     }
 
-    /// The server's patience is over: no suspension is left behind, and none begins.
+    /// Aborts the exchange at the shutdown timeout, so that its connection is never left suspended.
     func abandon() {
         let last = state.withLock { state in
             let last = state.phase
@@ -206,7 +207,8 @@ final class Exchange: Sendable {
     }
 
     private func queue(_ native: borrowing NativeResponse, _ response: HTTPResponse) -> MHD_Result {
-        // The daemon writes these itself; two of them would let two readers see two messages.
+        // The daemon writes these itself, and duplicates could be parsed differently by two
+        // recipients.
         let ours: Set = ["content-length", "transfer-encoding", "connection", "date"]
         for (name, value) in response.headers where !ours.contains(name.lowercased()) {
             guard native.add(name, value) else { return .NO }
@@ -219,7 +221,7 @@ final class Exchange: Sendable {
 }
 
 extension HTTPBody {
-    /// Tells a stream that nobody will read it.
+    /// Cancels a streamed body that will not be read.
     fileprivate func cancel() {
         if case .stream(let stream) = self { stream.cancel() }
     }
@@ -247,14 +249,14 @@ extension HTTPResponse {
         problem(431, "too-large", "The headers are too large", "At most \(limit) bytes are taken.")
     }
 
-    /// Ends the connection: nobody knows where the next request would begin.
+    /// A 400 response that closes the connection, since the start of the next request is unknown.
     fileprivate static func ambiguous(_ validationError: String) -> Self {
         var answer = problem(400, "bad-request", "The request cannot be read", validationError)
         answer.headers.append((name: "Connection", value: "close"))
         return answer
     }
 
-    /// Said instead of an answer that would let its header smuggle in another one.
+    /// The 500 response that replaces one whose headers would allow header injection.
     fileprivate static let unsendable = problem(
         500,
         "internal",
@@ -262,7 +264,7 @@ extension HTTPResponse {
         "A header of it holds a character that HTTP does not allow."
     )
 
-    /// Whether every header is one line of text under a name, and the status one of HTTP's.
+    /// Whether the status is valid, and every header has a valid name and a single-line value.
     ///
     /// - SeeAlso: RFC 9110, sections 5.1 and 5.5.
     fileprivate var isSendable: Bool {

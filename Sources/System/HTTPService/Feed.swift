@@ -1,11 +1,11 @@
-// A streamed body on its way to one reader, without a thread while it is quiet.
+// A streamed response body for one client, which uses no thread while idle.
 
 internal import Synchronization
 
-/// Asks a stream for one chunk after the other, and sleeps in between.
+/// Pulls chunks from a stream one at a time.
 ///
-/// While the stream has nothing, the connection is suspended: the daemon does not look at it, and
-/// a `DisconnectWatcher` tells when the reader leaves.
+/// While the stream has no data, the connection is suspended. The daemon does not poll it, so a
+/// `DisconnectWatcher` reports when the client disconnects.
 final class Feed: Sendable {
     enum Reading {
         case bytes(Int)
@@ -14,13 +14,13 @@ final class Feed: Sendable {
     }
 
     enum Reason {
-        /// The server stops: only what has no end is ended properly.
+        /// The server is stopping: endless streams end cleanly, and all others are cut off.
         case stopping
         case readerGone
     }
 
     private enum Phase {
-        /// Nothing at hand; the next read asks the stream.
+        /// No data is buffered; the next read requests a chunk from the stream.
         case idle
         /// The stream was asked and the connection is suspended.
         case waiting
@@ -38,14 +38,14 @@ final class Feed: Sendable {
         self.connection = connection
     }
 
-    /// Copies what there is, or suspends the connection until there is something.
+    /// Copies buffered data into `space`, or suspends the connection until there is some.
     ///
     /// Runs on the daemon's thread.
     func read(into space: UnsafeMutableRawBufferPointer) -> Reading {
         let (reading, mustAsk): (Reading, Bool) = phase.withLock { phase in
             switch phase {
             case .idle:
-                // Under the lock, so that whoever sees `.waiting` finds it suspended.
+                // Suspend under the lock, so that `.waiting` always implies a suspended connection.
                 connection.suspend()
                 phase = .waiting
                 return (.bytes(0), true)
@@ -82,7 +82,7 @@ final class Feed: Sendable {
         }
     }
 
-    /// Ends the feed from this side; the stream is told unless it had ended by itself.
+    /// Ends the feed from the server's side, and cancels the stream unless it has already ended.
     func close(_ reason: Reason) {
         let isOpen = phase.withLock { phase in
             let end: Phase = reason == .stopping && stream.isEndless ? .ended : .broken

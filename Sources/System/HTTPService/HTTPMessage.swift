@@ -3,16 +3,16 @@
 /// One request, read whole.
 package struct HTTPRequest: Sendable {
     package let method: String
-    /// Percent-encoded, without the query, as sent.
+    /// The path as sent, still percent-encoded and without the query.
     package let path: String
-    /// Decoded, in the order sent.
+    /// The decoded query parameters, in the order sent.
     package let query: [(name: String, value: String)]
-    /// Names in lower case.
+    /// The headers, with lowercase names.
     package let headers: [(name: String, value: String)]
     package let body: [UInt8]
     /// The peer's address, without a port.
     package var peer: String
-    /// Whether the client has disconnected while it was waiting for the answer.
+    /// Whether the client disconnected while waiting for the response.
     package var isAbandoned: @Sendable () -> Bool = { false }
 
     package init(
@@ -31,7 +31,7 @@ package struct HTTPRequest: Sendable {
         self.peer = peer
     }
 
-    /// The first header called `name`, in any case.
+    /// The value of the first header called `name`, ignoring case.
     package func header(_ name: String) -> String? {
         let wanted = name.lowercased()
         return headers.first { $0.name == wanted }?.value
@@ -69,17 +69,18 @@ package enum HTTPBody: Sendable {
 
 /// A body that is produced while it is sent.
 package protocol HTTPBodyStream: Sendable {
-    /// Whether there is always more to come, so that its reader takes an end for a pause.
+    /// Whether the stream has no natural end, so that clients treat an end as an interruption.
     ///
-    /// When the server stops, such a body gets a proper end. Any other one is cut, or its reader
-    /// would take what they have for the whole (RFC 9112, section 8).
+    /// When the server stops, such a body is ended cleanly. Any other is cut off, so that the
+    /// client does not mistake a partial body for a complete one (RFC 9112, section 8).
     var isEndless: Bool { get }
-    /// The next chunk, or `nil` at the end. Asked again only after the chunk was sent.
+    /// Returns the next chunk, or `nil` at the end; called again only after the chunk was sent.
     ///
-    /// - Throws: If what was sent is not all there is: the connection is cut, so that no reader
-    ///   takes it for the whole. The error itself goes nowhere.
+    /// - Throws: If the body cannot be completed. The connection is cut so that the client does not
+    ///   mistake it for complete, and the error is discarded.
     func next() async throws -> [UInt8]?
-    /// The reader is gone; `next` is not asked again. May be called while `next` is suspended.
+    /// Signals that the client is gone and `next` will not be called again, though it may still be
+    /// suspended.
     func cancel()
 }
 
