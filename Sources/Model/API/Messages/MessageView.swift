@@ -1,4 +1,4 @@
-// A message in the log, with every try.
+// A message in the message log, with every delivery attempt.
 
 package import Fields
 package import Messages
@@ -34,7 +34,7 @@ package struct MessageView: Payload {
 
     package init() {}
 
-    /// Without its tries and its receipt; of a table it shows only how long that is.
+    /// Creates a view without attempts or receipt; a table is reduced to its number of rows.
     package init(_ message: Message) {
         id = message.id
         tenant = message.tenant
@@ -58,7 +58,7 @@ package struct MessageView: Payload {
         rows = exchange(&document.cells, with: []).dropFirst().count
     }
 
-    /// Whether nothing more will be tried; a state of a later release counts as that.
+    /// Whether no further attempt will be made; true for a state that a later release added.
     package var isFinal: Bool { state.known?.isFinal ?? true }
 
     package static let table = FieldTable<Self>(
@@ -96,7 +96,7 @@ package struct MessageView: Payload {
 }
 
 extension MessageView {
-    /// What a message tells of an incident.
+    /// The incident that a message reports.
     package struct Alert: Payload {
         package var incident = ""
         package var kind = Word(Incident.Kind.failed)
@@ -123,7 +123,7 @@ extension MessageView {
         ])
     }
 
-    /// One try to send a message; the log stores it in this form.
+    /// One delivery attempt; the message log stores it in this form.
     package struct Try: Payload {
         package var began = Instant.epoch
         package var node = NodeName("")
@@ -161,7 +161,7 @@ extension MessageView {
         ])
     }
 
-    /// A provider's word on a delivery; the log stores it in this form.
+    /// A provider's delivery receipt; the message log stores it in this form.
     package struct Receipt: Payload {
         package var status = ""
         package var received = Instant.epoch
@@ -175,7 +175,7 @@ extension MessageView {
     }
 }
 
-/// What a message says, before any channel has given it a shape; all is plain text.
+/// A message's content in plain text, before a channel formats it.
 package struct MessageDocumentView: Payload {
     /// A label with its text or its address.
     package struct Pair: Payload {

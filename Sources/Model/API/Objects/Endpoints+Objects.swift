@@ -3,9 +3,9 @@
 package import Manifests
 
 extension Endpoints {
-    /// Those of `kind`, for whoever learns only at run time which it is.
+    /// Returns the endpoints of `kind`, for callers that choose the kind at run time.
     ///
-    /// Jobs and calendars answer these questions too, by endpoints that can do more.
+    /// Jobs and calendars serve these requests too, through endpoints with more features.
     package static func objects(of kind: ManifestKind) -> ObjectEndpoints<AnyObjectView> {
         ObjectEndpoints(kind)
     }
@@ -29,9 +29,9 @@ package struct ObjectEndpoints<View: Payload>: Sendable {
 }
 
 extension ManifestKind: Worded {
-    /// Whether routes of its own edit it, and not only manifests.
+    /// Whether this kind has its own edit routes, in addition to manifests.
     ///
-    /// Then every change, a deletion too, has to name the version that it is based on.
+    /// If so, every change, including a deletion, must name the version that it is based on.
     package var isEditedByVersion: Bool { [.job, .calendar].contains(self) }
 
     var pathOfAll: String { "/v1/\(plural)" }

@@ -1,10 +1,10 @@
-// What the answers about objects of every kind have in common.
+// The fields shared by responses about objects of every kind.
 
 package import Fields
 internal import Manifests
 package import Vocabulary
 
-/// What the cluster says of an object; its fields stand beside the `spec`.
+/// An object's metadata, whose fields are inlined next to the `spec`.
 package struct ObjectHead: Payload {
     package var kind = ""
     package var tenant = ""
@@ -46,7 +46,7 @@ package struct ObjectHead: Payload {
     ])
 }
 
-/// What is left of a deleted object.
+/// The response to a deletion.
 package struct DeletedView: Payload {
     package var name = ""
     package var isDeleted = true
@@ -55,7 +55,7 @@ package struct DeletedView: Payload {
 
     package init() {}
 
-    /// Of something that is no object of the list.
+    /// Creates the response for something that is not an object in the job list.
     package init(name: String) { self.name = name }
 
     package init(_ record: ObjectRecord, isTrial: Bool) {
@@ -72,9 +72,9 @@ package struct DeletedView: Payload {
     ])
 }
 
-/// The parameters of a change that can be tried.
+/// The query parameters of a change that supports a dry run.
 package struct TrialQuery: Payload {
-    /// As parameters and answers name a trial.
+    /// The name of the dry run flag in queries and responses.
     package static let name = "dry_run"
 
     package var isTrial = false
@@ -89,7 +89,7 @@ package struct TrialQuery: Payload {
 }
 
 extension Field where Owner: Payload {
-    /// The field `tenant` of an answer.
+    /// The field `tenant` of a response.
     package static func tenant(_ path: Path<String>) -> Self {
         .always("tenant", path, "Whose it is.", as: "default")
     }
@@ -99,12 +99,12 @@ extension Field where Owner: Payload {
         .optional(Manifest.Key.set.rawValue, path, help, as: "shop", format: .applySet)
     }
 
-    /// The field `job` of an answer.
+    /// The field `job` of a response.
     package static func job(_ path: Path<String>) -> Self {
         .always("job", path, "The name of its job.", as: "report")
     }
 
-    /// The field `dry_run` of the answer to a change.
+    /// The field `dry_run` of the response to a change.
     package static func trial(_ path: Path<Bool>) -> Self {
         .standard(TrialQuery.name, path, "True if this was a trial, and nothing is changed.")
     }

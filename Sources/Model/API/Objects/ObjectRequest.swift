@@ -1,10 +1,10 @@
-// The bodies that make and change one object.
+// The request bodies that create and change one object.
 
 package import Fields
 package import Manifests
 package import Vocabulary
 
-/// A whole object; what a GET has answered can be sent back as it is.
+/// A request with a whole object; the response to a GET can be sent back unchanged.
 package struct ObjectRequest<Spec: NamedSpec>: Payload {
     package var name: String?
     package var spec = SpecTree<Spec>()
@@ -42,7 +42,7 @@ package struct ObjectRequest<Spec: NamedSpec>: Payload {
     }
 }
 
-/// A spec, or some fields of one, for an object that the path names or that is not kept.
+/// A full or partial spec, for an object that the path names or that will not be saved.
 package struct SpecRequest<Spec: NamedSpec>: Payload {
     package var spec = SpecTree<Spec>()
 
@@ -58,14 +58,14 @@ package struct SpecRequest<Spec: NamedSpec>: Payload {
 }
 
 extension Field where Owner: Payload {
-    /// A spec that is `null` is refused by its kind; it must not pass for an empty one.
+    /// The field `spec` of a request; `null` is kept so that it is rejected, not read as empty.
     fileprivate static func sentSpec<Spec>(_ path: Path<SpecTree<Spec>>, _ help: String) -> Self {
         Self.standard("spec", path, help).readingNull.written { _ in true }
     }
 }
 
 extension Format where Content: WireValue {
-    /// That of the type, where a value of another type counts as left out.
+    /// The type's usual format, except that a value of the wrong type is treated as absent.
     fileprivate static var orNone: Self {
         let format = Content.wireFormat
         return Self(

@@ -1,10 +1,10 @@
-// Objects that only manifests make and change, and objects of any kind.
+// Views of objects that are edited only through manifests, and of objects of any kind.
 
 package import Fields
 package import Manifests
 package import Vocabulary
 
-/// The answer about an object that has no more than a spec, and perhaps a status.
+/// The response for an object that has only a spec and an optional status.
 package struct ObjectView<Spec: NamedSpec, Status: Payload>: Payload {
     package var head = ObjectHead()
     package var spec = SpecTree<Spec>(.null)
@@ -12,7 +12,7 @@ package struct ObjectView<Spec: NamedSpec, Status: Payload>: Payload {
 
     package init() {}
 
-    /// With the status that follows from its stored body alone.
+    /// Creates a view whose status is derived from the stored body alone.
     package init(_ record: ObjectRecord) { self.init(lenient: ObjectDocument.value(of: record)) }
 
     package static var schemaName: String? { Spec.subject.typeName }
@@ -28,7 +28,7 @@ package struct ObjectView<Spec: NamedSpec, Status: Payload>: Payload {
     }
 }
 
-/// How an object's sealed values stand.
+/// The status of an object's encrypted values.
 package struct ObjectStatus: Payload {
     package var missingSecrets: [String] = []
     package var valueSet: Instant?
@@ -49,7 +49,7 @@ package struct ObjectStatus: Payload {
 /// A pool with its use.
 package typealias PoolView = ObjectView<PoolSpec, PoolStatus>
 
-/// How much of a pool is taken.
+/// The current usage of a pool.
 package struct PoolStatus: Payload {
     package var running = 0
     package var waiting = 0
@@ -68,9 +68,9 @@ package struct PoolStatus: Payload {
     ])
 }
 
-/// What a client reads of an object whose kind it does not know beforehand.
+/// A client's view of an object whose kind is not known in advance.
 package struct AnyObjectView: Payload {
-    /// That of every kind that has one.
+    /// The name of the description field, which is the same in every kind that has one.
     private static let descriptionField = JobSpec.name(of: \.description)
 
     package var head = ObjectHead()
@@ -79,7 +79,7 @@ package struct AnyObjectView: Payload {
 
     package init() {}
 
-    /// What it is for, as its spec says; empty if that does not.
+    /// The description in the object's spec; empty if there is none.
     package var purpose: String { spec.text(Self.descriptionField) }
 
     package static let table = FieldTable<Self>(
@@ -92,17 +92,17 @@ package struct AnyObjectView: Payload {
 }
 
 extension ObjectHead {
-    /// As in `pool/db`.
+    /// The object's kind and name, as in `pool/db`.
     package var title: String { "\(kind)/\(name)" }
 }
 
 extension Field where Owner: Payload {
-    /// The field `spec` of an answer, whose property is `null` by default.
+    /// The field `spec` of a response, whose property is `null` by default.
     static func storedSpec<Spec>(_ path: Path<SpecTree<Spec>>) -> Self {
         .standard("spec", path, "As it is stored; left out if nothing of it can be read.")
     }
 
-    /// The field `unreadable` of an answer.
+    /// The field `unreadable` of a response.
     static func unreadable(_ path: Path<String?>) -> Self {
         .optional(
             "unreadable",

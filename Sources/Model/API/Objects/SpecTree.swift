@@ -1,4 +1,4 @@
-// The specs of manifests within requests and answers.
+// The specs of manifests within requests and responses.
 
 package import Fields
 package import Manifests
@@ -6,17 +6,17 @@ package import Vocabulary
 
 /// A spec, or a merge patch of one, as it was written.
 ///
-/// It stays a tree on its way: a master checks it after it has merged it and filled in the tenant's
-/// defaults, and a client passes on the fields of a later release.
+/// It stays undecoded in transit: a master validates it only after merging it and applying the
+/// tenant's defaults, and a client must pass on the fields of a later release.
 package struct SpecTree<Spec: NamedSpec>: WireValue {
     package var value: Value
 
     package init(_ value: Value = [:]) { self.value = value }
 
-    /// A short one that a master takes.
+    /// A short example spec that a master accepts.
     static var example: Self { Self(Spec.subject.exampleSpec) }
 
-    /// What this release can read of it; each call reads it anew.
+    /// Decodes the fields that this release supports; the result is not cached.
     package func read() -> Spec { Spec(lenient: value) }
 
     package static var wireFormat: Format<Self> {
@@ -28,21 +28,21 @@ package struct SpecTree<Spec: NamedSpec>: WireValue {
     }
 
     package static var wireExample: Value? { Spec.subject.exampleSpec }
-    /// So that it is refused: left out, it would replace a whole spec by an empty one.
+    /// Keeps `null` so that it is rejected; treated as absent, it would empty the whole spec.
     package static var readsNull: Bool { true }
 }
 
 extension Manifest.Subject {
-    /// The same serves requests, merge patches and answers, so it requires no field.
+    /// The spec's schema; it requires no field, as requests, merge patches and responses share it.
     package var specInAPI: Shape { .named(typeName + "Spec", .patch(of: spec)) }
 
-    /// What descriptions call its objects.
+    /// The type name of this kind's objects in the API description.
     var typeName: String { word.prefix(1).uppercased() + word.dropFirst() }
 
-    /// A short spec that a master takes.
+    /// A short example spec that a master accepts.
     package var exampleSpec: Value {
         guard self == .object(.job) else { return specInAPI.example ?? [:] }
-        // Its task has alternatives within alternatives, of which no table prefers one.
+        // A job's task has nested alternatives, and no field table picks a default among them.
         let task = ShellTask(command: "make report")
         return JobSpec(task: .shell(task), schedule: "0 6 * * *").written
     }

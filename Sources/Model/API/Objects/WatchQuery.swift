@@ -6,7 +6,7 @@ package import Vocabulary
 
 extension FeedMode: Worded {}
 
-/// Whether a list is to go on as a feed, and how.
+/// The query parameters that turn a listing into a feed of changes.
 package struct WatchQuery: Payload {
     package var isWatching = false
     package var since: String?
@@ -21,7 +21,7 @@ package struct WatchQuery: Payload {
     ])
 }
 
-/// Says of a page which state of the list it shows.
+/// The revision of the job list that a page shows.
 package struct ListRevisionView: Payload {
     package var revision = Revision.zero
 

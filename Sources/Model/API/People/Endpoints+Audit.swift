@@ -1,4 +1,4 @@
-// Who did what.
+// The endpoint that lists the audit log.
 
 package import Fields
 package import Vocabulary
@@ -16,7 +16,7 @@ extension Endpoints {
 /// A page of the audit log.
 package typealias AuditListing = Listing<AuditEntryView, HeadView>
 
-/// Says how far the audit log has come.
+/// The position that a listing has reached in the audit log.
 package struct HeadView: Payload {
     package var head: Int64 = 0
 
@@ -27,7 +27,7 @@ package struct HeadView: Payload {
     ])
 }
 
-/// Which entries of the audit log are wanted; each list is of alternatives.
+/// The filters for the audit log; an entry must match any one value of each given list.
 package struct AuditQuery: Payload {
     package var page = PageQuery()
     package var actors: [String] = []
@@ -62,7 +62,7 @@ package struct AuditQuery: Payload {
     )
 }
 
-/// One thing that somebody has done.
+/// One action recorded in the audit log.
 package struct AuditEntryView: Payload {
     package var id: Int64 = 0
     package var time = Instant.epoch

@@ -1,4 +1,4 @@
-// Sessions, and one's own account.
+// The endpoints for browser sessions and the caller's own account.
 
 package import Fields
 package import Vocabulary
@@ -80,9 +80,9 @@ package struct SessionView: Payload {
     ])
 }
 
-/// Whoever asks.
+/// The identity and rights of the caller.
 package struct CallerView: Payload {
-    /// What has signed in.
+    /// The kind of principal that has authenticated.
     package enum Kind: String, Worded { case user, token, member }
 
     package var name = ""
@@ -93,7 +93,7 @@ package struct CallerView: Payload {
     package var app: String?
     package var expires: Instant?
     package var session: String?
-    /// These four are there only for a user, and `null` if they have none.
+    /// These four fields are present only for a user, and `null` if unset.
     package var mail: String??
     package var language: String??
     package var zone: String??

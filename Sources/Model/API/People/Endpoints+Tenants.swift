@@ -1,4 +1,4 @@
-// Tenants with their defaults, their quotas, and how much of these they use.
+// The endpoints for tenants, with their defaults, quotas and usage.
 
 package import Fields
 package import Manifests
@@ -39,9 +39,9 @@ package typealias TenantListing = Listing<TenantView, Nothing>
 
 /// A tenant.
 package struct TenantView: Payload {
-    /// What the cluster says of a tenant.
+    /// A tenant's resource usage.
     package struct Status: Payload {
-        /// By ``Quota``.
+        /// The amount used of each ``Quota``, by name.
         package var used: [String: Int] = [:]
 
         package init() {}
@@ -71,7 +71,7 @@ package struct TenantView: Payload {
     ])
 }
 
-/// Some settings of a tenant.
+/// A request to change some settings of a tenant.
 package struct TenantPatchRequest: Payload {
     package var spec = SpecTree<TenantSpec>()
 
@@ -82,7 +82,7 @@ package struct TenantPatchRequest: Payload {
     ])
 }
 
-/// All settings of a tenant; what GET has answered can be sent back.
+/// A request to replace all settings of a tenant; the response to a GET can be sent back.
 package struct TenantRequest: Payload {
     package var settings = TenantPatchRequest()
     private var kind: Value?

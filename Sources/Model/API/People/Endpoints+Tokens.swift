@@ -1,4 +1,4 @@
-// Tokens, for their admins.
+// The endpoints with which admins manage tokens.
 
 package import Fields
 package import Manifests
@@ -28,7 +28,7 @@ extension Endpoints {
 /// A page of tokens.
 package typealias TokenListing = Listing<TokenView, Nothing>
 
-/// What a program signs in with; of one that this release cannot read, the rights are `nil`.
+/// An API token; its rights are `nil` if this release cannot read the stored token.
 package struct TokenView: Payload {
     /// When and from where a token was used; the ledger keeps it in this form.
     package struct Use: Payload {
@@ -89,20 +89,20 @@ package struct TokenView: Payload {
     ])
 }
 
-/// What a request for a token says.
+/// A request to create a token.
 package struct TokenRequest: Payload {
     package var name = ""
     package var tenant: String?
-    /// `nil`: reader.
+    /// The token's role; `nil` means reader.
     package var role: Word<Role>?
     package var app: String?
     package var lifetime: Duration?
 
     package init() {}
 
-    /// What is asked for, in `tenant` unless it names one.
+    /// Returns the requested scope, in `tenant` unless the request names one.
     ///
-    /// - Throws: That such a token cannot be of `tenant`.
+    /// - Throws: A problem if such a token cannot belong to `tenant`.
     package func scope(in tenant: String, at now: Instant) throws(Problem) -> TokenScope {
         var whole = self
         whole.tenant = self.tenant ?? tenant

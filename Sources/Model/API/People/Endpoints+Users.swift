@@ -1,16 +1,16 @@
-// Users, for their admins.
+// The endpoints with which admins manage users.
 
 package import Fields
 package import Manifests
 package import Vocabulary
 
 extension Role: Worded {
-    /// That of workers too, which only tokens have.
+    /// The roles in the API, including the worker role that only tokens have.
     package static var spoken: [Self] { ofTokens }
 }
 
 extension Endpoints {
-    /// Without it, the parameter `tenant` only says where a client stands.
+    /// Restricts a request to its `tenant` parameter, which otherwise is only the client's context.
     package static let onlyTenantHeader = FieldDescription(
         "Rota-Only-Tenant",
         .word(["1"]),
@@ -61,7 +61,7 @@ extension Endpoints {
 /// A page of users.
 package typealias UserListing = Listing<UserView, Nothing>
 
-/// What a user or a token may do; its fields stand among theirs.
+/// The roles of a user or token, inlined into the enclosing response.
 package struct RightsView: Payload {
     package var roles: [String: Word<Role>] = [:]
     package var clusterRole: Word<Role>?
@@ -138,7 +138,7 @@ package struct UserView: Payload {
     )
 }
 
-/// A link that signs in once.
+/// A single-use sign-in link.
 package struct LinkView: Payload {
     static let address: Value = "https://rota.example.org/sign-in?code=CODE"
 
@@ -151,7 +151,7 @@ package struct LinkView: Payload {
     ])
 }
 
-/// What becomes of the tokens of a user who is removed.
+/// Selects whether removing a user also revokes their tokens.
 package struct UserRemovalQuery: Payload {
     package var revokesTokens = false
 
@@ -162,7 +162,7 @@ package struct UserRemovalQuery: Payload {
     ])
 }
 
-/// What is left of a user.
+/// The response to removing a user, with the tokens that they created.
 package struct RemovedUserView: Payload {
     package var user = DeletedView()
     package var tokens: [TokenView] = []

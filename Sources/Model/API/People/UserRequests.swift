@@ -1,4 +1,4 @@
-// What requests may say of a user. In all of them `null` removes, and what is left out stays.
+// Requests that add or change a user; `null` removes a field, and an omitted field is unchanged.
 
 package import CronEval
 package import Fields
@@ -6,7 +6,7 @@ package import Manifests
 internal import Messages
 package import Vocabulary
 
-/// What people may change of themselves.
+/// The profile fields that users may change themselves.
 package struct ProfileRequest: Payload {
     package var mail: String??
     package var language: String??
@@ -14,9 +14,9 @@ package struct ProfileRequest: Payload {
 
     package init() {}
 
-    /// `user` with what this says.
+    /// Returns `user` with these changes applied.
     ///
-    /// - Throws: That the zone is none of `zones`.
+    /// - Throws: A problem if the time zone is not in `zones`.
     package func applied(to user: User, zones: ZoneCatalog) throws(Problem) -> User {
         if let zone = zone ?? nil, zones.rules(named: zone) == nil {
             let shown = Value.string(zone).inMessage
@@ -60,7 +60,7 @@ package struct ProfileRequest: Payload {
     }
 }
 
-/// What an admin may change of a user.
+/// The fields of a user that an admin may change.
 package struct UserChangeRequest: Payload {
     package var profile = ProfileRequest()
     package var role: Word<Role>??
@@ -68,12 +68,12 @@ package struct UserChangeRequest: Payload {
 
     package init() {}
 
-    /// Whether it says nothing but the role in one tenant, if that.
+    /// Whether the request changes at most the role in one tenant.
     package var isRoleAlone: Bool { profile == ProfileRequest() && clusterRole == .none }
 
-    /// `user` with what this says; ``role`` is that in `tenant`.
+    /// Returns `user` with these changes applied; ``role`` applies to `tenant`.
     ///
-    /// - Throws: That the zone is none of `zones`.
+    /// - Throws: A problem if the time zone is not in `zones`.
     package func applied(
         to user: User,
         in tenant: String,
@@ -110,7 +110,7 @@ package struct NewUserRequest: Payload {
 }
 
 extension Role {
-    /// Those that people can have, as a fault offers them.
+    /// The roles that users can have, listed for an error message.
     static var inWords: String {
         let words = allCases.map(\.word)
         return "\(words.dropLast().joined(separator: ", ")) or \(words.last ?? "")"

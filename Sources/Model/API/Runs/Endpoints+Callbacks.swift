@@ -1,10 +1,10 @@
-// The end of a run's asynchronous work, told to its node.
+// The callback that reports the end of a run's asynchronous work to its node.
 
 package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    /// The token in its path is all that a caller has, so the size of its body is bounded first.
+    /// Ends a waiting run; the path's token is the only credential, so body size is checked first.
     package static let callback = Endpoint<CallbackPath, Nothing, CallbackRequest, Nothing>(
         .post,
         "/v1/runs/{id}/callback/{token}",
@@ -29,9 +29,9 @@ package struct CallbackPath: PathSteps {
     package var steps: [String] { [run.text, token] }
 }
 
-/// How the work has ended; the runner reads it, and a test holds the two together.
+/// The outcome of the work; the runner has its own parser, and a test checks that the two agree.
 package struct CallbackRequest: Payload {
-    /// The ends that can be told.
+    /// The outcomes that a callback can report.
     package enum End: String, Worded { case succeeded, failed }
 
     package var state = Word(End.succeeded)

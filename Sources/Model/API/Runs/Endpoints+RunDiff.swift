@@ -1,4 +1,4 @@
-// What differs between two runs of a job.
+// The endpoint that compares two runs of a job.
 
 package import Fields
 package import Vocabulary
@@ -11,7 +11,7 @@ extension Endpoints {
     )
 }
 
-/// What a run is compared with.
+/// Selects the run to compare with.
 package struct RunDiffQuery: Payload {
     package var other: RunID?
 
@@ -22,7 +22,7 @@ package struct RunDiffQuery: Payload {
     ])
 }
 
-/// A run beside another one.
+/// The differences between two runs.
 package struct RunDiffView: Payload {
     /// One value that differs.
     package struct Change: Payload {

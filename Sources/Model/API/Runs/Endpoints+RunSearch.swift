@@ -1,4 +1,4 @@
-// A text in the logs of many runs.
+// The endpoint that searches the logs of many runs.
 
 package import Fields
 package import Vocabulary
@@ -12,7 +12,7 @@ extension Endpoints {
     )
 }
 
-/// What is looked for, and among which runs.
+/// The search string, and the runs to search.
 package struct RunSearchQuery: Payload {
     package var text = ""
     package var letters = Word(LogSearchQuery.Letters.exact)
@@ -29,9 +29,9 @@ package struct RunSearchQuery: Payload {
     )
 }
 
-/// What one request has found, and how far it got.
+/// The matches of one search request, and where to continue.
 package struct RunSearchView: Payload {
-    /// One run whose log has the text.
+    /// One run whose log contains the search string.
     package struct Item: Payload {
         package var run = RunView()
         package var hits: [Written<LogLineView>] = []

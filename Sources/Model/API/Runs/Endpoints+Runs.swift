@@ -48,7 +48,7 @@ extension Endpoints {
 /// A page of runs.
 package typealias RunListing = Listing<RunView, TrimmingView>
 
-/// Says at the end of a job's runs that older ones are gone.
+/// Indicates on the last page of a job's runs that older runs were pruned.
 package struct TrimmingView: Payload {
     package var setting: String?
 
@@ -64,10 +64,10 @@ package struct TrimmingView: Payload {
     ])
 }
 
-/// Which runs of one job a list is to show.
+/// The filters for listing the runs of one job.
 package struct RunFilterQuery: Payload {
     package var page = PageQuery()
-    /// Empty: any.
+    /// The states to include; empty means all.
     package var states: [Word<RunState>] = []
     package var node: NodeName?
     package var instant: Instant?
@@ -88,7 +88,7 @@ package struct RunFilterQuery: Payload {
     )
 }
 
-/// Which runs a list is to show.
+/// The filters for listing runs.
 package struct RunsQuery: Payload {
     package var filter = RunFilterQuery()
     package var job: String?
@@ -106,7 +106,7 @@ package struct RunsQuery: Payload {
     )
 }
 
-/// How a run is to be ended.
+/// The options for killing a run.
 package struct KillRequest: Payload {
     package var grace: Duration?
 
@@ -118,7 +118,7 @@ package struct KillRequest: Payload {
 }
 
 extension Field where Owner: Payload {
-    /// The parameter `filter` of what is about many jobs.
+    /// The parameter `filter` of endpoints that cover many jobs.
     static func jobTerms(_ path: Path<String>) -> Self {
         .standard("filter", path, "Only of jobs that match, as in `/v1/jobs`.", as: "label:etl")
     }

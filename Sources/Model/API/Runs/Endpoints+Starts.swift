@@ -1,4 +1,4 @@
-// Starts: ordering one, and those that wait for a run to end, for their time, or for a node.
+// The endpoints that start a job manually, and that list and cancel pending starts.
 
 package import Fields
 package import Vocabulary
@@ -38,7 +38,7 @@ extension Endpoints {
     )
 }
 
-/// How long an answer may wait for the id of the run.
+/// How long the response may wait for the id of the run.
 package struct WaitQuery: Payload {
     package var wait = Duration.zero
 
@@ -55,9 +55,9 @@ package struct WaitQuery: Payload {
     ])
 }
 
-/// What a start by hand brings.
+/// The parameters of a manual start.
 package struct StartRequest: Payload {
-    /// A tree, since the job says which types they have.
+    /// The parameter values, left undecoded because the job defines their types.
     package var parameters: Value?
 
     package init() {}
@@ -67,7 +67,7 @@ package struct StartRequest: Payload {
     ])
 }
 
-/// A job that is to run once.
+/// A request to run a job spec once without saving it.
 package struct UnsavedRunRequest: Payload {
     package var spec = SpecTree<JobSpec>()
 
@@ -78,11 +78,11 @@ package struct UnsavedRunRequest: Payload {
     ])
 }
 
-/// A start that has just been ordered.
+/// A start that has just been requested.
 package struct StartView: Payload {
     package var trigger: Int64 = 0
     package var job = ""
-    /// Never `nil` from a master.
+    /// The run's scheduled time; never `nil` in a master's response.
     package var instant: Instant?
     package var attempt = 1
     package var run: RunID?
@@ -100,9 +100,9 @@ package struct StartView: Payload {
     ])
 }
 
-/// A start that waits.
+/// A pending start.
 package struct TriggerView: Payload {
-    /// The state that starts have; no run has it.
+    /// The state of every pending start; no run has this state.
     package static let waiting = "waiting"
 
     package var id: Int64 = 0
@@ -136,10 +136,10 @@ package struct TriggerView: Payload {
     )
 }
 
-/// The first starts that wait; there is no next page.
+/// The first pending starts; there is no next page.
 package typealias TriggerListing = Listing<TriggerView, RestView>
 
-/// Says that a list without a cursor is not whole.
+/// Indicates whether a listing without a cursor was truncated.
 package struct RestView: Payload {
     package var isThere = false
 
@@ -150,7 +150,7 @@ package struct RestView: Payload {
     ])
 }
 
-/// Which starts a list is to show.
+/// The job filter and the limit for listing pending starts.
 package struct TriggersQuery: Payload {
     package var job: String?
     package var limit: Int?
@@ -171,7 +171,7 @@ package struct BatchQuery: Payload {
     ])
 }
 
-/// Starts that have been taken back.
+/// The starts that were cancelled.
 package struct CancelledView: Payload {
     package var items: [Written<TriggerView>] = []
     package var left: Int?

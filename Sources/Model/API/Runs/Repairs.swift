@@ -1,9 +1,9 @@
-// What is asked and answered about a further attempt.
+// The requests and responses for retrying a run, or marking it as done.
 
 package import Fields
 package import Vocabulary
 
-/// How an instant is to be retried.
+/// The options for retrying a scheduled time.
 package struct RetryQuery: Payload {
     package var waiting = WaitQuery()
     package var isAgain = false
@@ -13,7 +13,7 @@ package struct RetryQuery: Payload {
     package static let table = FieldTable<Self>(.fields(of: \.waiting), [.again(\.isAgain)])
 }
 
-/// Which retry a plan is to be of.
+/// The options of the retry to preview.
 package struct RetryPlanQuery: Payload {
     package var isAgain = false
     package var isOfChain = false
@@ -61,9 +61,9 @@ package struct RetryPlanView: Payload {
     ])
 }
 
-/// What a person says of a step that they have done by hand.
+/// A request to record that a person has completed a step manually.
 package struct MarkRequest: Payload {
-    /// The ends that it can be given.
+    /// The states that a step can be marked with.
     package enum End: String, Worded {
         case succeeded, skipped
 

@@ -1,4 +1,4 @@
-// What a run has to say of its parts, its approval and its results.
+// The shard, approval and result details in a run's view.
 
 package import Fields
 package import Vocabulary
@@ -6,7 +6,7 @@ package import Vocabulary
 extension ApprovalTask.Fallback: Worded {}
 
 extension RunView {
-    /// All parts of one instant.
+    /// The combined status of all shards of one scheduled time.
     package struct Parts: Payload {
         package var counts = GraphView.Parts()
         package var state = Word(RunState.open)
@@ -32,7 +32,7 @@ extension RunView {
 
         package init() {}
 
-        /// `nil` unless `run` waits for a person.
+        /// Creates the view; returns `nil` unless `run` is waiting for approval.
         package init?(_ run: RunRecord, of job: JobSpec) {
             guard run.state.isOpen, case .approval(let task) = job.task else { return nil }
             question = job.description
@@ -49,7 +49,7 @@ extension RunView {
         ])
     }
 
-    /// A person's word that an instant is done.
+    /// A record that a person has marked a scheduled time as done.
     package struct Mark: Payload {
         package var author = ""
         package var state = Word(RunState.succeeded)
@@ -57,7 +57,7 @@ extension RunView {
 
         package init() {}
 
-        /// `nil` unless `record` is that of a person's mark.
+        /// Creates the view; returns `nil` unless `record` is a manual mark.
         package init?(_ record: RunRecord) {
             guard record.values.isMark, case .manual = record.cause else { return nil }
             author = record.cause.detail

@@ -1,12 +1,12 @@
-// A run as people and programs see it.
+// The API representation of a run.
 
 package import Fields
 package import Vocabulary
 
 extension RunState: Worded {
-    /// An open run is running; "running" is never stored.
+    /// The state's name in the API; an open run is shown as "running", which is never stored.
     package var word: String { isOpen ? Self.runningWord : rawValue }
-    /// The word that is stored.
+    /// The stored name of the state, if it differs from that in the API.
     package var synonym: String? { isOpen ? rawValue : nil }
 }
 
@@ -33,15 +33,15 @@ package struct RunView: Payload {
     package var ending: Reason?
     package var kill: Kill?
     package var isLost = false
-    /// Why it may still be at work.
+    /// Why the run's work may still be running.
     ///
-    /// `nil`: not told, as in lists and by release 0.2.0. `.some(nil)`: there is no doubt.
+    /// `nil`: not reported, as in lists and by release 0.2.0. `.some(nil)`: there is no doubt.
     package var doubt: Doubt??
     package var progress: Progress?
     package var results: [String: String] = [:]
     package var dropped: [DroppedResult] = []
     package var parameters: [String: String] = [:]
-    /// Other jobs' results, each by that job's name, a dot, and its own.
+    /// The results received from other jobs, keyed by job name, a dot, and result name.
     package var givenResults: [String: String] = [:]
     package var startParameters: [String: String] = [:]
     package var parts: Parts?
@@ -54,7 +54,7 @@ package struct RunView: Payload {
 
     package init() {}
 
-    /// `isLost`: Whether the run is open and its session is gone.
+    /// Creates the view; `isLost` says whether the run is open and its session is gone.
     package init(_ run: RunRecord, isLost: Bool = false) {
         let isLost = isLost && !run.outlivesNode
         id = run.id
@@ -84,7 +84,7 @@ package struct RunView: Payload {
         reason = Reasons.endings.podUnwatched().text
     }
 
-    /// Whether it is over, and what comes after it may go on.
+    /// Whether the run has ended in a state that lets downstream jobs proceed.
     package var wentWell: Bool { state.known?.wentWell == true }
 
     package static let table = FieldTable<Self>(
@@ -215,7 +215,7 @@ extension RunView {
         ])
     }
 
-    /// Why something of a run that no longer runs may still be at work.
+    /// The reason that work may still be running although its run is no longer open.
     package struct Doubt: Payload {
         package var cause = Word(UnconfirmedEnd.nodeSilent)
         package var detail = ""
@@ -238,7 +238,7 @@ extension RunView {
         private static let sample = Self(.nodeSilent, on: NodeName("web1"))
     }
 
-    /// How far a run is.
+    /// A run's reported progress.
     package struct Progress: Payload {
         package var percent = 0
         package var text = ""
@@ -257,7 +257,7 @@ extension RunView {
     }
 }
 
-/// Why a run or a start came about; its fields stand among theirs.
+/// The cause of a run or a start, inlined into the enclosing response.
 package struct CauseView: Payload {
     package var word = ""
     package var detail = ""
@@ -269,7 +269,7 @@ package struct CauseView: Payload {
         detail = cause.detail
     }
 
-    /// `nil`: only a later release knows it.
+    /// The parsed cause, or `nil` for one that a later release added.
     package var cause: Cause? { Cause(word: word, detail: detail) }
 
     package static let table = FieldTable<Self>([

@@ -1,4 +1,4 @@
-// What will start in a stretch of time, and what pauses take out of it.
+// The endpoint that lists the starts in a time range, and the pauses that suppress some.
 
 package import Fields
 package import Vocabulary
@@ -11,7 +11,7 @@ extension Endpoints {
     )
 }
 
-/// Which time, and which jobs.
+/// The time range and job filter of an agenda.
 package struct AgendaQuery: Payload {
     package var from: Instant?
     package var to: Instant?
@@ -26,9 +26,9 @@ package struct AgendaQuery: Payload {
     ])
 }
 
-/// The starts of a stretch of time, job by job.
+/// The starts in a time range, grouped by job.
 package struct AgendaView: Payload {
-    /// One job that is due in the stretch.
+    /// One job that is due in the time range.
     package struct Job: Payload {
         package var job = ""
         package var timeZone = ""

@@ -1,4 +1,4 @@
-// What is due next: of one job, of all, and how many at once.
+// The endpoints for upcoming starts: of one job, of all jobs, and as counts per interval.
 
 package import Fields
 package import Vocabulary
@@ -21,7 +21,7 @@ extension Endpoints {
     )
 }
 
-/// Which instants of a job are wanted.
+/// The number and range of a job's scheduled times to list.
 package struct InstantsQuery: Payload {
     package var count: Int?
     package var from: Instant?
@@ -78,7 +78,7 @@ package struct UpcomingQuery: Payload {
 
 /// The next starts of all jobs.
 package struct UpcomingView: Payload {
-    /// One instant of one job.
+    /// One scheduled time of one job.
     package struct Start: Payload {
         package var job = ""
         package var instant = Instant.epoch
@@ -116,7 +116,7 @@ package struct UpcomingView: Payload {
     ])
 }
 
-/// Into which parts the coming time is to be divided.
+/// The intervals in which upcoming starts are counted.
 package struct StartLoadQuery: Payload {
     package var from: Instant?
     package var minutes = 15
@@ -131,9 +131,9 @@ package struct StartLoadQuery: Payload {
     ])
 }
 
-/// How many starts are due in each part of the coming time.
+/// The number of starts due in each upcoming interval.
 package struct StartLoadView: Payload {
-    /// Some minutes.
+    /// One interval and its starts.
     package struct Part: Payload {
         package var from = Instant.epoch
         package var starts = 0
@@ -160,6 +160,6 @@ package struct StartLoadView: Payload {
 }
 
 extension Format<Int> {
-    /// As many as one page can have.
+    /// An integer from 1 to the maximum page size.
     fileprivate static var pageSize: Self { .integer(in: 1...PageLimits.items) }
 }

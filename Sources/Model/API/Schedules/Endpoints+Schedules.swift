@@ -1,4 +1,4 @@
-// Schedules in words, and before there is a job.
+// The endpoint that explains a schedule without creating a job.
 
 package import CronEval
 package import Fields
@@ -13,7 +13,7 @@ extension Endpoints {
 
 extension Language: Worded {}
 
-/// In which language schedules are to be put into words.
+/// Selects the language in which schedules are described.
 package struct LanguageQuery: Payload {
     private var word: Word<Language>?
 
@@ -26,13 +26,13 @@ package struct LanguageQuery: Payload {
     ])
 }
 
-/// A schedule with the fields of a job that bear on it.
+/// A schedule, with the job fields that affect it.
 package struct ScheduleRequest: Payload {
-    /// Those of a list are joined, as ``Schedule`` reads them.
+    /// The schedule; a list of schedules is joined into the form that ``Schedule`` parses.
     package var schedule: String?
     package var timeZone = JobSpec.blank.timeZone
     package var count: Int?
-    /// A text, since one that is no instant is a bad request, and no wrong field.
+    /// The time to list from; a string, so that an invalid one is a bad request, not a field error.
     package var after: String?
     package var seed: String?
     package var rules = ScheduleRules.standard
@@ -78,7 +78,7 @@ package struct ScheduleView: Payload {
 
     package init() {}
 
-    /// `now`: From when on changes of the clocks are told of; `items` is left empty.
+    /// Describes `schedule`, with notes on clock changes from `now` on; `items` is left empty.
     package init(_ schedule: Schedule, at now: Instant, in language: Language = .english) {
         let explanation = schedule.explanation(at: now, in: language)
         words = schedule.words(in: language)
@@ -102,28 +102,28 @@ package struct ScheduleView: Payload {
     ])
 }
 
-/// Wherever the API names a schedule's zone, it does so as a job does.
+/// The name of a job's time zone field, which the API uses for every schedule's zone.
 let zoneField = JobSpec.name(of: \.timeZone)
 
 extension Field where Owner: Payload {
-    /// The field `words` of an answer about a schedule.
+    /// The field `words` of a response about a schedule.
     static func scheduleWords(_ path: Path<String>) -> Self {
         .always("words", path, "When it is due, for people.", as: "at 06:30 every day")
     }
 
-    /// How the schedule of a job that has just been saved was understood.
+    /// The field `preview`, which shows how a saved job's schedule was interpreted.
     static func preview(_ path: Path<ScheduleView?>, _ help: String) -> Self {
         .optional("preview", path, help)
     }
 
-    /// The zone of the schedule that an answer is about.
+    /// The time zone field of a response about a schedule.
     static func timeZone(_ path: Path<String>) -> Self {
         .always(zoneField, path, "The zone in which its schedule is read.", as: "Europe/Berlin")
     }
 }
 
 extension Format<String> {
-    /// One schedule, or a job's list of them, whose parameters have no say in when they are due.
+    /// Accepts one schedule or a job's list of them; their parameters do not affect timing.
     fileprivate static var schedules: Self {
         let text = String.wireFormat
         return Self(
@@ -139,7 +139,7 @@ extension Format<String> {
 }
 
 extension JobSpec {
-    /// What the field `name` of a job may be, for a request that passes it on.
+    /// Returns the schema of the job field `name`, for a request that passes it on.
     static func shape(ofField name: String) -> Shape {
         table.descriptions.first { $0.name == name }?.shape ?? .data
     }

@@ -1,4 +1,4 @@
-// Times in which some jobs do not start.
+// The endpoints for maintenance windows, during which some jobs do not start.
 
 package import Fields
 package import Vocabulary
@@ -25,7 +25,7 @@ extension Endpoints {
 /// A page of windows.
 package typealias WindowListing = Listing<WindowView, Nothing>
 
-/// What is to become of a window's catch-up.
+/// Selects whether ending a window also abandons its catch-up.
 package struct WindowEndQuery: Payload {
     package var givesUp = false
 
@@ -40,7 +40,7 @@ package struct WindowEndQuery: Payload {
     ])
 }
 
-/// A window as somebody plans it.
+/// A request to plan a maintenance window.
 package struct WindowRequest: Payload {
     package var jobs: [String] = []
     package var from: Instant?
@@ -63,7 +63,7 @@ package struct WindowRequest: Payload {
 
 /// A maintenance window.
 package struct WindowView: Payload {
-    /// How far it has come.
+    /// The phase of a window.
     package enum State: String, Worded {
         case planned, open
         case catchingUp = "catching-up"

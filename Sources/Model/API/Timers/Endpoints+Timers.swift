@@ -1,4 +1,4 @@
-// Timers and webhooks: what is asked.
+// The endpoints and requests for timers and webhooks.
 
 package import Fields
 package import Vocabulary
@@ -87,9 +87,9 @@ package struct TimersQuery: Payload {
     )
 }
 
-/// When a timer is to start its job, and with what.
+/// A request to set a timer: its due time, payload and parameters.
 package struct TimerRequest: Payload {
-    /// What a setting does to a timer that has its key.
+    /// The policy for an existing timer with the same key.
     package enum Existing: String, Worded {
         case keep, replace
     }
@@ -145,7 +145,7 @@ package struct TimerRequest: Payload {
     ])
 }
 
-/// What is wanted of one timer of a batch.
+/// One operation in a batch of timer changes.
 package struct TimerItem: Payload {
     /// What can be done to a timer.
     package enum Operation: String, Worded {
@@ -173,7 +173,7 @@ package struct TimerItem: Payload {
     )
 }
 
-/// Changes to timers of one job; if one is wrong, none is made.
+/// Changes to timers of one job; if any is invalid, none is applied.
 package struct TimerBatchRequest: Payload {
     package static let limit = 1_000
 
@@ -192,7 +192,7 @@ package struct TimerBatchRequest: Payload {
 }
 
 extension TimerRequest {
-    /// Where the payloads stand in the request for one timer, and in a batch.
+    /// The paths of the payloads in a single timer request and in a batch.
     package static let payloadPaths = [
         [name(of: \.payload)], [TimerBatchRequest.name(of: \.items), name(of: \.payload)],
     ]
