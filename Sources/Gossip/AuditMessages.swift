@@ -1,8 +1,8 @@
-// How two members compare their copies of the list.
+// The messages with which two members compare their replicas.
 
 package import Vocabulary
 
-/// One live row, as far as comparing goes.
+/// The fields of one live row that are needed for comparison.
 package struct RowDigest: Equatable, Sendable {
     package var key: ObjectKey
     package var revision: Revision
@@ -16,17 +16,17 @@ package struct RowDigest: Equatable, Sendable {
 }
 
 package enum AuditQuestion: Equatable, Sendable {
-    /// Is this what your copy comes to at this position?
+    /// Asks whether the peer's replica has this root digest at this position.
     case root(Digest, at: Position)
-    /// What rows do you have in these buckets?
+    /// Asks for the peer's row digests in these buckets.
     case marks([Int])
 }
 
 package enum AuditAnswer: Equatable, Sendable {
     case same
-    /// The copy stands elsewhere, or moved while it was read; ask again when both are at rest.
+    /// The replica is at another position, or changed during the read; retry when both are idle.
     case elsewhere(Position)
-    /// It is not: these are the sums of all buckets, in a form that only managers of copies read.
+    /// The digests differ; carries all bucket checksums, which only replica managers decode.
     case sums([UInt8])
     case marks([RowDigest], at: Position)
 }

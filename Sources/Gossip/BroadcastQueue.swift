@@ -1,18 +1,18 @@
-// What still has to be told about whom: one place per member, so it is bounded by their number.
+// The queue of membership updates to gossip, bounded at one entry per member.
 
 internal import Vocabulary
 
-/// Members about whom there is news, and how often it was told.
+/// The members with a pending update, and how often each update has been transmitted.
 struct BroadcastQueue: Equatable, Sendable {
     private struct Broadcast: Equatable, Sendable {
         let about: NodeName
         let accuser: NodeName
-        /// The latest about this member has the number that is kept; others are void.
+        /// The sequence number; only the member's latest, kept in `serials`, is valid.
         let serial: UInt64
         let isUrgent: Bool
     }
 
-    /// First in, first out, without moving what waits.
+    /// A FIFO queue that avoids shifting its elements on each removal.
     private struct Lane: Equatable, Sendable {
         var broadcasts: [Broadcast] = []
         var first = 0
@@ -32,10 +32,10 @@ struct BroadcastQueue: Equatable, Sendable {
         var count: Int { broadcasts.count - first }
     }
 
-    /// What does not fit a packet may be passed over this often for what does.
+    /// How many updates that do not fit may be skipped while filling a packet.
     private static let misfitLimit = 3
 
-    /// By how often they were told: two lanes each, the urgent ones first.
+    /// Two queues per transmit count, the urgent one first.
     private var lanes: [Lane] = []
     private var serials: [NodeName: UInt64] = [:]
     private var lastSerial: UInt64 = 0
@@ -44,12 +44,12 @@ struct BroadcastQueue: Equatable, Sendable {
     var isEmpty: Bool { serials.isEmpty }
     var count: Int { serials.count }
 
-    /// Tells the news about `name` afresh.
+    /// Queues a new update about `name`, with a transmit count of zero.
     ///
     /// - Parameters:
-    ///   - name: Whom it is about.
-    ///   - accuser: Who found out.
-    ///   - isUrgent: Accusations and objections: told before what is told as often.
+    ///   - name: The member that the update is about.
+    ///   - accuser: The member that detected the change.
+    ///   - isUrgent: True for suspicions and refutations, which go first at equal counts.
     mutating func add(_ name: NodeName, by accuser: NodeName, isUrgent: Bool) {
         lastSerial += 1
         serials[name] = lastSerial
@@ -60,19 +60,19 @@ struct BroadcastQueue: Equatable, Sendable {
         if entries > 2 * serials.count + 64 { dropVoid() }
     }
 
-    /// Nobody is there to be told.
+    /// Discards all updates, for when there is no member to send them to.
     mutating func forgetAll() {
         lanes = []
         serials = [:]
         entries = 0
     }
 
-    /// Takes what fits `room`, the least told first, and forgets what was told `limit` times.
+    /// Returns the frames that fit `room`, least sent first, and drops those sent `limit` times.
     ///
-    /// `frame` tells about a member, or is `nil` if there is nothing to tell any more. What does
-    /// not even fit `most` is forgotten; comparing rosters brings it to the others.
+    /// `frame` builds a member's update, or returns `nil` if it is obsolete. An update larger than
+    /// `most` is dropped, and reaches the others through roster comparison.
     ///
-    /// - Complexity: O(what is taken).
+    /// - Complexity: O(frames returned).
     mutating func nextFrames(
         room: Int,
         most: Int,

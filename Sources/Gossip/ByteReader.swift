@@ -1,4 +1,4 @@
-// Bytes to values. Every length is bounded before it is believed, and nothing here can trap.
+// Decodes the wire format. Every length is checked before use, and nothing here can trap.
 
 internal import Vocabulary
 
@@ -21,7 +21,7 @@ struct ByteReader {
         end = range.upperBound
     }
 
-    /// A reader of what follows a length, which this one passes over; nothing is copied.
+    /// Skips a length-prefixed block and returns a reader for it, without copying.
     mutating func inner(
         _ what: StaticString,
         upTo limit: Int
@@ -71,7 +71,7 @@ struct ByteReader {
         return value
     }
 
-    /// A count of things of at least one byte each, so never more than what is left.
+    /// Reads a count of items of at least one byte each, so it cannot exceed the remaining bytes.
     mutating func count(_ what: StaticString, upTo limit: Int) throws(GossipCodecError) -> Int {
         let value = try number(what, upTo: UInt64(limit))
         guard value <= UInt64(remaining) else { throw fault(.truncated) }
@@ -121,7 +121,7 @@ struct ByteReader {
     }
 }
 
-/// Bytes of a peer that make no sense.
+/// An error in decoding a peer's message.
 package struct GossipCodecError: Error, Equatable, Sendable {
     package enum Problem: Equatable, Sendable {
         case truncated

@@ -1,4 +1,4 @@
-// Values to bytes.
+// Encodes values in the wire format.
 
 internal import Vocabulary
 
@@ -43,14 +43,14 @@ struct ByteWriter {
         bytes.append(contentsOf: value.utf8)
     }
 
-    /// Begins a frame whose type and length are not known yet, and says where.
+    /// Reserves a frame's type and length, and returns the offset of its body.
     mutating func beginFrame() -> Int {
         bytes.append(0)
         bytes.append(0)
         return bytes.count
     }
 
-    /// Ends the frame whose body began at `start`; most are short, and then nothing moves.
+    /// Fills in the header of the frame whose body begins at `start`; short frames move no bytes.
     mutating func endFrame(_ type: UInt8, from start: Int) {
         let length = bytes.count - start
         bytes[start - 2] = type

@@ -2,18 +2,18 @@
 
 internal import Vocabulary
 
-/// Where the copy of the list stands, what waits for it, and what is being fetched.
+/// Tracks the replica's position, the batches waiting to be applied, and any repair in progress.
 struct ChangeRelay: Equatable, Sendable {
     enum Repair: Equatable, Sendable {
         case idle
-        /// Something is missing; a push may still bring it.
+        /// A batch is missing, but a push may still deliver it.
         case waiting(until: MonotonicInstant, prefer: PeerAddress?)
-        /// A member was asked by datagram when the copy stood at `before`.
+        /// Changes were requested by datagram when the replica was at `before`.
         case wanting(from: PeerAddress, before: Revision, until: MonotonicInstant)
         case fetching
-        /// A snapshot is replacing the copy.
+        /// A snapshot is replacing the replica.
         case installing
-        /// What was fetched is being applied.
+        /// The fetched batches are being applied.
         case settling(from: PeerAddress, before: Revision)
     }
 
@@ -22,7 +22,7 @@ struct ChangeRelay: Equatable, Sendable {
         let size: Int
     }
 
-    /// Who wants the changes after one revision.
+    /// The peers that requested the changes after one revision.
     struct Want: Equatable, Sendable {
         let revision: Revision
         var addresses: [PeerAddress]
@@ -42,52 +42,52 @@ struct ChangeRelay: Equatable, Sendable {
     /// Received and not applied yet, in order of revision.
     private(set) var held: [Held] = []
     private(set) var heldBytes = 0
-    /// The last revision of what is being applied; `nil` while nothing is.
+    /// The last revision of the batches being applied, or `nil` if there are none.
     var applyingThrough: Revision?
     var repair = Repair.idle
-    /// Something came in this event that may be applicable.
+    /// Whether the current event delivered a batch that may be applicable.
     var hasFresh = false
-    /// Who wants which changes, as heard in this event.
+    /// The requests for changes received during the current event.
     var wants: [Want] = []
-    /// How many in a row were asked and had nothing for us.
+    /// The number of consecutive peers that were asked and had no changes for this member.
     var barren = 0
-    /// Who does not answer datagrams that ask for changes.
+    /// A peer that does not respond to datagram requests for changes.
     var mute: PeerAddress?
-    /// Who was of no help last time.
+    /// The peer that failed to help in the last repair.
     var avoided: PeerAddress?
     /// Where the last batches came from.
     var source: PeerAddress?
-    /// The copy could not be written: no use in fetching before this.
+    /// The time before which fetching is pointless, because writing the replica failed.
     var pause: MonotonicInstant?
-    /// Waits to be pushed.
+    /// The frames waiting to be pushed.
     private(set) var outgoing: [Outgoing] = []
     private(set) var outgoingBytes = 0
-    /// When it is pushed.
+    /// When `outgoing` is due to be pushed.
     private(set) var pushDue: MonotonicInstant?
     /// The last revision that was pushed, or will be.
     var pushedThrough: Revision
-    /// How far apart pushes are: wider the more there is to push.
+    /// The interval between pushes, which grows with the volume of changes.
     private(set) var window = Duration.milliseconds(2)
-    /// When something went out last.
+    /// When the last push or announcement was sent.
     var turnedAt: MonotonicInstant?
-    /// When the head is announced, unless what led to it is pushed by then.
+    /// When to announce the head, unless the batches up to it are pushed first.
     var announceDue: MonotonicInstant?
-    /// There was too much to push: the head is announced whatever was pushed.
+    /// Whether to announce the head regardless of pushes, because there was too much to push.
     var mustAnnounce = false
-    /// The head that was announced to many last.
+    /// The last head revision that was announced widely.
     var announcedThrough = Revision.zero
-    /// How often in a row.
+    /// The number of consecutive failures.
     var failures = 0
-    /// Revisions beyond `applied` that are taken from no member, in order; the store decides.
+    /// Sorted revisions beyond `applied` that are accepted only from the store, not from members.
     var poisoned: [Revision] = []
-    /// When the store is asked itself, unless members help before.
+    /// When to query the store directly, unless a member supplies the changes first.
     var storeDue: MonotonicInstant?
-    /// How often in a row it has been asked without any progress.
+    /// The number of consecutive store queries without progress.
     var storeAsked = 0
-    /// Announcements of our head still to make.
+    /// The number of remaining announcements of this member's head.
     var tailLeft = 0
     var tailDue: MonotonicInstant?
-    /// The head about whose history we complained last.
+    /// The last head whose history was reported as a problem.
     var complaint: Position?
 
     init(applied: Position) {
@@ -110,7 +110,7 @@ struct ChangeRelay: Equatable, Sendable {
         return dues.min()
     }
 
-    /// Whether the next step has to come from the store.
+    /// Whether the next changes must come from the store.
     var isPoisoned: Bool { !poisoned.isEmpty }
 
     mutating func poison(_ revision: Revision) {
@@ -140,14 +140,14 @@ struct ChangeRelay: Equatable, Sendable {
         held.removeFirst(count)
     }
 
-    /// Forgets what waits at `revision` and beyond.
+    /// Discards the held batches from `revision` on.
     mutating func dropHeld(from revision: Revision = .zero) {
         let place = place(of: revision)
         for held in held[place...] { heldBytes -= held.size }
         held.removeSubrange(place...)
     }
 
-    /// The first place in `held` that is not before `revision`.
+    /// The first index in `held` whose revision is at least `revision`.
     private func place(of revision: Revision) -> Int {
         var (low, high) = (0, held.count)
         while low < high {
@@ -161,10 +161,10 @@ struct ChangeRelay: Equatable, Sendable {
         return low
     }
 
-    /// The held batches that follow what is applied, each the one before it.
+    /// The held batches that form an unbroken chain from `applied`.
     ///
-    /// One that starts before where the copy stands belongs to another history; the copy knows
-    /// better than we do what that means.
+    /// A batch that starts before the replica's position belongs to another history, and is left
+    /// for the replica to judge.
     func applicable() -> [ChangeBatch] {
         var chain: [ChangeBatch] = []
         var end = applied.revision
@@ -178,7 +178,7 @@ struct ChangeRelay: Equatable, Sendable {
 
     // Pushing.
 
-    /// Has it pushed at the end of this event, or a window after what went out last.
+    /// Queues `item` to be pushed at the end of this event, or one window after the last send.
     mutating func push(_ item: Outgoing, at now: MonotonicInstant) {
         outgoing.append(item)
         outgoingBytes += item.size
@@ -189,10 +189,10 @@ struct ChangeRelay: Equatable, Sendable {
         turnedAt.map { max(now, $0 + window) } ?? now
     }
 
-    /// What waits, in packets of at most `room`.
+    /// Dequeues the waiting frames as packets of at most `room` bytes.
     ///
-    /// While there is always something to push the windows get wider: members that are busy with
-    /// every single change keep whoever makes them from making more.
+    /// Under sustained load the window widens, because members that handle every change separately
+    /// slow down the writer.
     mutating func takeOutgoing(
         room: Int,
         _ tuning: GossipTuning,
@@ -218,7 +218,7 @@ struct ChangeRelay: Equatable, Sendable {
         return packets
     }
 
-    /// There is too much to push.
+    /// Drops the queued pushes and announces the head instead, when there is too much to push.
     mutating func turnToAnnouncing(_ tuning: GossipTuning) {
         dropOutgoing()
         widen(tuning)

@@ -1,4 +1,4 @@
-// Whose wall clock is wrong: measured with every answered probe, deciding nothing here.
+// Measures wall clock skew with every answered probe, without acting on it.
 
 internal import Vocabulary
 
@@ -6,11 +6,11 @@ internal import Vocabulary
 ///
 /// - SeeAlso: RFC 5905, section 8, for the offset; our clocks count whole milliseconds.
 struct ClockSkew: Equatable, Sendable {
-    /// Answers that one member's offset is the median of.
+    /// The number of probe responses whose median is a member's clock offset.
     static let samplesPerMember = 5
     private static let sampleLimit = 15
     private static let leastSamples = 3
-    /// Less is slewing, or the time between two readings.
+    /// The threshold for a clock step; less is slewing, or the delay between two readings.
     private static let stepTolerance = Duration.milliseconds(20)
 
     private var samples: [Duration] = []
@@ -50,12 +50,12 @@ extension GossipMachine {
         self.wallClock = wallClock
         guard let wallClock, let step = skew.read(wallClock, at: now) else { return }
         roster.shiftClocks(by: step)
-        // The probe under way was sent by the clock as it was.
+        // The in-flight probe's timestamp predates the step.
         prober.probe?.wallClock = nil
         outbox.append(.note(.clockStepped(step)))
     }
 
-    /// Notes how long the way to a member and back took, and what its clock said half way.
+    /// Records the round-trip time to a member, and its clock offset at the midpoint.
     mutating func measure(
         _ probe: Prober.Probe,
         answeredBy sender: Sender,

@@ -1,10 +1,10 @@
-// What a cluster can do only once all of its members can.
+// Features that a cluster can use only once all of its members support them.
 
-/// A release of Rota, as members say it.
+/// A Rota version, as members advertise it.
 package struct Release: Comparable, Sendable, CustomStringConvertible {
     private let numbers: [Int]
 
-    /// `nil` for what is no release such as `0.2.0`.
+    /// Parses a version such as `0.2.0`, or returns `nil`.
     package init?(_ text: String) {
         let parts = text.split(separator: ".", omittingEmptySubsequences: false)
         numbers = parts.compactMap { Int($0) }
@@ -22,34 +22,34 @@ package struct Release: Comparable, Sendable, CustomStringConvertible {
     package var description: String { numbers.map(String.init).joined(separator: ".") }
 }
 
-/// Something that members of older releases do not do, or could not read.
+/// A feature that members of older releases would ignore or could not read.
 ///
-/// It is refused while such a member is there, with the names of those that have to be updated, and
-/// works by itself once the last of them has gone.
+/// While such a member exists, the feature is refused with the names of the members to update. It
+/// is enabled automatically once the last of them is gone.
 package enum ClusterFeature: CaseIterable, Sendable {
-    /// The store is told what becomes of every run.
+    /// The outcome of every run is reported to the store.
     case runEvents
     /// Claims obey a tenant's quotas, and skips may have them as their reason.
     case runQuotas
     /// Edits and messages obey the quotas of channels, users, messages and the like.
     case laterQuotas
-    /// Chains, parts, pools, parameters, approvals, and runs that end as skipped.
+    /// Chains, shards, pools, parameters, approvals, and runs that end as skipped.
     case flows
     /// `{{json.NAME}}` in the templates of jobs.
     case jsonNames
     /// The `script` and `files` of shell tasks.
     case attachedFiles
-    /// A tenant is shown nothing of a removed one of its name.
+    /// A tenant cannot see the data of a removed tenant with the same name.
     case remadeTenants
     /// Objects name the set of manifests that they were applied with.
     case applySets
-    /// The list has objects of the kind `secret`.
+    /// The job list has objects of the kind `secret`.
     case storedSecrets
     /// A channel's `authorities` and `replicas`, a sender's name, and domains beyond ASCII.
     case channelFields
-    /// Policies may name the kinds of trouble that came with the one list.
+    /// Policies may name the incident kinds introduced with the unified incident list.
     case troubleKinds
-    /// Chains that have one instant at a time, and the results of all parts of a job.
+    /// Chains that run one scheduled time at a time, and the results of all shards of a job.
     case serialChains
     /// Pauses and silences that begin later.
     case plannedQuiet
@@ -61,17 +61,17 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case boundsAndCooldowns
     /// `\b` and `*?` in patterns.
     case laterPatterns
-    /// Executors that a script has entered, and that need not register.
+    /// Executors added by a script, which need not register.
     case executorsByHand
     /// Tasks of the kinds `container` and `pod`.
     case containers
-    /// Pauses are stored with their parts and owners, and eras with whether they keep their delay.
+    /// Pauses are stored with their parts and owners, and eras record if they keep their delay.
     case pauseOwners
     /// A takeover waits for the `outage_grace` of a run.
     case outageGrace
     /// `every 2 weeks` after the fields of a schedule, and a job's `anchor`.
     case cycles
-    /// A job keeps its uid under another name.
+    /// A job keeps its uid when it is renamed.
     case renames
     /// `fill_names`, the local time in templates, and a timer's key and payload in messages.
     case laterNames
@@ -93,9 +93,9 @@ package enum ClusterFeature: CaseIterable, Sendable {
         }
     }
 
-    /// Whether an old member cannot read the list at all once the feature is in use.
+    /// Whether using the feature makes the job list unreadable to an old member.
     ///
-    /// Such a member would go on with the jobs and tokens that it knew.
+    /// Such a member would continue with its stale jobs and tokens.
     package var blindsOldMembers: Bool {
         switch self {
         case .storedSecrets: true
@@ -110,10 +110,10 @@ package enum ClusterFeature: CaseIterable, Sendable {
 }
 
 extension [Member] {
-    /// Who has to be updated before the cluster can do `feature`.
+    /// The members that must be updated before the cluster can use `feature`.
     ///
-    /// Members that say no release count as new ones. Those that are down count only for what
-    /// would blind them when they come back.
+    /// Members that advertise no release count as current. Members that are down count only if the
+    /// feature would make the job list unreadable to them.
     package func lacking(_ feature: ClusterFeature) -> [Member] {
         filter { member in
             (member.isPresent || feature.blindsOldMembers)

@@ -1,20 +1,20 @@
-// What the notifier has decided and not yet committed, and how it is cut into commits.
+// The notifier's uncommitted changes, and how they are split into commits.
 
 internal import LockLease
 internal import Operations
 
-/// Writes that are never parted: those of one message, or of one incident.
+/// The writes for one message or incident, which are never split across commits.
 struct LedgerChange: Equatable {
     let tenant: String
     let writes: [LedgerWrite]
-    /// What is stored instead, if the store refuses `writes` even alone.
+    /// The fallback to store if the store rejects `writes` even in a commit of their own.
     var substitute: [LedgerWrite]?
-    /// How far the events are taken in once this is committed.
+    /// The event position reached once this change is committed.
     var place: NotifierRecord.Place?
-    /// Whether it belongs into one commit with the next.
+    /// Whether this change belongs in the same commit as the next.
     fileprivate(set) var isContinued = false
 
-    /// No fewer bytes than it takes in a commit.
+    /// An upper bound on the change's size in a commit, in bytes.
     var size: Int {
         writes.reduce(0) { sum, write in
             // For a store's own prefix and framing.
@@ -28,20 +28,20 @@ struct LedgerChange: Equatable {
     }
 }
 
-/// The most that one commit of the notifier carries, beside its record.
+/// The size limit for one of the notifier's commits, excluding its record.
 struct CommitLimit: Equatable {
-    /// A third of what etcd takes unless it is told otherwise.
+    /// The byte limit, a third of etcd's default.
     var bytes = 512 << 10
     var writes = 1_000
 }
 
-/// Changes in the order in which they may be stored: a successor can go on after any of them.
+/// A queue of changes in commit order; a successor can resume after any of them.
 struct PendingChanges {
     private(set) var changes: ArraySlice<LedgerChange> = []
 
     var hasWrites: Bool { changes.contains { !$0.writes.isEmpty } }
 
-    /// Adds changes that are committed together, if any commit can hold them.
+    /// Adds changes that are committed together, if they fit in one commit.
     mutating func add(together part: [LedgerChange]) {
         for (index, var change) in part.enumerated() {
             change.isContinued = index < part.count - 1
@@ -52,7 +52,7 @@ struct PendingChanges {
     /// Adds changes that do not depend on one another.
     mutating func add(each more: [LedgerChange]) { changes += more }
 
-    /// The first changes that keep within `limit`; a single one may exceed it.
+    /// The leading changes that fit within `limit`; a single change may exceed it.
     func next(within limit: CommitLimit) -> ArraySlice<LedgerChange> {
         var room = limit
         let fitting = changes.prefix { change in
@@ -68,7 +68,7 @@ struct PendingChanges {
         changes = count < changes.count ? changes.dropFirst(count) : []
     }
 
-    /// Puts the first change's substitute in its place; without one its writes are left out.
+    /// Replaces the first change with its substitute, or drops its writes if it has none.
     mutating func setFirstAside() {
         guard let first = changes.first else { return }
         changes[changes.startIndex] = LedgerChange(

@@ -1,38 +1,38 @@
-// What the notifier asks of the store, and what it is answered.
+// The notifier's read requests to the store, and their results.
 
 package import LockLease
 package import Messages
 package import Operations
 package import Vocabulary
 
-/// What a former notifier has left.
+/// The state left in the store by the previous notifier.
 package struct RecoveredState: Sendable {
     package var incidents: [Incident] = []
-    /// Those that are not sent yet.
+    /// The messages that have not been sent yet.
     package var messages: [Message] = []
-    /// The ids of unsent ones that the log no longer keeps.
+    /// The ids of unsent messages that the log no longer retains.
     package var forgotten: [String] = []
 
     package init() {}
 }
 
-/// What the notifier wants to know in one round.
+/// The notifier's request for the input of one round.
 package struct RoundRequest: Sendable {
     package let place: NotifierRecord.Place
     /// The jobs that have an incident.
     package let watched: Set<ObjectKey>
-    /// In a round with a scan: the incidents whose subjects are looked at.
+    /// The incidents whose subjects to check, or `nil` if the round has no scan.
     package let scanned: [Incident]?
-    /// Whether an acknowledgement ends an incident, so that silences matter without any policy.
+    /// Whether an acknowledgement would close an incident, so silences matter without policies.
     var awaitsAcknowledgement = false
 }
 
-/// The answer to a ``RoundRequest``.
+/// The response to a ``RoundRequest``.
 package struct RoundInput: Sendable {
-    /// What one commit has made of runs; or how jobs stand, where events were not read in time.
+    /// The run events of one commit, or the jobs' current state if events were not read in time.
     package struct Batch: Sendable {
         package let facts: [RunFact]
-        /// Behind it.
+        /// The event position after this batch.
         package let place: NotifierRecord.Place
 
         package init(_ facts: [RunFact], position: EventPosition, at time: Instant) {
@@ -41,7 +41,7 @@ package struct RoundInput: Sendable {
         }
     }
 
-    /// So many batches are read at once.
+    /// The maximum number of batches per read.
     package static let batchLimit = 500
 
     package var rules: MessageRules
@@ -50,64 +50,64 @@ package struct RoundInput: Sendable {
     package var batches: [Batch] = []
     /// Whether the store has removed events that were not read.
     package var hasLostEvents = false
-    /// It is read behind the batches.
+    /// The result of the scan, which is read after the batches.
     package var snapshot: ScanSnapshot?
-    /// Read with each scan but apart from it, since they tell why a scan fails.
+    /// The failing checks, read separately from each scan because they explain why it fails.
     package var failedChecks: [FailedCheck]?
-    /// Why there is no sight, although one was asked for.
+    /// The reason `snapshot` is missing although a scan was requested.
     package var scanError: String?
 
     package init(rules: MessageRules) { self.rules = rules }
 }
 
-/// An event of the store, with what its meaning depends on.
+/// A run event from the store, with the context needed to interpret it.
 package enum RunFact: Sendable {
     case started(RunRecord)
     case ended(RunEnd)
     case skipped(SkippedInstants)
 }
 
-/// What others have left in the inbox.
+/// The messages and withdrawals that other members have put in the inbox.
 package struct InboxContents: Sendable {
     var messages: [Message] = []
     var withdrawn: Set<String> = []
-    /// Alerts that were sent, and of which a receipt says that they have reached nobody.
+    /// Sent alerts whose receipt reports that they reached no one.
     var unanswered: [Message] = []
-    /// The ids of posted ones that the log no longer keeps.
+    /// The ids of posted messages that the log no longer retains.
     var forgotten: Set<String> = []
 
     var isEmpty: Bool { messages.isEmpty && withdrawn.isEmpty && forgotten.isEmpty }
 }
 
-/// What a scan has seen: trouble of which no event tells, because nothing happens.
+/// The observations of a scan, which finds the problems that produce no event.
 package struct ScanSnapshot: Sendable {
-    /// How the subject of an incident stands.
+    /// The current state of an incident's subject.
     package enum Subject: Sendable {
         /// Deleted, or removed from the cluster.
         case gone
-        /// `ended`: The run that the incident waits for, if that is over.
+        /// An existing job; `ended` is the run that the incident waits for, if it has finished.
         case job(UID, isPaused: Bool, ended: RunRecord?)
     }
 
     /// Some of the open runs, the oldest first.
     package var runs: [(run: RunRecord, job: JobSpec?)] = []
-    /// Now and then: the last ends of those jobs, where they are failures that no event has told.
+    /// Failed latest runs of the scanned jobs, read occasionally in case no event reported them.
     package var failures: [RunEnd] = []
-    /// Some of the jobs.
+    /// The jobs examined in this scan.
     package var jobs: [JobSnapshot] = []
-    /// Whether all jobs have had their turn with these.
+    /// Whether this scan completes a round over all jobs.
     package var isRoundOver = true
     package var obligations: [Obligation] = []
     package var refusals: [(requests: RefusedRequests, job: JobSpec?)] = []
-    /// What restores have dropped, by tenant.
+    /// The work dropped by restores, by tenant.
     package var dropped: [String: Reason] = [:]
-    /// By the ids of incidents.
+    /// The state of each checked subject, by incident id.
     package var subjects: [String: Subject] = [:]
 
     package init() {}
 }
 
-/// What the notifier writes to its node's log.
+/// An event that the notifier writes to its node's log.
 package enum NotifierLogEvent: Sendable {
     case began
     case handsOver

@@ -1,4 +1,4 @@
-// What the runs of this node write to people.
+// Messages sent on behalf of this node's runs.
 
 internal import JobList
 internal import LockLease
@@ -7,17 +7,17 @@ internal import Operations
 internal import Platform
 package import Vocabulary
 
-/// Posts the messages of runs; the notifier, wherever it is, sends them.
+/// Posts the messages of runs for the notifier to send, on whichever node it is.
 package struct RunMessages: Sendable {
     private let host: any NotifierHost
     private var log: MessageLog { MessageLog(host.store) }
 
     package init(_ host: any NotifierHost) { self.host = host }
 
-    /// Posts the messages of a task, waits for them, and says in words what has become of them.
+    /// Posts a task's messages, waits for them, and returns a summary of the outcome.
     ///
-    /// Every attempt at one instant posts the same messages, so nobody is written to twice. Once it
-    /// is cancelled, what still waits is withdrawn.
+    /// All attempts for one scheduled time post the same messages, so no recipient gets a
+    /// duplicate. Cancellation withdraws the messages that are still waiting.
     package func send(
         _ task: MessageTask,
         of job: ObjectKey,
@@ -45,7 +45,7 @@ package struct RunMessages: Sendable {
                 await host.wakeNotifier()
                 try await log.wait(for: ids)
                 let ended = try await log.messages(ids)
-                // The run before may have withdrawn them only after this one found them waiting.
+                // The previous run may have withdrawn them after this one found them waiting.
                 let isOver =
                     ended.count == ids.count
                     && !ended.contains {
@@ -73,10 +73,10 @@ package struct RunMessages: Sendable {
         return (false, "\(words); \(first.id) is \(first.state.rawValue): \(first.answer)")
     }
 
-    /// Mails what `id` has printed, if anything, as cron would.
+    /// Mails the output of the run `id`, if any, as cron would.
     package func mailOutput(of id: RunID, _ job: JobSpec, hasFailed: Bool) async {
         var (output, sent): (String?, Set<String>) = (nil, [])
-        // A store that is away is waited for, for an hour.
+        // Retry for an hour if the store is unavailable.
         for _ in 0..<720 {
             do {
                 guard let run = try await host.store.anyRun(id) else { return }
@@ -109,7 +109,7 @@ package struct RunMessages: Sendable {
         of run: RunRecord,
         to recipient: String
     ) async throws {
-        // A name without a domain means something on this host alone.
+        // A name without a domain can only be resolved on this host.
         let rules = try await host.replica.messageRules(of: run.name.tenant)
         let channel = recipient.contains("@") ? rules.mailChannel : nil
         var message = Message(

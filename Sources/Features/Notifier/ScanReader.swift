@@ -1,4 +1,4 @@
-// Goes round the jobs and the open runs, a page at a time.
+// Cycles through the jobs and the open runs, a page at a time.
 
 internal import CronEval
 internal import Gossip
@@ -11,17 +11,17 @@ internal import Operations
 internal import Platform
 package import Vocabulary
 
-/// Reads what a ``HealthScan`` judges.
+/// Reads the data that a ``HealthScan`` evaluates.
 struct ScanReader: Sendable {
-    /// So many of the starts that have waited longest are looked at.
+    /// The number of longest-waiting starts to examine.
     private static let startLimit = 1_000
-    /// So many times the list is asked in one scan; it answers a megabyte at most.
+    /// The maximum number of replica pages per scan, each of at most a megabyte.
     private static let readLimit = 4
-    /// So many pages of jobs that have come due are checked in one scan.
+    /// The maximum number of pages of due jobs checked per scan.
     private static let cursorPages = 20
-    /// So many open runs are read in one scan at most.
+    /// The maximum number of open runs read per scan.
     private static let runLimit = 5_000
-    /// An upgrade and a restore bring failures of which no event tells.
+    /// The interval between checks for failures without events, as left by upgrades and restores.
     private static let auditPause = Duration.seconds(600)
 
     private let host: any NotifierHost
@@ -32,11 +32,11 @@ struct ScanReader: Sendable {
     /// How many open runs the present round has seen.
     private var runsInRound = 0
     private var upcoming = UpcomingTimes()
-    /// Up to where the edits of the list have been read.
+    /// The revision up to which edits of the job list have been read.
     private var revision: Revision?
-    /// Those of the last scan; their jobs and runs are looked at again out of turn.
+    /// The obligations from the last scan, whose jobs and runs are rechecked out of turn.
     private var obligations: [Obligation] = []
-    /// When the last round began that looked at how each job has last ended, and whether this does.
+    /// When the last round that audits each job's latest run began, and whether this is that round.
     private var audit: (began: MonotonicInstant, goesOn: Bool)?
 
     init(_ host: any NotifierHost, schedules: JobSchedules, facts: FactFinder) {
@@ -45,14 +45,14 @@ struct ScanReader: Sendable {
         self.schedules = schedules
     }
 
-    /// A new notifier knows nothing of the jobs before the last one.
+    /// Restarts the round, since a new notifier has not seen the jobs before `lastJob`.
     mutating func begin() {
         lastJob = nil
         audit = nil
         revision = nil
     }
 
-    /// Has the next scan look at the jobs whose runs were given back without having begun.
+    /// Queues for the next scan the jobs whose runs were given back without starting.
     mutating func note(_ events: [RunEvent]) {
         for case .ended(let run, _) in events where run.state == .returned {
             upcoming.markOutdated([run.name])
@@ -129,12 +129,12 @@ struct ScanReader: Sendable {
             upcoming.markOutdated(batches.flatMap(\.records).map(\.key).filter { $0.kind == .job })
         } catch {
             guard case .compacted = error else { throw error }
-            // The round reaches those jobs in their turn.
+            // The regular round will still reach the edited jobs.
             revision = head
         }
     }
 
-    /// Jobs whose time has come and has no verdict, and some whose next time is not known.
+    /// Returns jobs with a due time neither run nor skipped, and some whose next time is unknown.
     private mutating func jobsDue(before cutoff: Instant) async throws(StoreError) -> Set<ObjectKey>
     {
         var behind: [ObjectKey] = []
@@ -178,7 +178,7 @@ struct ScanReader: Sendable {
         return runs
     }
 
-    /// The oldest open runs of some jobs' timers, the newest first; short ones cost no read.
+    /// The oldest open timer runs of a sample of jobs, newest first; short runs cost no read.
     private func longRunningTimers(in summary: TimerSummary) async throws(StoreError) -> [RunRecord]
     {
         let cutoff = summary.clock.advanced(by: .zero - NotifierMachine.beat)
@@ -191,7 +191,7 @@ struct ScanReader: Sendable {
         return runs
     }
 
-    /// Without those of jobs that were deleted since.
+    /// Returns the listed refusals, except those of jobs that have since been deleted.
     private func refusals() async throws -> [(requests: RefusedRequests, job: JobSpec?)] {
         var found: [(requests: RefusedRequests, job: JobSpec?)] = []
         for refused in try await host.operations.listedRefusals() {
@@ -206,7 +206,7 @@ struct ScanReader: Sendable {
         return found
     }
 
-    /// A page that is short is not the last; only an empty one is.
+    /// Returns the next page of jobs; only an empty read, not a short one, marks the end.
     private mutating func nextJobs() async throws -> [ObjectRecord] {
         var page: [ObjectRecord] = []
         for _ in 0..<Self.readLimit where page.count < HealthScan.page {
@@ -223,7 +223,7 @@ struct ScanReader: Sendable {
         return page
     }
 
-    /// The starts that wait for each of `jobs`; no backlog hides another tenant's, or ends an
+    /// The waiting starts of `jobs`, read so that no backlog hides another tenant's or closes an
     /// incident.
     private func starts(
         of jobs: [ObjectRecord],
@@ -258,7 +258,7 @@ struct ScanReader: Sendable {
         var run: RunRecord?
         if [.tooLong, .approval].contains(topic.kind), let id = incident[.run] {
             run = try await host.store.anyRun(RunID(id))
-            // Its record is pruned, so that it has long been over.
+            // The run's record was pruned, so it finished long ago.
             guard run != nil else { return .gone }
         }
         return .init(record, ended: run?.state.isOpen == false ? run : nil, at: SystemClock.wall)
@@ -271,7 +271,7 @@ struct ScanReader: Sendable {
         watching watched: Set<ObjectKey>
     ) async throws -> [JobSnapshot] {
         guard !records.isEmpty else { return [] }
-        // What is due by a time before the reads has not been claimed in between.
+        // Take the time first, so a run claimed during the reads does not look unclaimed.
         let now = SystemClock.wall
         let cursors = try await host.store.cursors(of: records.map(\.uid))
         let starts = try await starts(of: records, watching: watched)
@@ -330,8 +330,7 @@ struct ScanReader: Sendable {
 }
 
 extension ScanSnapshot.Subject {
-    /// How a job stands by its `record`; `ended`: the run that its incident waits for, if that is
-    /// over.
+    /// Derives a job's state from `record`; `ended` is its incident's run, if that has finished.
     package init(_ record: ObjectRecord?, ended: RunRecord? = nil, at now: Instant) {
         guard let record else {
             self = .gone

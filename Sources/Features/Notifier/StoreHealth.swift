@@ -1,18 +1,18 @@
-// Whether the store serves this node.
+// Detects whether the store is available to this node.
 
 internal import Messages
 internal import Vocabulary
 
-/// Counts the notifier's beats for which the store has owed an answer; pure.
+/// Counts the notifier's beats during which a store request has gone unanswered; performs no I/O.
 ///
-/// Beats and not seconds: a process that has stood still knows nothing against the store.
+/// It counts beats rather than seconds, so that a stalled process does not blame the store.
 struct StoreHealth {
-    /// At least ten seconds.
+    /// The timeout in beats, which is at least ten seconds.
     private static let patience = 6
 
     private var unread: Int?
     private var unwritten: Int?
-    /// For how many beats no node has had a session, so that none can be the notifier.
+    /// The number of beats for which no node has had a session, so none can be the notifier.
     private var sessionless: Int?
     private var refusal: String?
 
@@ -29,7 +29,7 @@ struct StoreHealth {
         sessionless = leadership.living.isEmpty ? sessionless ?? 0 : nil
     }
     mutating func hasRefused(_ error: String) { refusal = error }
-    /// This node has written, or another.
+    /// Resets the counters after a successful write by this or another node.
     mutating func hasWritten() { self = Self() }
 
     var isReadable: Bool { unread ?? 0 < Self.patience }

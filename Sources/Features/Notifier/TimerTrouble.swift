@@ -1,4 +1,4 @@
-// What is wrong with the timers of one job.
+// Detects problems with a job's timers.
 
 package import LockLease
 internal import JobList
@@ -8,23 +8,21 @@ internal import Verdicts
 package import Operations
 package import Vocabulary
 
-/// One trouble for all timers of a job, until none has failed or expired or is late, and there is
-/// room for more; pure.
+/// One problem covering all of a job's timers; performs no I/O.
 ///
-/// A good run does not end it, or it would come and go with every timer.
+/// It lasts until no timer is failed, expired or late, and the quota has room. A successful run
+/// does not end it, or it would flap with every timer.
 package struct TimerTrouble: Equatable, Sendable {
     package let reason: Reason
     package let since: Instant
-    /// The codes of the parts of its reason.
+    /// The codes of the individual reasons combined in `reason`.
     let causes: [String]
 
-    /// `nil` if all is well with `timers` of `job`; `now` is by the store's clock.
+    /// Returns `nil` if the `timers` of `job` are healthy; `now` is by the store's clock.
     ///
-    /// `full`: The tenant's quota, if it is used up and this job is the one to say so.
-    /// `retried`: The oldest timer that is at a further attempt.
-    /// `failure`: The last attempt of one of those that have failed.
-    /// `wait`: What those that are due wait for.
-    /// `pacedUntil`: Until when the rate of the job's pool explains a wait.
+    /// `full` is the tenant's quota, if it is exhausted and this job reports that. `retried` is the
+    /// oldest timer being retried, and `failure` the last attempt of a failed one. `wait` is what
+    /// due timers wait for. The pool's rate limit justifies a wait until `pacedUntil`.
     package init?(
         _ timers: TimerSummary.Job,
         of job: Job,
@@ -36,7 +34,7 @@ package struct TimerTrouble: Equatable, Sendable {
         lateness: Duration = Timings().overdueWork,
         at now: Instant
     ) {
-        // Nobody could retry or cancel them in a job that takes none.
+        // If the job accepts no timers, expired ones could not be retried or cancelled.
         let expired = job.spec.timers == nil ? nil : timers.counts[.expired]
         func overdue(_ due: Instant) -> Instant? {
             let since = max(due, job.timersFree(by: now))
@@ -46,7 +44,7 @@ package struct TimerTrouble: Equatable, Sendable {
             overdue(pacedUntil) == nil ? nil : overdue($0)
         }
         let failing = retried?.firstTurn.flatMap(overdue)
-        // Nobody has chosen this pause: a release of the app has left the job out.
+        // No user chose this pause: a release of the app omitted the job.
         let isDropped = job.pause?.parts.allSatisfy { $0.owner.kind == .code } == true
         let stranded = timers.oldest[.waiting].flatMap {
             isDropped && $0.duration(to: now) >= lateness ? $0 : nil
@@ -84,7 +82,7 @@ extension TimerTrouble {
         return Set(byTenant.values.flatMap { $0.prefix(20) })
     }
 
-    /// Those of the jobs in `summary`.
+    /// Returns the timer problems of the jobs in `summary`.
     package static func all(
         in summary: TimerSummary,
         of tenant: String? = nil,
@@ -114,7 +112,7 @@ extension TimerTrouble {
                 let job = JobDocument.salvage(record.body)?.job
             else { continue }
             var paced = Instant.epoch
-            // The rate explains nothing about a job that no node may run.
+            // The rate limit does not justify the wait if no node may run the job.
             if isBehind, let name = job.spec.flow.pool,
                 !Placement(of: uid, job.spec, tenant: key.tenant, among: host.members).able.isEmpty
             {
@@ -141,7 +139,7 @@ extension TimerTrouble {
 }
 
 extension LeaseStore {
-    /// How a timer of `job` has failed: one of the last minute if there is one, else the oldest.
+    /// The last attempt of a failed timer of `job`: one from the last minute, or else the oldest.
     fileprivate func timerFailure(
         of job: UID,
         at now: Instant
@@ -156,7 +154,7 @@ extension LeaseStore {
 }
 
 extension TimerRecord {
-    /// Says since when it is being retried, and how its last attempt has ended.
+    /// Describes since when the timer has been retried, and how its last attempt ended.
     package var retryReason: Reason {
         let last = attempts.last { !$0.state.isOpen }
         return Reasons.overdue.timerRetried(id.key.text, firstTurn ?? plan.due, last?.ending.reason)
@@ -164,7 +162,7 @@ extension TimerRecord {
 }
 
 extension Job {
-    /// When its last pause has ended; what came due before is not late by that.
+    /// When the job's last pause ended; timers due earlier count as late only from then.
     fileprivate func timersFree(by now: Instant) -> Instant {
         max(pauseEnd(by: now) ?? .epoch, eras.last(where: \.isPaused)?.until ?? .epoch)
     }

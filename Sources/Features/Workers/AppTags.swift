@@ -1,10 +1,10 @@
-// The tags by which a node tells which apps have workers there.
+// The gossip tags by which a node advertises the apps that have workers on it.
 
 package import Vocabulary
 
-/// Makes tags of the apps that a node has and had.
+/// Builds the tags for a node's current and recently departed apps.
 package struct AppTags: Equatable, Sendable {
-    /// A member with all of its tags has to fit into a datagram.
+    /// The size limit for tags, since a member and all its tags must fit in one datagram.
     private static let byteLimit = 600
 
     private var builds: [AppName: Int] = [:]
@@ -22,10 +22,9 @@ package struct AppTags: Equatable, Sendable {
         Dictionary(builds.map { ($0.tag, "\($1)") } + gone.map { ($0.goneTag, "\($1)") }) { $1 }
     }
 
-    /// The node's `own` tags, and as many of these as gossip takes.
+    /// The node's `own` tags, plus as many app tags as fit in gossip.
     ///
-    /// Tenants take turns. An app that is left out still runs there; only the others do not expect
-    /// it.
+    /// Tenants take turns. An omitted app still runs here, but other nodes do not expect it to.
     package func gossiped(with own: [String: String]) -> [String: String] {
         var tags = own
         var size = own.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }

@@ -2,10 +2,10 @@
 
 package import Vocabulary
 
-/// Matches claimed runs with open polls; does nothing itself.
+/// Matches claimed runs with open polls, without performing I/O.
 ///
-/// Nothing here has to be right for safety, and a node that starts again knows none of it: the
-/// run's ``WorkerLease`` decides who starts.
+/// Safety does not depend on this state, which is lost on restart: the run's ``WorkerLease``
+/// decides which worker starts it.
 package struct OfferMachine: Sendable {
     package enum Action: Equatable, Sendable {
         case answer(poll: Int, offers: [Value])
@@ -16,7 +16,7 @@ package struct OfferMachine: Sendable {
     private struct Worker {
         var seen: MonotonicInstant
         var handlers: Set<String> = []
-        /// What it has of ``WorkerPlaces``.
+        /// The number of ``WorkerPlaces`` that the worker occupies.
         var places = 0
         var poll: (number: Int, slots: WorkerSlots, until: MonotonicInstant)?
         var capacity: Int?
@@ -29,22 +29,22 @@ package struct OfferMachine: Sendable {
         let document: Value
         var until: MonotonicInstant
         var holder: WorkerID?
-        /// The poll in whose answer it last stood.
+        /// The poll whose response last contained this offer.
         var poll: Int?
-        /// Those who have let it run out.
+        /// The workers that let this offer expire.
         var passed: Set<WorkerID> = []
     }
 
-    /// How long a worker has to say `started`, and how long a run waits for a poll.
+    /// How long a worker has to report `started`, and how long a run waits for a poll.
     private static let offerTerm = Duration.seconds(5)
     private static let pollWait = Duration.seconds(1)
-    /// Of a worker's runs so many are listed; an id of Rota's has 26 bytes.
+    /// The limits on the runs listed per worker and on id length; Rota's own ids have 26 bytes.
     private static let listedRuns = 1_000
     private static let idBytes = 32
-    /// An answer is full with so many bytes of payloads.
+    /// The payload bytes at which a poll response counts as full.
     ///
-    /// It has each twice, and escapes can make
-    /// six bytes of one; the Swift library reads 128 MiB.
+    /// Each payload appears twice, escaping can grow it sixfold, and the Swift library reads 128
+    /// MiB.
     private static let payloadBytes = 8 << 20
 
     private var workers: [WorkerID: Worker] = [:]
@@ -53,9 +53,9 @@ package struct OfferMachine: Sendable {
     /// Runs without a holder, oldest first.
     private var waiting: [RunID] = []
     private var actions: [Action] = []
-    /// `nil`: it serves all tenants.
+    /// This node and the tenants it serves, or `nil` if it serves all.
     private var host: (node: NodeName, served: ServedTenants)?
-    /// Why the node starts nothing at present.
+    /// The reason the node is currently not starting runs, if any.
     private var closure: Problem?
     /// Hosts and processes that get no offers, by tenant.
     package var drained: [String: Set<String>] = [:]
@@ -64,20 +64,20 @@ package struct OfferMachine: Sendable {
 
     // MARK: What happens
 
-    /// From now on `node` takes the runs of `tenants` only; the open polls of others end.
+    /// Restricts `node` to the runs of `tenants`, and ends the open polls of other tenants.
     package mutating func serve(_ tenants: ServedTenants, as node: NodeName) {
         host = (node, tenants)
         for id in workers.keys where !isServed(id) { answer(id, with: []) }
     }
 
-    /// Says whether `node` can start runs; while it cannot, polls go to other nodes.
+    /// Sets whether `node` can start runs; while it cannot, polls go to other nodes.
     package mutating func setOpen(_ isOpen: Bool, as node: NodeName) {
         guard isOpen != (closure == nil) else { return }
         closure = isOpen ? nil : Refusals.workers.nodeTakesNoRuns(node)
         for id in workers.keys where !isOpen { answer(id, with: []) }
     }
 
-    /// Poll `number` has come; it takes the place of the worker's former one.
+    /// Registers poll `number`, which replaces the worker's previous poll.
     package mutating func open(_ poll: WorkPoll, as number: Int, at now: MonotonicInstant) {
         answer(poll.worker, with: [])
         guard workers[poll.worker]?.isLeaving != true, refusal(of: poll) == nil else {
@@ -94,14 +94,14 @@ package struct OfferMachine: Sendable {
         workers[poll.worker] = worker
     }
 
-    /// The connection of a poll is closed.
+    /// Handles the closing of a poll's connection.
     package mutating func hangUp(_ number: Int, of worker: WorkerID) {
         if workers[worker]?.poll?.number == number { answer(worker, with: []) }
     }
 
-    /// The answer to poll `number` was not sent to its end: its runs wait for others at once.
+    /// Requeues the runs offered in poll `number`, whose response was not fully sent.
     ///
-    /// The worker is not held to have passed them over; it may come back with a new token.
+    /// The worker does not count as having declined them, since it may return with a new token.
     package mutating func withdrawOffers(inPoll number: Int, at now: MonotonicInstant) {
         let unsent = offers.filter { $1.holder != nil && $1.poll == number }.keys.sorted()
         for run in unsent {
@@ -111,7 +111,7 @@ package struct OfferMachine: Sendable {
         waiting.insert(contentsOf: unsent, at: 0)
     }
 
-    /// A worker has sent `report` to this very node.
+    /// Processes a `report` that a worker sent directly to this node.
     package mutating func hear(_ report: WorkReport, at now: MonotonicInstant) {
         if workers[report.worker] == nil {
             guard places.refusal(of: 1, for: report.worker.app) == nil else { return }
@@ -127,7 +127,7 @@ package struct OfferMachine: Sendable {
         answer(report.worker, with: [])
     }
 
-    /// A run was claimed; `document` is what a worker is told of it.
+    /// Queues a claimed run; `document` is the offer that a worker receives.
     package mutating func add(
         _ run: RunID,
         _ need: WorkerNeed,
@@ -138,7 +138,7 @@ package struct OfferMachine: Sendable {
         waiting.append(run)
     }
 
-    /// A run has started or ended.
+    /// Removes the offer of a run that has started or ended.
     package mutating func remove(_ run: RunID) { offers[run] = nil }
 
     /// Ends the polls, offers and workers whose time is up.
@@ -165,9 +165,9 @@ package struct OfferMachine: Sendable {
         }
     }
 
-    /// Offers each waiting run to the able worker with most free slots; answers what is to do.
+    /// Offers each waiting run to the eligible worker with most free slots; returns the actions.
     ///
-    /// - Complexity: O(runs that wait × open polls).
+    /// - Complexity: O(waiting runs × open polls).
     package mutating func step(at now: MonotonicInstant) -> [Action] {
         var polls = waiting.isEmpty ? [] : openPolls.map { (id: $0, slots: $1, given: [Value]()) }
         var room = polls.map { _ in Self.payloadBytes }
@@ -202,10 +202,10 @@ package struct OfferMachine: Sendable {
 
     package var isIdle: Bool { workers.isEmpty && offers.isEmpty }
 
-    /// Why the worker of `poll` is to go to another node.
+    /// The reason, if any, that the worker must send `poll` to another node.
     package func refusal(of poll: WorkPoll) -> Problem? {
         if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
-        // Libraries of 0.2.0, which tell no capacity, would take their reports away with the poll.
+        // 0.2.0 libraries, which send no capacity, would move their reports along with the poll.
         let isBound = poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
         if let closure, !isBound { return closure }
         let needed = WorkerPlaces.needed(for: poll.slots.handlers)
@@ -215,14 +215,14 @@ package struct OfferMachine: Sendable {
         )
     }
 
-    /// The same for the worker of `report`; one that has runs or leaves is heard anyway.
+    /// The reason, if any, to reject `report`; one with runs or from a leaving worker is accepted.
     package func refusal(of report: WorkReport) -> Problem? {
         guard report.items.isEmpty, !report.isLeaving else { return nil }
         if let refusal = refusal(ofTenant: report.worker.app.tenant) { return refusal }
         return workers[report.worker] == nil ? places.refusal(of: 1, for: report.worker.app) : nil
     }
 
-    /// Not 403 or 404: on those a worker ends, and on this one it tries the next node.
+    /// Rejects an unserved tenant so that its worker tries the next node; on 403 or 404 it exits.
     private func refusal(ofTenant tenant: String) -> Problem? {
         guard let host, !host.served.contains(tenant) else { return nil }
         return Refusals.workers.tenantNotServed(host.node, tenant)
@@ -232,7 +232,7 @@ package struct OfferMachine: Sendable {
         host?.served.contains(worker.app.tenant) ?? true
     }
 
-    /// The longest waiting first.
+    /// The open polls of undrained workers, longest waiting first.
     private var openPolls: [(WorkerID, WorkerSlots)] {
         workers.compactMap { id, worker in worker.poll.map { (id, $0) } }.filter {
             !isDrained($0.0)
@@ -241,7 +241,7 @@ package struct OfferMachine: Sendable {
 
     package var slots: [WorkerSlots] { openPolls.map(\.1) }
 
-    /// The greatest build of each app that takes runs here.
+    /// The highest build number of each app that accepts runs on this node.
     package var builds: [AppName: Int] {
         Dictionary(
             workers.filter { !$1.isLeaving && !isDrained($0) }.keys.map { ($0.app, $0.build) },
@@ -249,12 +249,12 @@ package struct OfferMachine: Sendable {
         )
     }
 
-    /// Whether `worker` has let its offer of `run` run out.
+    /// Whether `worker` let its offer of `run` expire.
     package func isTooLate(_ worker: WorkerID, for run: RunID) -> Bool {
         offers[run]?.passed.contains(worker) == true
     }
 
-    /// Whether `worker` may end the runs that it has, and gets no more.
+    /// Whether `worker` may finish its current runs but receives no new ones.
     private func isDrained(_ worker: WorkerID) -> Bool {
         !isServed(worker) || worker.isAmong(drained[worker.app.tenant] ?? [])
     }

@@ -2,15 +2,15 @@
 
 package import Vocabulary
 
-/// Lets exactly one worker start a run, and takes that worker's output and end once.
+/// Lets exactly one worker start a run, and accepts that worker's output and result only once.
 package struct WorkerLease: Sendable {
     /// The `why` of a cancellation by a worker that was told to stop.
     private static let stop = "stop"
-    /// After so long without a report a run is lost.
+    /// The time without a report after which a run is lost.
     static let silence = Duration.seconds(30)
-    /// A worker gives up well before that.
+    /// The longest lease, which makes a worker give up well before `silence` elapses.
     package static let longest = Duration.seconds(20)
-    /// A run that nobody has started goes back by itself: its node may have forgotten the offer.
+    /// The timeout for giving back an unstarted run, whose node may have forgotten the offer.
     static let patience = Duration.seconds(15)
 
     /// How long after the end of its lease a worker has to cancel the handler.
@@ -23,7 +23,7 @@ package struct WorkerLease: Sendable {
         package var retry: Duration?
     }
 
-    /// What a report has brought.
+    /// The result of processing a report.
     package struct Outcome: Equatable, Sendable {
         package var answer = WorkAnswer.refusal
         package var output: [UInt8] = []
@@ -34,14 +34,14 @@ package struct WorkerLease: Sendable {
     private let fence: Fence
     private var received = 0
     private var cancellation: [String: Value] = [:]
-    /// The latest that any lease of this run ends.
+    /// The latest expiry of any lease granted for this run.
     private var grantedUntil: MonotonicInstant
     private var isRevoked = false
     private var hasToldCancellation = false
     /// Whether a runner that has died may have let a worker start.
     package private(set) var isInherited = false
     package private(set) var owner: WorkerID?
-    /// When ``expiry`` is the run's end, unless a report comes first.
+    /// When the run ends with ``expiry``, unless a report arrives first.
     package private(set) var deadline: MonotonicInstant
 
     package init(app: AppName, fence: Fence, at now: MonotonicInstant) {
@@ -51,9 +51,9 @@ package struct WorkerLease: Sendable {
         deadline = now.advanced(by: Self.patience)
     }
 
-    /// The lease of a run whose runner had died by `death`, and took with it who has the run.
+    /// Creates the lease of a run whose runner had died by `death`, losing track of its owner.
     ///
-    /// No worker may start it. It is the first worker's who says that it has begun.
+    /// No worker may start the run. The first worker to report that it has begun becomes the owner.
     package init(app: AppName, fence: Fence, inheritedAt death: MonotonicInstant) {
         self.init(app: app, fence: fence, at: death)
         isInherited = true
@@ -75,20 +75,20 @@ package struct WorkerLease: Sendable {
         return End(state: .lost, reason: reason)
     }
 
-    /// Renews it no more: ``deadline`` is then when its worker has surely cancelled the handler.
+    /// Stops renewals, and moves ``deadline`` to when the handler has certainly been cancelled.
     package mutating func revoke() {
         isRevoked = true
         deadline = min(deadline, grantedUntil.advanced(by: Self.reaction))
     }
 
-    /// Has every further answer ask the worker to stop.
+    /// Makes every later response ask the worker to stop.
     package mutating func cancel(because reason: String, grace: Duration) {
         cancellation = ["cancel": .string(reason), "grace_ms": .integer(grace.milliseconds)]
     }
 
-    /// Takes in what `worker` tells; after an end the lease must be dropped.
+    /// Processes a report from `worker`; once the run ends, the caller must drop the lease.
     ///
-    /// `length`: Of the lease that the answer gives, if it says to go on.
+    /// `length` is the duration of the lease granted if the response lets the worker continue.
     package mutating func hear(
         _ item: WorkReport.Item,
         from worker: WorkerID,
@@ -123,7 +123,7 @@ package struct WorkerLease: Sendable {
             let words =
                 item.why == Self.stop ? Reasons.endings.workerStopped : Reasons.endings.workerGaveUp
             return End(state: .lost, reason: words(worker.name))
-        // The cancellation may be what it has failed of.
+        // The failure may have been caused by the cancellation.
         case .failed where isInherited && hasToldCancellation:
             return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name))
         case .failed:

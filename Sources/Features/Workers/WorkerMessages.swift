@@ -5,7 +5,7 @@ package import Vocabulary
 /// One process of an application.
 package struct WorkerID: Hashable, Sendable {
     package let app: AppName
-    /// `HOST/PID/CHANCE`; no other process ever has the same.
+    /// The unique process name `HOST/PID/RANDOM`, which is never reused.
     package let name: String
     package let build: Int
 
@@ -23,13 +23,13 @@ package struct WorkerID: Hashable, Sendable {
     }
 }
 
-/// A worker asks for runs.
+/// A worker's request for runs.
 package struct WorkPoll: Sendable {
     package let worker: WorkerID
     package let slots: WorkerSlots
-    /// How many runs it can have at once, if it says so.
+    /// The worker's maximum number of concurrent runs, if it reports one.
     package let capacity: Int?
-    /// At most a minute.
+    /// How long the poll may stay open, at most a minute.
     package let wait: Duration
 
     package init(_ value: Value, tenant: String) throws(Problem) {
@@ -44,13 +44,13 @@ package struct WorkPoll: Sendable {
             handlers: Set(handlers.compactMap(\.string)),
             free: min(1_000, try fields.number("free") ?? 1)
         )
-        // Earlier releases have let any value pass under this name.
+        // Earlier releases accepted any value for this field.
         capacity = ifValid { try fields.number("slots") }
         wait = .milliseconds(min(60_000, try fields.number("wait_ms") ?? 25_000))
     }
 }
 
-/// A worker tells how all of its runs stand.
+/// A worker's status report on all of its runs.
 package struct WorkReport: Sendable {
     package static let byteLimit = 1 << 20
 
@@ -58,7 +58,7 @@ package struct WorkReport: Sendable {
         case started, running, succeeded, skipped, failed, cancelled
     }
 
-    /// What it tells of one run.
+    /// The status of one run.
     package struct Item: Sendable {
         package let run: RunID
         package let fence: Fence
@@ -67,9 +67,9 @@ package struct WorkReport: Sendable {
         /// Where `text` begins in the run's output, in bytes.
         let offset: Int
         let text: String
-        /// When to try a failure again; below zero: never.
+        /// The delay before retrying a failure; negative means never.
         package let retry: Duration?
-        /// As it was sent.
+        /// The item as the worker sent it.
         let value: Value
 
         init(_ value: Value, at pointer: String) throws(Problem) {
@@ -111,12 +111,12 @@ package struct WorkReport: Sendable {
         for (index, run) in runs.enumerated() { items.append(try Item(run, at: "#/runs/\(index)")) }
     }
 
-    /// Reads ``value``, which a node has checked.
+    /// Decodes a ``value`` that a node has validated and forwarded.
     package init(passedOn value: Value) throws(Problem) {
         try self.init(value, tenant: value.text("tenant"))
     }
 
-    /// As it is passed to a runner or to another node.
+    /// The report encoded for forwarding to a runner or another node.
     package var value: Value {
         [
             "tenant": .string(worker.app.tenant), "app": .string(worker.app.name),
@@ -126,21 +126,21 @@ package struct WorkReport: Sendable {
     }
 }
 
-/// What a report is answered; a run that it leaves out cannot be told of just now.
+/// The response to a report; the status of any run that it omits is currently unknown.
 package struct WorkAnswer: Sendable {
-    /// Of a run that is not, or no longer, the worker's.
+    /// The entry for a run that the worker does not own, or no longer owns.
     package static let refusal: Value = ["go": false]
 
-    /// By run.
+    /// The response entries, by run id.
     package var runs: [String: Value] = [:]
     package var lease = WorkerLease.longest
 
-    /// Of the runs that go on.
+    /// The lease durations of the runs that continue.
     private var leases: [String: Duration] = [:]
 
     package init() {}
 
-    /// Adds the ``value`` of another answer; the shorter lease is that of the whole.
+    /// Merges the ``value`` of another response; the shorter lease becomes the overall one.
     package mutating func merge(_ other: Value?) {
         guard let words = other?["runs"]?.object else { return }
         runs.merge(words) { $1 }
@@ -149,13 +149,13 @@ package struct WorkAnswer: Sendable {
         }
     }
 
-    /// Gives `run` a lease of its own `length`.
+    /// Grants `run` an individual lease of `length`.
     package mutating func grant(_ length: Duration, to run: String) {
         leases[run] = length
         lease = min(lease, length)
     }
 
-    /// A run with a longer lease says so, so that it is not cancelled with the others.
+    /// The encoded response, which lists longer leases so those runs are not cancelled early.
     package var value: Value {
         var runs = runs
         for (run, own) in leases where own > lease {
@@ -168,7 +168,7 @@ package struct WorkAnswer: Sendable {
     }
 }
 
-/// Unknown fields are passed over: a worker may be newer than its node.
+/// Reads a request's fields, ignoring unknown ones since a worker may be newer than its node.
 private struct Fields {
     let value: Value
     let pointer: String

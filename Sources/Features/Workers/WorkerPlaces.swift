@@ -1,12 +1,12 @@
-// How much of a node's table of workers each app and tenant has.
+// Per-app and per-tenant limits on a node's worker table.
 
 internal import Vocabulary
 
-/// Counts the places of the workers that a node knows; no tenant's count against another's.
+/// Counts the places that workers occupy on a node, independently for each tenant.
 package struct WorkerPlaces: Sendable {
     package static let appLimit = 1_000
     package static let tenantLimit = 2_000
-    /// A worker takes one place, and one more for so many bytes of its handlers' names.
+    /// The bytes of handler names that cost a worker one place beyond its first.
     package static let handlerBytes = 16 << 10
 
     private var byApp: [AppName: Int] = [:]
@@ -16,7 +16,7 @@ package struct WorkerPlaces: Sendable {
         1 + handlers.reduce(0) { $0 + $1.utf8.count } / handlerBytes
     }
 
-    /// Why `app` cannot have `count` more.
+    /// The reason, if any, that `app` cannot have `count` more places.
     func refusal(of count: Int, for app: AppName) -> Problem? {
         guard count > 0 else { return nil }
         if byApp[app, default: 0] + count > Self.appLimit {
@@ -26,7 +26,7 @@ package struct WorkerPlaces: Sendable {
         return isFull ? Self.full(tenant: app.tenant, Self.tenantLimit) : nil
     }
 
-    /// A `count` below zero gives places back.
+    /// Allocates `count` places to `app`, or releases them if `count` is negative.
     mutating func take(_ count: Int, for app: AppName) {
         let ofApp = byApp[app, default: 0] + count
         let ofTenant = byTenant[app.tenant, default: 0] + count
@@ -34,7 +34,7 @@ package struct WorkerPlaces: Sendable {
         byTenant[app.tenant] = ofTenant > 0 ? ofTenant : nil
     }
 
-    /// Not a quota's refusal: on 403 a worker ends, and on this one it tries the next node.
+    /// An error that sends the worker to the next node; a quota's 403 would make it exit.
     private static func full(app: String? = nil, tenant: String? = nil, _ limit: Int) -> Problem {
         Refusals.workers.workerPlacesFull(app, tenant, limit)
     }

@@ -1,4 +1,4 @@
-// What a node refuses a worker.
+// The errors that a node returns to workers.
 
 package import Vocabulary
 

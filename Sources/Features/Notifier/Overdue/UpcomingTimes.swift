@@ -1,26 +1,26 @@
-// The times that come due before the scan reaches their jobs again.
+// Tracks times that come due before the scan reaches their jobs again.
 
 internal import Vocabulary
 
-/// Remembers the next time of each job that a scan has looked at; pure.
+/// Caches the next due time of each scanned job; performs no I/O.
 ///
-/// A round through 100,000 jobs takes minutes. With these, a job is checked when it is due.
+/// A full round over 100,000 jobs takes minutes, so this lets a job be checked when it is due.
 struct UpcomingTimes: Sendable {
     struct Entry: Hashable, Sendable {
         let job: ObjectKey
         let uid: UID
         let time: Instant
-        /// Whether the job's cursor says if the time was met; otherwise the job is read again.
+        /// Whether the job's cursor shows if the time was met; otherwise the job is read again.
         var isScheduled = true
     }
 
-    /// Later times are left to a later round.
+    /// How far ahead times are tracked; later ones are left to a later round.
     private static let horizon = Duration.seconds(3_600)
 
     private var bySecond: [Int64: Set<Entry>] = [:]
-    /// The jobs that wait for a time that is not scheduled; a later look adds no second entry.
+    /// Each job's pending unscheduled recheck, so that a later scan adds no duplicate.
     private var rechecks: [UID: Instant] = [:]
-    /// Jobs whose next time is not known: they were edited, or their last time has its verdict.
+    /// Jobs whose next time is unknown: they were edited, or their last time was run or skipped.
     private var outdated: Set<ObjectKey> = []
 
     mutating func markOutdated(_ jobs: some Sequence<ObjectKey>) { outdated.formUnion(jobs) }
@@ -32,7 +32,7 @@ struct UpcomingTimes: Sendable {
         return jobs
     }
 
-    /// Remembers `entry`, unless it was due by `cutoff` and so has been judged already.
+    /// Adds `entry`, unless it was due by `cutoff` and so has already been checked.
     mutating func add(_ entry: Entry, after cutoff: Instant) {
         guard cutoff < entry.time, entry.time <= cutoff.advanced(by: Self.horizon) else { return }
         if !entry.isScheduled {
@@ -42,7 +42,7 @@ struct UpcomingTimes: Sendable {
         bySecond[entry.time.unixSeconds, default: []].insert(entry)
     }
 
-    /// Removes and returns the oldest of those that were due before `cutoff`.
+    /// Removes and returns up to `limit` of the oldest entries that were due before `cutoff`.
     mutating func take(before cutoff: Instant, limit: Int) -> [Entry] {
         var due: [Entry] = []
         for second in bySecond.keys.filter({ $0 < cutoff.unixSeconds }).sorted()
