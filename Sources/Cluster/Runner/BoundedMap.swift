@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// Keeps at most `limit` values, those set last.
+/// Keeps only the `limit` most recently added entries.
 struct BoundedMap<Value> {
     private let limit: Int
     private var values: [RunID: Value] = [:]

@@ -1,4 +1,4 @@
-// One sealed connection between two peers, read and written without blocking a thread.
+// An encrypted connection between two peers, with non-blocking reads and writes.
 
 internal import Gossip
 internal import Platform
@@ -10,13 +10,13 @@ internal import Vocabulary
 enum StreamFault: Error, Equatable {
     case closed
     case timedOut
-    /// No stream of ours, or damaged.
+    /// The data is not a gossip stream, or is damaged.
     case foreign
-    /// The other side belongs to this cluster, by its fingerprint.
+    /// The peer belongs to another cluster, which has this fingerprint.
     case otherCluster(String)
-    /// A guest came with a key that is not in our ring.
+    /// A connecting peer used a key that is not in our ring.
     case unknownKey(KeyID)
-    /// The other side has not got our key; its own is `theirs`.
+    /// The peer does not have our key; its active key is `theirs`.
     case keyRefused(KeyID, theirs: KeyID)
     case malformed
     case system(Int32)
@@ -51,7 +51,7 @@ final class Readiness: Sendable {
         guard isReady else { throw .timedOut }
     }
 
-    /// Ends what waits, and every later wait at once.
+    /// Times out the current wait and all later ones immediately.
     func expire() {
         state.withLock { $0.isExpired = true }
         finish(false)
@@ -66,13 +66,13 @@ final class Readiness: Sendable {
     }
 }
 
-/// A connection with its seals; confined to the desk that opened it.
+/// An encrypted connection, confined to the `StreamService` that opened it.
 ///
-/// Behind the greetings either side sends a header and then frames: four bytes of length, and what
-/// ``FrameSealer`` makes. The dialling side's first frame is empty and proves that it has the key,
-/// so that a stranger never makes the other side hold more than some hundred bytes.
+/// After the handshake each side sends a header and then frames: a four-byte length and the output
+/// of ``FrameSealer``. The client's first frame is empty and proves that it has the key, so an
+/// outsider can never make the server hold more than a few hundred bytes.
 struct StreamPipe {
-    /// The largest frame, sealed.
+    /// The maximum size of an encrypted frame.
     static let frameLimit = 1 << 20
     private static let chunk = frameLimit - FrameSealer.overhead
 
@@ -84,7 +84,7 @@ struct StreamPipe {
     private var unread: [UInt8] = []
     private var hasGreeted = false
 
-    /// Connects and greets, under the key in use.
+    /// Connects and performs the handshake with the active key.
     static func dial(
         _ address: SocketAddress,
         keys: GossipKeys,
@@ -106,7 +106,7 @@ struct StreamPipe {
         return try await greet(RawPipe(socket: socket, readiness: readiness), keys)
     }
 
-    /// The dialling side's half of the greeting.
+    /// Performs the client's half of the handshake.
     private static func greet(
         _ raw: RawPipe,
         _ keys: GossipKeys
@@ -143,7 +143,7 @@ struct StreamPipe {
         return pipe
     }
 
-    /// Greets whoever connected and has one of our keys.
+    /// Performs the server's half of the handshake; the client must have one of our keys.
     static func accept(
         _ socket: Socket,
         keys: GossipKeys,
@@ -193,7 +193,7 @@ struct StreamPipe {
         incomingKey = incoming
     }
 
-    /// From now on the other side may take as long as `readiness` allows.
+    /// Replaces the connection's deadline with that of `readiness`.
     mutating func trust(_ readiness: Readiness) {
         self.readiness = readiness
     }
@@ -221,7 +221,7 @@ struct StreamPipe {
         try await raw.write(header + prefix + sealed)
     }
 
-    /// The next message of at most `limit` bytes, whose frames are none longer than `frameLimit`.
+    /// Receives the next message, of at most `limit` bytes in frames of at most `frameLimit`.
     mutating func receive(
         limit: Int,
         frameLimit: Int = StreamPipe.frameLimit
@@ -246,7 +246,7 @@ struct StreamPipe {
     }
 }
 
-/// A connection before it is sealed.
+/// The raw connection beneath the encryption.
 private struct RawPipe {
     let socket: Socket
     let readiness: Readiness

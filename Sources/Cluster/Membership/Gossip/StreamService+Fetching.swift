@@ -1,28 +1,28 @@
-// Fetching a whole list from another member, as far as the connection lasts.
+// Fetches a snapshot of the job list from another member, while the connection lasts.
 
 internal import Gossip
 internal import JobList
 internal import Platform
 internal import Vocabulary
 
-/// Why a whole list could not be fetched.
+/// Why a snapshot could not be fetched.
 enum FetchFault: Error, Equatable {
     case stream(StreamFault)
-    /// The other side sends as many lists as it may, or ours is coming from elsewhere already.
+    /// The peer is at its limit of concurrent snapshots, or we are already installing one.
     case busy
-    /// The other side's list does not go with what was taken so far, or is not further than ours.
+    /// The peer's replica does not match the part received so far, or is not ahead of ours.
     case gone(String)
     case list(ReplicaError)
 }
 
 extension StreamService {
-    /// Brings `installation` to its end with what the member at `address` has.
+    /// Completes `installation` from the replica of the member at `address`.
     ///
-    /// One chunk is taken in while the next one is on its way, so at most two are in memory.
+    /// One chunk is stored while the next is in transit, so at most two are in memory.
     ///
-    /// A list that is not further than `above` is not wanted.
+    /// A replica that is not ahead of `above` is rejected.
     ///
-    /// - Throws: ``FetchFault``; what was taken in stays in `installation`.
+    /// - Throws: ``FetchFault``; the data received so far stays in `installation`.
     func fetch(
         into installation: any ListInstallation,
         from address: SocketAddress,
@@ -99,7 +99,7 @@ extension StreamService {
         }
     }
 
-    /// From now on the other side has a little longer.
+    /// Restarts the connection's timeout.
     private func renewPatience(of pipe: inout StreamPipe, _ ticket: UInt64) {
         let readiness = patience(Self.chunkPatience)
         open[ticket] = readiness

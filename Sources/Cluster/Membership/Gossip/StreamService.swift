@@ -1,4 +1,4 @@
-// Streams: asks other peers and answers them, on a thread of its own.
+// Sends and serves stream requests between peers, on a dedicated thread.
 
 internal import Gossip
 internal import JobList
@@ -6,21 +6,21 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Serves and opens streams, so that a slow peer or a long list never delays a probe.
+/// Serves and opens streams, so that a slow peer or a large snapshot never delays a probe.
 actor StreamService {
     static let patience = Duration.seconds(5)
-    /// The other side may have to read its whole list.
+    /// The timeout of an audit request, for which the peer may have to read its whole replica.
     static let auditPatience = Duration.seconds(60)
-    /// All that one guest may ask.
+    /// The total time allowed for all requests on one incoming connection.
     static let longPatience = Duration.seconds(600)
     private static let requestLimit = 4 << 20
     private static let pageBytes = 1 << 20
     private static let batchesPerAnswer = 1_000
     private static let batchesPerRead = 200
     private static let rowsPerChunk = 500
-    /// Whole lists that are sent at once; a herd of new members waits rather than slow each other.
+    /// The most snapshots sent at once, so that new members queue rather than slow each other.
     static let snapshotLimit = 2
-    /// So many chunks have ``chunkPatience`` to get through: some 15 MB in a minute.
+    /// The number of chunks that must be sent within ``chunkPatience``: about 15 MB a minute.
     private static let chunksPerPatience = 64
     static let chunkPatience = Duration.seconds(60)
 
@@ -43,9 +43,9 @@ actor StreamService {
         self.name = name
     }
 
-    // Asking.
+    // Sending requests.
 
-    /// Asks one question; `onConnect` is called once the other host has taken the stream.
+    /// Sends one request; `onConnect` is called once the peer has accepted the connection.
     func ask(
         _ request: StreamRequest,
         at address: SocketAddress,
@@ -76,11 +76,11 @@ actor StreamService {
         }
     }
 
-    // Answering.
+    // Serving requests.
 
-    /// Answers questions until the other side has no more.
+    /// Serves requests until the peer closes the connection.
     ///
-    /// `compare` answers what is asked about rosters; `me` is what we sign with.
+    /// `compare` handles roster requests; `me` returns this peer's identity as a sender.
     func serve(
         _ socket: Socket,
         comparing compare: @Sendable (StreamRequest) async -> StreamReply,
@@ -88,7 +88,7 @@ actor StreamService {
     ) async throws(StreamFault) {
         let (ticket, readiness) = begin(Self.longPatience)
         defer { open[ticket] = nil }
-        // A guest that says nothing sensible soon is shown out.
+        // Disconnect a client that does not send a valid request soon.
         let hello = patience(Self.patience)
         let greeting = openCount + 1
         openCount = greeting
@@ -136,14 +136,14 @@ actor StreamService {
             do throws(ReplicaError) { return .audit(try await answer(question)) } catch {
                 return .refused("\(error)")
             }
-        // Sent in many answers, elsewhere.
+        // Snapshots take many responses, and are handled by `sendSnapshot`.
         case .snapshot: return .refused("this is no single answer")
         }
     }
 
-    /// As many batches as fit an answer, at least one if there is one.
+    /// Returns as many batches as fit in one response, and at least one if there is any.
     ///
-    /// Whoever has nothing and would need more than one answer is better off with a snapshot.
+    /// An empty peer that would need more than one response is directed to a snapshot instead.
     private func batches(after revision: Revision) async throws(ReplicaError) -> StreamReply {
         var batches: [ChangeBatch] = []
         var size = 0
@@ -185,7 +185,7 @@ actor StreamService {
         }
     }
 
-    /// Sends all that is in the list after `key`, chunk by chunk, reading the next meanwhile.
+    /// Sends all rows after `key` in chunks, reading each chunk while the previous one is sent.
     private func sendSnapshot(
         after key: ObjectKey?,
         base: Position?,
@@ -230,7 +230,7 @@ actor StreamService {
         }
     }
 
-    /// From where this copy has changes, if it does not have all that came after `base`.
+    /// The revision from which this replica has changes, or `nil` if it has all after `base`.
     private func missing(_ base: Position) async -> Revision? {
         let have = await list.position()
         if have == base { return nil }
@@ -243,12 +243,12 @@ actor StreamService {
         }
     }
 
-    /// What waits until some work is done, but not longer than `limit`.
+    /// Creates a `Readiness` that times out after `limit`.
     func patience(_ limit: Duration) -> Readiness {
         Readiness(on: loop, until: SystemClock.monotonic.advanced(by: limit))
     }
 
-    // Beside streams: small files, whose syncing may take long.
+    // Small files are also written on this thread, since syncing them may be slow.
 
     func keep(members: [String], at path: String) -> SystemError? {
         do throws(SystemError) { try GossipFiles.keep(members: members, at: path) } catch {

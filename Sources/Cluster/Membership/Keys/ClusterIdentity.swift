@@ -2,7 +2,7 @@
 
 package import Sealing
 
-/// The cluster's name on the wire: the same for all who hold its key, and telling nothing of it.
+/// The cluster's id on the wire, derived from its key without revealing anything about it.
 package enum ClusterIdentity {
     package static func text(of key: SecretKey) -> String {
         String(Hashing.derive(key, purpose: "cluster identity").base64.prefix(16))

@@ -1,12 +1,12 @@
-// The ring that a member goes by now, shared by everything that seals, opens or signs in.
+// A member's current key ring, shared by all code that encrypts, decrypts or authenticates.
 
 package import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// A member's keys, which may be exchanged while packets fly.
+/// A member's keys, which can be replaced while packets are in flight.
 package final class GossipKeys: Sendable {
-    /// What is derived from one key of the ring.
+    /// The subkeys and token derived from one key of the ring.
     struct Derived: Sendable {
         let id: KeyID
         let packets: SecretKey
@@ -55,7 +55,7 @@ package final class GossipKeys: Sendable {
         current = Mutex(View(ring))
     }
 
-    /// `key`: `nil` on loopback only, where the cluster's name takes its place.
+    /// Creates a one-key ring; on loopback only, a `nil` key is derived from the cluster's name.
     package convenience init(key: SecretKey?, clusterID: String) {
         self.init(
             key.map { KeyRing(first: $0, clusterID: clusterID) } ?? KeyRing(keyless: clusterID)
@@ -66,12 +66,12 @@ package final class GossipKeys: Sendable {
 
     package var ring: KeyRing { view.ring }
 
-    /// Whether there is a key at all, rather than the cluster's name in its place.
+    /// Whether the key is a real secret, rather than derived from the cluster's name.
     package var isSecret: Bool { view.ring.used != .unkeyed }
 
-    /// Goes by `ring` from now on, if it is a later one of the same cluster.
+    /// Switches to `ring` if it is a newer version for the same cluster.
     ///
-    /// - Returns: Whether it was.
+    /// - Returns: Whether the ring was installed.
     @discardableResult
     package func install(_ ring: KeyRing) -> Bool {
         current.withLock { view in
@@ -85,13 +85,13 @@ package final class GossipKeys: Sendable {
 
     // Calls between members.
 
-    /// What members send one another as bearer token: derived from the key in use, never stored.
+    /// The bearer token for calls between members, derived from the active key and never stored.
     package var memberToken: String { String(decoding: view.used.memberToken, as: UTF8.self) }
 
     /// Whether `text` is the token of a member under any key of the ring.
     package func isMemberToken(_ text: String) -> Bool {
         let bytes = Array(text.utf8)
-        // All are compared, so that the time tells nothing.
+        // Compare all tokens, so that timing reveals nothing.
         return view.all.count { Hashing.areEqual(bytes, $0.memberToken) } > 0
     }
 }

@@ -1,17 +1,17 @@
-// The two secret files in a member's folder: the ring it goes by, and its identity.
+// The two secret files in a member's folder: its key ring and its identity.
 
 package import Platform
 package import Sealing
 internal import Vocabulary
 
-/// Reads and writes what only the member itself may read.
+/// Reads and writes the key files that only the member itself may read.
 package enum KeyFiles {
-    /// The ring that a member starts with: the later one of its own file and the operator's.
+    /// The ring that a member starts with: the newer of its own saved ring and the operator's.
     ///
-    /// The operator's file is not written to. It stays behind when keys change, and that does no
-    /// harm: what the member keeps itself is later.
+    /// The operator's file is never written. It becomes outdated when keys change, which is
+    /// harmless because the member's own copy is newer.
     ///
-    /// - Throws: ``KeyRingError/otherCluster(theirs:ours:)`` if the two belong to two clusters.
+    /// - Throws: ``KeyRingError/otherCluster(theirs:ours:)`` if they belong to different clusters.
     package static func ring(
         given: KeyRing,
         folder: String

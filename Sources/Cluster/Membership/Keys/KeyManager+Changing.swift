@@ -1,4 +1,4 @@
-// Changing the cluster's keys, as a master is asked to.
+// Changes to the cluster's keys, which a master makes on request.
 
 package import LockLease
 package import Sealing
@@ -11,19 +11,19 @@ package enum KeyChangeError: Error, Equatable, Sendable {
     case store(StoreError)
     /// This master was not given the ring that the store has.
     case lacking
-    /// Others changed the ring again and again in the meantime.
+    /// Concurrent changes to the ring made every attempt conflict.
     case contended
 }
 
 extension KeyManager {
     private static let attemptLimit = 5
 
-    /// Replaces the ring by what `change` makes of the store's, and seals it to every member.
+    /// Applies `change` to the store's ring, and encrypts the result for every member.
     ///
-    /// `change`: Called again on the newer ring if somebody else was faster.
+    /// `change` is called again on the newer ring after a conflict.
     ///
-    /// - Returns: The ring as it is now; unchanged if `change` changes nothing.
-    /// - Throws: What `change` throws, or why the store's ring could not be replaced.
+    /// - Returns: The current ring, which is unchanged if `change` changes nothing.
+    /// - Throws: The error of `change`, or why the store's ring could not be replaced.
     package func change(
         audit: AuditEntry? = nil,
         _ change: (KeyRing) throws(KeyRingError) -> KeyRing
@@ -33,18 +33,18 @@ extension KeyManager {
         }
     }
 
-    /// Adds a key that is not in use yet, and seals it to every member.
+    /// Adds a key that is not active yet, and encrypts it for every member.
     ///
-    /// A key that waits already is answered instead, unless one of the forgotten was given it.
+    /// An existing pending key is kept instead, unless a member in `forgetting` has received it.
     ///
     /// - Parameters:
     ///   - key: The new key.
-    ///   - forgetting: Members that are given nothing from now on, unless they register again.
-    ///   - now: When.
-    ///   - author: By whom.
+    ///   - forgetting: Members that receive no more keys, unless they register again.
+    ///   - now: The time of the change.
+    ///   - author: The name of the caller that makes the change.
     ///   - audit: Written in the same commit.
-    /// - Returns: The ring as it is now; its last key is the one that waits.
-    /// - Throws: Why there can be no further key, or the store's ring not be replaced.
+    /// - Returns: The current ring, whose last key is the pending one.
+    /// - Throws: Why no key can be added, or why the store's ring could not be replaced.
     package func add(
         _ key: SecretKey,
         forgetting: Set<NodeName> = [],
@@ -77,7 +77,7 @@ extension KeyManager {
         }
     }
 
-    /// `change` is also told to whom the ring has been sealed.
+    /// Replaces the ring, retrying on conflicts; `change` also receives the ring's recipients.
     private func exchange(
         forgetting: Set<NodeName>,
         removing removed: NodeName? = nil,
@@ -98,7 +98,7 @@ extension KeyManager {
                     audit: audit
                 )
                 install(next)
-                // A master that had not heard of the key in use may have sealed more meanwhile.
+                // A master unaware of the active key may have encrypted more values meanwhile.
                 do { try await reseal(from: ring, to: next) } catch {
                     log.warning("keys.not-resealed", ["why": "\(error)"])
                 }
@@ -110,14 +110,14 @@ extension KeyManager {
         throw .contended
     }
 
-    /// The ring that the store has, which this master then has too; its own if there is none yet.
+    /// Fetches, installs and returns the store's ring, or this master's own if the store has none.
     private func storeRing() async throws(KeyChangeError) -> (KeyRing, ObjectRecord?) {
         do throws(StoreError) {
             try await fetch()
             let record = try await store.object(SealedRing.key)
             guard let record, !record.isDeleted else { return (keys.ring, nil) }
             let sealed = ifValid { try SealedRing(body: record.body) }
-            // One that is behind us is that of a restored store: ours goes over it.
+            // An older ring means that the store was restored, so ours overwrites it.
             if let sealed, sealed.version <= keys.ring.version,
                 sealed.cluster == keys.ring.clusterFingerprint
             {

@@ -1,4 +1,4 @@
-// Keeps a member's keys up to date: from the store, sealed to its identity, whoever was away.
+// Keeps a member's keys up to date from the store, where they are encrypted for its identity.
 
 internal import Gossip
 package import JobList
@@ -8,12 +8,12 @@ package import Sealing
 internal import Synchronization
 package import Vocabulary
 
-/// Tells the store of this member, and takes over every later ring that was sealed to it.
+/// Registers this member in the store, and installs every newer ring encrypted for it.
 ///
-/// Keys travel by the store alone. What gossip brings only says that there is something new: who
-/// has an old key may speak there.
+/// Keys travel only through the store, so a member that was offline still gets them. Gossip merely
+/// signals a change, because a holder of an old key can still gossip.
 package final class KeyManager: Sendable {
-    /// What is this member's own.
+    /// This member's name, data folder and key pair.
     package struct Place: Sendable {
         package let name: NodeName
         package let folder: String
@@ -26,7 +26,7 @@ package final class KeyManager: Sendable {
         }
     }
 
-    /// How often a member looks that is cut off, or could not do what it wanted.
+    /// The retry interval while this member is isolated or its last attempt failed.
     static let retryPeriod = Duration.seconds(10)
     private static let memberPage = 500
     private static let memberLimit = 20_000
@@ -66,11 +66,11 @@ package final class KeyManager: Sendable {
     private var me: Member? { gossip.members.first { $0.name == place.name } }
     private var isMaster: Bool { me?.role == .master }
 
-    // Looking.
+    // Synchronizing with the store.
 
-    /// Fetches the ring, registers this member, and tells gossip where the others are.
+    /// Fetches the ring, registers this member, and gives gossip the other members' addresses.
     ///
-    /// Does what it can: what the store does not answer now is tried again by ``run()``.
+    /// This is best effort: ``run()`` retries whatever fails in the store.
     package func look() async {
         do throws(StoreError) {
             try await fetch()
@@ -86,9 +86,9 @@ package final class KeyManager: Sendable {
         }
     }
 
-    /// Does the first ``look()``, but waits for it no longer than ``retryPeriod``.
+    /// Runs the first ``look()``, but waits for it no longer than ``retryPeriod``.
     ///
-    /// A member that has not begun its work could not report a call to the store that hangs.
+    /// A member that is stuck in startup could not report a hung store call.
     package func lookAtStart() async {
         let timeout = Task { await Task.pause(for: Self.retryPeriod) }
         Task {
@@ -98,7 +98,7 @@ package final class KeyManager: Sendable {
         if await timeout.value { await findOthersInList() }
     }
 
-    /// Looks whenever the list says that there is something new, until cancelled or removed.
+    /// Calls ``look()`` on each relevant change in the replica, until cancelled or removed.
     package func run(under monitor: ActivityMonitor) async {
         let kinds: Set<ObjectKind> = isMaster ? [.keyring, .member] : [.keyring]
         while !Task.isCancelled, !isRemoved {
@@ -134,7 +134,7 @@ package final class KeyManager: Sendable {
 
     private var isAlone: Bool { gossip.members.count(where: \.isPresent) <= 1 }
 
-    /// Takes over the store's ring if it is later than ours and was sealed to us.
+    /// Installs the store's ring if it is newer than ours and was encrypted for us.
     package func fetch() async throws(StoreError) {
         guard let record = try await store.object(SealedRing.key), !record.isDeleted else { return }
         do throws(KeyRingError) {
@@ -153,7 +153,7 @@ package final class KeyManager: Sendable {
         }
     }
 
-    /// Goes by `ring` from now on, and after a restart.
+    /// Switches to `ring`, and saves it for the next start.
     func install(_ ring: KeyRing) {
         guard keys.install(ring) else { return }
         do throws(SystemError) { try KeyFiles.keep(ring, in: place.folder) } catch {
@@ -187,7 +187,7 @@ package final class KeyManager: Sendable {
 
     // Registering.
 
-    /// Sees to it that the list says where this member is and what seals to it.
+    /// Ensures that the store has this member's gossip address and public key.
     private func register() async throws(StoreError) {
         guard let me else { return }
         let document = MemberDocument(
@@ -203,7 +203,7 @@ package final class KeyManager: Sendable {
             log.error("member.removed", ["why": "\(MemberRemoval.refusal(of: place.name))"])
             return isBarred.withLock { $0 = true }
         }
-        // Not over a removal that has come since.
+        // Expect this version, so that a concurrent removal is not overwritten.
         let expected = record.flatMap { $0.isDeleted ? nil : EditExpectation.version($0.version) }
         try await commit([
             ObjectEdit(
@@ -215,7 +215,7 @@ package final class KeyManager: Sendable {
         ])
     }
 
-    /// Commits for this member, and hands the batch on at once.
+    /// Commits `edits` as this member, and gossips the batch at once.
     func commit(_ edits: [ObjectEdit], audit: AuditEntry? = nil) async throws(StoreError) {
         let id = RequestID(Hashing.digest(SecureRandom.bytes(16)).description)
         let batch = try await store.commit(
@@ -224,7 +224,7 @@ package final class KeyManager: Sendable {
             author: place.name.text,
             posting: audit.map { [.audit($0)] } ?? []
         )
-        // A copy that is behind gets it with what it lacks: everybody follows the store's log.
+        // A lagging replica gets the batch when it catches up from the store's log.
         let outcome = await ifSuccessful { try await replica.apply([batch]) }
         guard case .applied(batch.position)? = outcome else { return }
         gossip.publish(batch)
@@ -232,9 +232,9 @@ package final class KeyManager: Sendable {
 
     static func newUID() -> UID { UID(Hashing.digest(SecureRandom.bytes(16)).description) }
 
-    // The others.
+    // Finding other members.
 
-    /// Everybody the store knows to be of this cluster.
+    /// All members of this cluster that are registered in the store.
     func registered() async throws(StoreError) -> [NodeName: MemberDocument] {
         var found: [NodeName: MemberDocument] = [:]
         let first = ObjectKey(tenant: "system", kind: .member, name: "")
@@ -276,7 +276,7 @@ package final class KeyManager: Sendable {
         await meet(try await registered())
     }
 
-    /// The same from this member's own copy of the list, for when the store is away.
+    /// Gives gossip the members' addresses from the local replica, during a store outage.
     private func findOthersInList() async {
         var found: [NodeName: MemberDocument] = [:]
         do throws(ReplicaError) {
@@ -300,7 +300,7 @@ package final class KeyManager: Sendable {
 
     // For masters.
 
-    /// Seals the ring as it is to members that have come, or come with another identity, since.
+    /// Encrypts the current ring for members that have since joined or changed their identity.
     private func sealToNewcomers() async throws(StoreError) {
         guard let record = try await store.object(SealedRing.key), !record.isDeleted,
             let sealed = ifValid({ try SealedRing(body: record.body) }),
@@ -312,7 +312,7 @@ package final class KeyManager: Sendable {
         do throws(StoreError) {
             try await commit([edit(keys.ring, to: wanted, over: record)])
         } catch .conflict {
-            // Another master was first, with the same.
+            // Another master made the same change first.
         }
     }
 

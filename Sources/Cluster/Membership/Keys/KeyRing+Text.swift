@@ -1,13 +1,13 @@
-// A ring as a file: the one an operator makes, and the one a member keeps.
+// The file format of a key ring, as written by operators and saved by members.
 
 internal import Sealing
 internal import Vocabulary
 
 extension KeyRing {
-    /// A file is refused beyond this many bytes.
+    /// The maximum size of a key file, in bytes.
     package static let fileLimit = 4_096
 
-    /// The ring as members keep it; whoever reads it can join the cluster.
+    /// The ring in its file format; anyone who can read this can join the cluster.
     package var text: String {
         var lines = [
             "# The keys of a Rota cluster: whoever has this file can join it.",
@@ -32,9 +32,9 @@ extension KeyRing {
         try self.init(text: text)
     }
 
-    /// Reads ``text``, or a single key as `rota-master key generate` prints it.
+    /// Parses ``text``, or a single key as `rota-master key generate` prints it.
     ///
-    /// What is wrong is said without the file's contents.
+    /// Errors never include the file's contents.
     package init(text: String) throws(KeyRingError) {
         let words = SavedText.lines(in: text).map { $0.split(whereSeparator: \.isWhitespace) }
             .filter { !$0.isEmpty && $0[0].first != "#" }

@@ -1,4 +1,4 @@
-// Sealed values go along from key to key.
+// Re-encrypts stored values when keys are rotated.
 
 internal import JobList
 internal import LockLease
@@ -11,19 +11,20 @@ extension KeyRing {
 }
 
 extension KeyManager {
-    /// What one commit seals anew, at most; a store bounds its commits, and not the list.
+    /// The most objects and bytes re-encrypted per commit; commits are bounded, unlike the job
+    /// list.
     private static let resealedObjects = 100
     private static let resealedBytes = 256 << 10
 
-    /// Seals with the key in use all that `next` could no longer open.
+    /// Re-encrypts with the active key every value that `next` could not decrypt.
     ///
-    /// Both rings have that key, so it may stop anywhere and be done again.
+    /// Both rings have that key, so this can be interrupted at any point and repeated.
     ///
     /// - Throws: ``StoreError/conflict`` if an object was edited meanwhile.
-    /// - Complexity: If `next` lacks a key of `ring`, O(the objects that may have sealed values).
+    /// - Complexity: If `next` lacks a key of `ring`, O(objects that may have encrypted values).
     func reseal(from ring: KeyRing, to next: KeyRing) async throws(StoreError) {
         guard !ring.entries.allSatisfy(next.entries.contains) else { return }
-        // What this member's copy lacks would be lost with the key.
+        // Values missing from this member's replica would be lost with the old key.
         guard case .current = await StoreTailer(store: store, list: replica).catchUp() else {
             throw .unavailable("this master's list is behind the store's")
         }

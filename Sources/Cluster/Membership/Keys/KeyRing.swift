@@ -1,4 +1,4 @@
-// The keys of one cluster: one seals, all open.
+// A cluster's key ring: one key encrypts, and all keys decrypt.
 
 package import Sealing
 package import Vocabulary
@@ -20,9 +20,9 @@ package struct KeyID: Hashable, Comparable, Sendable, CustomStringConvertible {
 
 /// A cluster's keys, in the order they were added.
 ///
-/// A ring is replaced as a whole; of two, members believe the one with the greater version.
+/// A ring is replaced as a whole, and the one with the greater version wins.
 package struct KeyRing: Equatable, Sendable {
-    /// Keys in one ring at most.
+    /// The maximum number of keys in a ring.
     package static let limit = 8
 
     package struct Entry: Equatable, Sendable {
@@ -39,21 +39,21 @@ package struct KeyRing: Equatable, Sendable {
         }
     }
 
-    /// What a key is there for.
+    /// A key's stage in the rotation.
     package enum Duty: String, Sendable {
-        /// Added after the one in use: some members may not have it yet.
+        /// Newer than the active key; some members may not have it yet.
         case waiting
         case used
-        /// Before the one in use: some packets under it may still be on their way.
+        /// Older than the active key; packets encrypted with it may still be in flight.
         case retired
     }
 
-    /// Never changes, whatever keys come and go.
+    /// The cluster's id, which stays the same across key changes.
     package let clusterID: String
-    /// 0 for a ring that was made from a single key.
+    /// Increases with each change; 0 for a ring that was made from a single key.
     package let version: Int64
     package let entries: [Entry]
-    /// The key that seals; always one of `entries`.
+    /// The id of the active key, which encrypts; always one of `entries`.
     package let used: KeyID
 
     /// - Returns: `nil` unless there are 1 to 8 keys of different ids, one of them in use.
@@ -77,15 +77,15 @@ package struct KeyRing: Equatable, Sendable {
         self.init(first: key, clusterID: ClusterIdentity.text(of: key))
     }
 
-    /// The same with a name of its own.
+    /// A single-key ring with an explicit cluster id.
     package init(first key: SecretKey, clusterID: String) {
         let entry = Entry(id: .first, key: key, addedAt: .epoch, author: "")
         self.init(checked: clusterID, 0, [entry], .first)
     }
 
-    /// A ring for this machine alone: the cluster's name takes the place of a key.
+    /// A ring for one machine only, whose key is derived from the cluster's name.
     ///
-    /// That keeps nothing secret, but clusters on one machine apart.
+    /// It keeps nothing secret, but separates clusters on the same machine.
     package init(keyless clusterID: String) {
         let nobody = Hashing.blake2b([], length: SecretKey.length, key: [])
         guard let base = SecretKey(bytes: nobody) else { preconditionFailure("32 bytes are a key") }
@@ -96,7 +96,7 @@ package struct KeyRing: Equatable, Sendable {
 
     package subscript(id: KeyID) -> Entry? { entries.first { $0.id == id } }
 
-    /// The key that seals.
+    /// The active key, which encrypts.
     package var usedKey: SecretKey {
         guard let entry = self[used] else { preconditionFailure("key \(used) is not in its ring") }
         return entry.key
@@ -109,7 +109,7 @@ package struct KeyRing: Equatable, Sendable {
         return place == current ? .used : place > current ? .waiting : .retired
     }
 
-    /// 16 hexadecimal digits that tell clusters apart and nothing of their keys.
+    /// 16 hexadecimal digits that identify the cluster and reveal nothing about its keys.
     package var clusterFingerprint: String { Self.fingerprint(ofCluster: clusterID) }
 
     package static func fingerprint(ofCluster clusterID: String) -> String {
@@ -118,9 +118,9 @@ package struct KeyRing: Equatable, Sendable {
 
     // Changes.
 
-    /// The ring with `key` behind the others, not in use yet; and its id.
+    /// Returns the ring with `key` appended as the pending key, and that key's id.
     ///
-    /// Where a key waits already that one is answered, so that doing it twice adds one key.
+    /// An existing pending key is returned instead, so that two calls add only one key.
     package func adding(
         _ key: SecretKey,
         at now: Instant,
@@ -132,9 +132,9 @@ package struct KeyRing: Equatable, Sendable {
         return try appending(key, behind: entries, at: now, by: author)
     }
 
-    /// The ring with `key` behind the others, in place of a key that waits already; and its id.
+    /// Returns the ring with `key` replacing any pending key, and the new key's id.
     ///
-    /// Not the id of the one it replaces: who has not heard of that yet would take it for this one.
+    /// The replaced key's id is not reused, since a member with the old ring would confuse the two.
     package func replacingWaiting(
         with key: SecretKey,
         at now: Instant,
@@ -155,7 +155,7 @@ package struct KeyRing: Equatable, Sendable {
         return (next(kept + [entry], used), entry.id)
     }
 
-    /// The ring that seals with the key called `id`.
+    /// Returns the ring with key `id` as the active key.
     package func using(_ id: KeyID) throws(KeyRingError) -> KeyRing {
         guard self[id] != nil else { throw .noSuchKey(id, have: entries.map(\.id)) }
         return id == used ? self : next(entries, id)
@@ -172,7 +172,7 @@ package struct KeyRing: Equatable, Sendable {
         KeyRing(checked: clusterID, version + 1, entries, used)
     }
 
-    /// The number after the newest, from 1 to 255 and round again; one that no key here has.
+    /// The next unused id after the newest key's, wrapping from 255 to 1.
     private var freeID: KeyID {
         let taken = Set(entries.map(\.id.rawValue))
         var number = entries.last?.id.rawValue ?? 0
@@ -181,14 +181,14 @@ package struct KeyRing: Equatable, Sendable {
     }
 }
 
-/// Why a ring cannot be changed, or a text is none.
+/// Why a ring cannot be changed or parsed.
 package enum KeyRingError: Error, Equatable, Sendable {
     case noSuchKey(KeyID, have: [KeyID])
     case inUse(KeyID)
     case full(oldest: KeyID)
-    /// A file or document that is no ring; what is wrong with it, without its contents.
+    /// A file or document is not a valid ring; the reason omits its contents.
     case unreadable(String)
-    /// A ring of another cluster, by their fingerprints.
+    /// The ring belongs to another cluster; both clusters are given by fingerprint.
     case otherCluster(theirs: String, ours: String)
 }
 

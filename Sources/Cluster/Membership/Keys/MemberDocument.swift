@@ -1,4 +1,4 @@
-// What a member tells the others through the list: where its gossip is, and what seals to it.
+// A member's registration in the job list: its gossip address and public key.
 
 internal import Documents
 package import Gossip
@@ -8,7 +8,7 @@ package import Vocabulary
 /// The body of a `member` object.
 package struct MemberDocument: Equatable, Sendable {
     package var role: MemberRole
-    /// Where its gossip is, `host:port`.
+    /// The member's gossip address, `host:port`.
     package var gossip: String
     package var identity: PublicIdentity
     /// The fingerprint of the cluster it belongs to.
@@ -21,7 +21,7 @@ package struct MemberDocument: Equatable, Sendable {
         self.cluster = cluster
     }
 
-    /// Where what is known of the member called `name` is kept.
+    /// The key of the `member` object for `name`.
     package static func key(of name: NodeName) -> ObjectKey {
         ObjectKey(tenant: "system", kind: .member, name: name.text)
     }
@@ -33,7 +33,7 @@ package struct MemberDocument: Equatable, Sendable {
         ])
     }
 
-    /// - Returns: `nil` for a body that is none.
+    /// - Returns: `nil` if `body` is not a valid member document.
     package init?(_ body: [UInt8]) {
         guard let value = JSON.parseIfValid(body), let word = value["role"]?.string,
             let role = MemberRole.allCases.first(where: { "\($0)" == word }),

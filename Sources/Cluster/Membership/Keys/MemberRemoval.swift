@@ -1,20 +1,20 @@
-// What the list keeps of a member that has gone for good.
+// The record that remains of a permanently removed member.
 
 internal import Documents
 package import Gossip
 package import JobList
 package import Vocabulary
 
-/// Stands in the place of a ``MemberDocument``, so that no key is sealed to that member any more.
+/// Replaces a ``MemberDocument``, so that no more keys are encrypted for that member.
 ///
-/// Its host stays out until somebody gives it a later ring, by an invitation or by hand.
+/// Its host cannot rejoin until it gets a newer ring, by an invitation or by hand.
 package struct MemberRemoval: Equatable, Sendable {
-    /// Of the last ring that the member can have had.
+    /// The version of the last ring that the member can have received.
     let ringVersion: Int64
 
     var body: [UInt8] { JSON.bytes(["removed_at_ring": .integer(ringVersion)]) }
 
-    /// Whether a member with `ring` is still the one that was removed.
+    /// Whether the removal still applies to a member that holds `ring`.
     func bars(_ ring: KeyRing) -> Bool { ring.version <= ringVersion }
 
     static func refusal(of name: NodeName) -> MemberError {

@@ -1,4 +1,4 @@
-// A ring as the store keeps it: readable for the members it was sealed to, and for nobody else.
+// The stored form of a key ring, which only the members it was encrypted for can read.
 
 internal import Documents
 package import Sealing
@@ -6,10 +6,10 @@ package import Vocabulary
 
 /// The body of the `keyring` object.
 ///
-/// The ring is sealed once, under a key made for it alone, and that key once to each member's
-/// identity. What a person may see of the keys stands beside it in the clear.
+/// The ring is encrypted with a one-time key, and that key is encrypted for each member's identity.
+/// The keys' non-secret metadata is stored alongside in plaintext.
 package struct SealedRing: Equatable, Sendable {
-    /// What may be known of a key.
+    /// The non-secret metadata of a key.
     package struct Label: Equatable, Sendable {
         package let id: KeyID
         package let fingerprint: String
@@ -32,7 +32,7 @@ package struct SealedRing: Equatable, Sendable {
     private let sealed: [UInt8]
     private let letters: [NodeName: Letter]
 
-    /// Seals `ring` to `recipients`.
+    /// Encrypts `ring` for `recipients`.
     package init(_ ring: KeyRing, to recipients: [NodeName: PublicIdentity]) {
         version = ring.version
         used = ring.used
@@ -59,12 +59,12 @@ package struct SealedRing: Equatable, Sendable {
         }
     }
 
-    /// To whom the ring was sealed.
+    /// The members for which the ring was encrypted.
     package var recipients: [NodeName: PublicIdentity] { letters.mapValues(\.identity) }
 
-    /// The ring, opened by the member called `name`.
+    /// Decrypts the ring as the member `name`.
     ///
-    /// - Returns: `nil` if it was not sealed to that identity.
+    /// - Returns: `nil` if it was not encrypted for that identity.
     package func opened(
         by identity: Identity,
         of name: NodeName
@@ -91,7 +91,7 @@ package struct SealedRing: Equatable, Sendable {
         Array("rota ring \(version) \(cluster)".utf8)
     }
 
-    // As a document.
+    // JSON encoding.
 
     private enum Key: String { case version, use, cluster, keys, sealed, letters }
 

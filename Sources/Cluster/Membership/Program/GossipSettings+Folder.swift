@@ -1,4 +1,4 @@
-// Where a member keeps what its gossip remembers.
+// The locations of a member's gossip state files.
 
 package import Gossip
 package import Vocabulary

@@ -4,7 +4,7 @@ package import CommandTable
 package import Platform
 package import Vocabulary
 
-/// What every member of a cluster is told when it starts; each setting is found here, too.
+/// The startup options of every member; each `MemberSettings` property is available here too.
 @dynamicMemberLookup
 package struct MemberOptions: Sendable {
     package static let shared: [Option] =
@@ -51,7 +51,7 @@ package struct MemberOptions: Sendable {
             ),
         ] + TLSSettings.options
 
-    /// Where the store is: in plain sight, or in a file if there is a password in it.
+    /// The options that give the store's URL: directly, or in a file if it contains a password.
     package static let storeOptions: [Option] = [
         configOption,
         .text("store", "URL", "The shared store, as in sqlite:///var/lib/rota/store.db"),
@@ -153,7 +153,7 @@ package struct MemberOptions: Sendable {
         return address.description
     }
 
-    /// The setting of ``storeOptions``.
+    /// The store's URL, as given by ``storeOptions``.
     package static func storeURL(_ invocation: Invocation) throws(MemberError) -> String {
         guard let path = invocation.text("store-file") else {
             return try needed("store", "as in sqlite:///var/lib/rota/store.db", invocation)
@@ -164,10 +164,10 @@ package struct MemberOptions: Sendable {
         return try setting("store-file", in: path)
     }
 
-    /// What the file at `path` says, which an option names because there may be a password in it.
+    /// Reads a setting that is kept in the file at `path` because it may contain a password.
     ///
-    /// Blanks within belong to it. Releases up to 0.1.0 dropped them, so a cluster of those may
-    /// have its database at a path without them.
+    /// Inner whitespace is preserved. Releases up to 0.1.0 dropped it, so their clusters may have
+    /// the database at a path without it.
     package static func setting(
         _ option: String,
         in path: String
@@ -231,7 +231,7 @@ package struct MemberError: Error, Equatable, Sendable, CustomStringConvertible 
         self.description = description
     }
 
-    /// Does `work`, and blames its failure on `option`, so that a file's line can be named.
+    /// Runs `work` and attributes any error to `option`, so that its line in a file can be named.
     package static func blaming<Result>(
         _ option: String,
         _ work: () throws -> Result

@@ -1,4 +1,4 @@
-// What a member stands on, node or master: the store, its copy of the list, its keys, its gossip.
+// The services that nodes and masters share: the store, the replica, keys and gossip.
 
 package import Gossip
 package import JobList
@@ -6,13 +6,13 @@ package import LockLease
 package import Platform
 package import Vocabulary
 
-/// The parts that every member opens alike; nothing runs yet.
+/// The components common to all members, opened but not yet running.
 package struct MemberServices: Sendable {
-    /// What a member is told of them.
+    /// The configuration from which the services are opened.
     package struct Plan: Sendable {
         package var member: MemberSettings
         package var role: MemberRole
-        /// Where it serves HTTP, for the others to know.
+        /// The HTTP address that this member advertises.
         package var httpAddress: String
         package var tags: [String: String]
 
@@ -60,12 +60,12 @@ package struct MemberServices: Sendable {
     package let gossip: GossipDriver
     package let keys: KeyManager
 
-    /// Opens folder, store, list, keys and gossip's sockets, in that order.
+    /// Opens the folder, store, replica, keys and gossip sockets, in that order.
     ///
-    /// `openStore`: Is given the store's URL and the member's folder. It comes from outside, so
-    /// that this module knows no back end.
+    /// `openStore` receives the store's URL and the member's folder. It is injected, so that this
+    /// module depends on no back end.
     ///
-    /// `onChange`: Called on gossip's thread, in order; it must not block.
+    /// `onChange` is called on gossip's thread, in order; it must not block.
     ///
     /// - Throws: The first thing that could not be opened, as a sentence.
     package static func open(
@@ -84,7 +84,7 @@ package struct MemberServices: Sendable {
         let feed = ChangeFeed(replica)
         let tailer = StoreTailer(store: store, list: replica, log: log)
         let keys = GossipKeys(try KeyFiles.ring(given: plan.member.keyRing, folder: folder))
-        // A member starts while the store is away; the key manager asks again when it registers.
+        // A member may start in a store outage; the key manager rechecks when it registers.
         let record = await ifSuccessful {
             try await store.object(MemberDocument.key(of: plan.member.name))
         }

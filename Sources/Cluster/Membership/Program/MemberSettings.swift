@@ -1,4 +1,4 @@
-// What a member is told when it starts, node or master.
+// The startup settings common to nodes and masters.
 
 package import Platform
 package import Vocabulary
@@ -12,23 +12,23 @@ package enum CompatName: String, CaseIterable, Sendable {
 /// The settings that every member has.
 package struct MemberSettings: Sendable {
     package var name: NodeName
-    /// Where everything it keeps lies; made if it is not there.
+    /// The folder for all of the member's data; created if missing.
     package var dataFolder: String
-    /// Such as `sqlite:///var/lib/rota/store.db`.
+    /// The store's URL, such as `sqlite:///var/lib/rota/store.db`.
     package var store: FileSetting<String>
-    /// From the operator's file; the folder may have a later one.
+    /// The ring from the operator's key file; the data folder may have a newer one.
     package var keyRing: KeyRing
-    /// Where that was read.
+    /// The path from which `keyRing` was read.
     package var keyFile: String?
     /// Where HTTP is served, `host:port`; port 0 takes any free one.
     package var listen = "127.0.0.1:0"
-    /// Where gossip is spoken, `host:port`, UDP and TCP; port 0 takes any free one.
+    /// The gossip bind address, `host:port`, for UDP and TCP; port 0 takes any free one.
     package var gossip = "127.0.0.1:0"
     /// Other members to join, `host:port` of their gossip.
     package var join: [String] = []
-    /// Where others find its gossip, if not where it is spoken.
+    /// The gossip address to advertise, if it differs from the bind address.
     package var advertise: String?
-    /// `nil`: it serves plain HTTP.
+    /// The HTTPS settings; `nil` for plain HTTP.
     package var tls: TLSSettings?
     /// The protocols of other schedulers that it serves.
     package var compat: Set<CompatName> = []
@@ -46,6 +46,6 @@ extension MemberSettings {
     /// The store's URL at the start; its credentials may be outdated.
     package var storeURL: String { store.initial }
 
-    /// Says by gossip that the member takes pings, so that the console can give a job's address.
+    /// Gossip tags that show that the member accepts pings, so the console can give a job's URL.
     package var pingTags: [String: String] { compat.contains(.ping) ? ["rota.pings": "yes"] : [:] }
 }

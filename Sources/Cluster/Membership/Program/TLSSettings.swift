@@ -1,10 +1,10 @@
-// What a member is told about HTTPS.
+// A member's HTTPS settings.
 
 package import CommandTable
 internal import Platform
 internal import Vocabulary
 
-/// The settings of a member that serves HTTPS, and calls others by it.
+/// The settings of a member that uses HTTPS, both as a server and as a client.
 package struct TLSSettings: Sendable {
     package static let options: [Option] = [
         .text(
@@ -27,7 +27,7 @@ package struct TLSSettings: Sendable {
         ),
     ]
 
-    /// Those of a master that issues certificates.
+    /// The additional options of a master that issues certificates.
     package static let issuerOptions: [Option] = [
         .text(
             "tls-authority-key",
@@ -45,10 +45,10 @@ package struct TLSSettings: Sendable {
     /// The most names and addresses in one certificate.
     package static let hostLimit = 32
 
-    /// `nil`: members trust the system's authorities.
+    /// The file of trusted authorities; `nil` means the system's.
     package var authorityFile: String?
     package var authorityKeyFile: String?
-    /// The owner's certificate; `nil`: the cluster's authority issues one.
+    /// The operator's certificate and key files; `nil` if the cluster's authority issues them.
     package var ownFiles: (certificate: String, key: String)?
     package var names: [String] = []
     package var lifetime = Duration.seconds(90 * 86_400)

@@ -17,7 +17,7 @@ struct ImagePattern: Equatable, Sendable, CustomStringConvertible {
     /// Reads the name of an image, or a beginning of such names that ends with `/`.
     init?(_ text: String) {
         description = text
-        // Two steps, or `docker.io/` would stand for `docker.io/library/` alone.
+        // Append two segments, or `docker.io/` would match only `docker.io/library/`.
         let rest = text.hasSuffix("/") ? "a/b" : ""
         guard let name = ImageName(text + rest) else { return nil }
         if !rest.isEmpty {
@@ -39,12 +39,12 @@ struct ImagePattern: Equatable, Sendable, CustomStringConvertible {
 }
 
 extension HostRule {
-    /// Whether any tenant may run any image.
+    /// Whether at least one image is allowed for some tenant.
     package var allowsContainers: Bool {
         !images.isEmpty || tenants.values.contains { !$0.images.isEmpty }
     }
 
-    /// As whom containers run that name no user; `own`: the node's task user.
+    /// The users that run containers which specify none; `own` is the node's task user.
     package func containerUsers(own: String) -> [String] {
         let rules = (served.names ?? Set(tenants.keys).union([""])).map {
             tenants[$0] ?? TenantRule()
@@ -53,9 +53,9 @@ extension HostRule {
         return Set(allowed.map { $0.users.first ?? own }).sorted()
     }
 
-    /// `task` with the limits that it has in all.
+    /// Checks a container task, and returns it with its effective limits.
     ///
-    /// `own`: As whom tasks run that name no user.
+    /// `own` is the default user for tasks.
     ///
     /// - Throws: ``HostRefusal`` naming what is not allowed, and the line that would allow it.
     func permit(container task: ContainerTask, own: String) throws(HostRefusal) -> ContainerTask {
@@ -82,7 +82,8 @@ extension HostRule {
         return permitted
     }
 
-    /// Nothing below an allowed folder: a container could put a link to any other there.
+    /// Allows only exact paths: below an allowed folder, a container could plant a link to
+    /// anywhere.
     private func allows(_ mount: Mount) -> Bool {
         mounts.contains {
             $0.source.utf8.elementsEqual(mount.source.utf8) && (mount.isReadOnly || !$0.isReadOnly)

@@ -1,16 +1,16 @@
-// Where a rule that keeps tenants apart does so less than its owner may think.
+// Finds where a host rule isolates tenants less than its owner may expect.
 
 internal import Vocabulary
 
 extension HostRule {
-    /// A likely slip.
+    /// A likely mistake in the host rule.
     package enum Gap: Equatable, Sendable {
         case noServeLine
         case unserved(tenant: String)
         case sharedUser(tenant: String)
     }
 
-    /// By tenant; none if the rule gives no tenant anything of this host.
+    /// The likely mistakes, by tenant; empty if the rule grants no tenant anything on this host.
     package var gaps: [Gap] {
         let givesAny = tenants.values.contains { rule in
             var local = rule

@@ -7,10 +7,10 @@ package import Vocabulary
 package struct KubernetesCluster: Equatable, Sendable {
     let address: String
     let authorityFile: String
-    /// Read for each request, since a kubelet renews it.
+    /// The token's file, which is read for each request since the kubelet renews it.
     let tokenFile: String
 
-    /// The one in which this process runs, with its Pod's own account.
+    /// The cluster in which this process runs, accessed with its Pod's service account.
     fileprivate static var surrounding: Self? {
         guard let host = ProcessVariables.value(of: "KUBERNETES_SERVICE_HOST") else { return nil }
         let port = ProcessVariables.value(of: "KUBERNETES_SERVICE_PORT") ?? "443"
@@ -24,7 +24,7 @@ package struct KubernetesCluster: Equatable, Sendable {
 }
 
 extension HostRule {
-    /// Where any tenant may have Pods.
+    /// All sites at which some tenant may run Pods, with their clusters.
     package var podSites: [PodSite: KubernetesCluster] {
         (sites + tenants.values.flatMap(\.sites)).reduce(into: [:]) {
             $0[$1] = cluster(named: $1.cluster)

@@ -1,4 +1,4 @@
-// Which program the host's rule is asked about for a script.
+// Resolves the interpreter that the host rule checks for a script.
 
 internal import Platform
 internal import Vocabulary
@@ -6,10 +6,10 @@ internal import Vocabulary
 extension HostRule {
     private static let finders = ["/usr/bin/env", "/bin/env"]
 
-    /// The command that runs `script`, but for the script's path.
+    /// The command that runs `script`, without the script's path.
     ///
-    /// To allow `env` is to allow every program. So where the rule does not, `#!/usr/bin/env NAME`
-    /// comes to the first NAME on the task's `PATH`, which is judged and started itself.
+    /// Allowing `env` would allow every program. Unless the rule does, `#!/usr/bin/env NAME`
+    /// resolves to the first NAME on the task's `PATH`, which is checked and started directly.
     func interpreter(of script: TaskFile, in environment: [String: String]) -> [String] {
         let words = script.interpreter
         guard words.count == 2, Self.finders.contains(words[0]),
@@ -23,7 +23,7 @@ extension HostRule {
         return found.map { [$0] } ?? words
     }
 
-    /// A `PATH` that will be refused is not searched: the refusal would tell what the runner sees.
+    /// The `PATH` to search, ignoring a forbidden one: the error would reveal the runner's files.
     private static func searchPath(in environment: [String: String]) -> String {
         guard let path = environment["PATH"], UnsafeVariables.isHarmless("PATH", saying: path)
         else { return TaskVariables.searchPath }
