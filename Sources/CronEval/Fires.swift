@@ -1,12 +1,12 @@
-// The fires of a schedule in a stretch of time, one at a time.
+// A lazy collection of a schedule's fire times.
 
 package import Vocabulary
 
-/// The fires of a schedule in a range of instants, found when they are asked for.
+/// A schedule's fire times in a range, computed lazily.
 ///
-/// Every step costs one search, and `count` does not take the steps.
+/// Each step costs one search, but `count` does not iterate.
 package struct Fires: BidirectionalCollection, Sendable {
-    /// A fire, or the end.
+    /// A fire time, or the end of the range.
     package struct Index: Hashable, Comparable, Sendable {
         let instant: Instant
 
@@ -40,14 +40,14 @@ package struct Fires: BidirectionalCollection, Sendable {
         Index(instant: schedule.previous(before: index.instant) ?? startIndex.instant)
     }
 
-    /// How many there are, counted by months and not by fires.
+    /// The number of fire times, computed per month without enumerating them.
     package var count: Int { schedule.count(in: range) }
 }
 
 extension Schedule {
-    /// All fires in `range`, from either end.
+    /// All fire times in `range`, traversable from either end.
     ///
-    /// The first is found at once, the others when asked for.
+    /// The first is computed immediately, the others lazily.
     package func fires(in range: Range<Instant>) -> Fires {
         Fires(of: self, in: range)
     }

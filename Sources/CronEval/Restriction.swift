@@ -1,8 +1,8 @@
-// What may stand between a schedule's text and its fires.
+// Calendars, bounds and jitter, which modify the fire times of a schedule's text.
 
 internal import Vocabulary
 
-/// A calendar, its blackouts and jitter, in this order; most schedules have none.
+/// A calendar, its blackouts and jitter, applied in this order; most schedules have none.
 final class Restriction: Sendable {
     let calendar: CalendarRule?
     let closures: Closures
@@ -10,9 +10,10 @@ final class Restriction: Sendable {
     let delay: Duration
     /// Empty unless the jitter has been edited.
     let periods: [DelayPeriod]
-    /// Of a list of schedules: its fires are theirs, and the timing says nothing.
+    /// The members of a schedule list; if present, they supply the fire times instead of the
+    /// timing.
     let alternatives: [Schedule]
-    /// For words: the closures have what lies beyond them.
+    /// The bounds, kept for descriptions; `closures` is what enforces them.
     let bounds: ScheduleBounds
 
     init(
@@ -31,9 +32,9 @@ final class Restriction: Sendable {
         self.periods = periods
     }
 
-    /// What a calendar and a delay make necessary.
+    /// Creates the restriction for a calendar and a delay.
     ///
-    /// - Throws: If the calendar moves fires that have no day of their own to be moved from.
+    /// - Throws: If the calendar shifts days and the timing is `@every`, which has no day to shift.
     convenience init(
         of timing: Timing,
         in zone: TimeZoneRules,
@@ -45,7 +46,7 @@ final class Restriction: Sendable {
         self.init(calendar: calendar, closures: closures, delay: delay)
     }
 
-    /// The same, or nothing, with a delay.
+    /// Copies `other`, or starts empty if it is `nil`, and sets the delay.
     convenience init(like other: Restriction?, delay: Duration, periods: [DelayPeriod] = []) {
         self.init(
             calendar: other?.calendar,
@@ -57,7 +58,7 @@ final class Restriction: Sendable {
         )
     }
 
-    /// The same, or nothing, closed before and after `bounds` in place of its own.
+    /// Copies `other`, or starts empty if it is `nil`, and replaces the bounds.
     convenience init(
         like other: Restriction?,
         within bounds: ScheduleBounds,
@@ -66,7 +67,7 @@ final class Restriction: Sendable {
         let ever: Range<Int64> = -100_000..<Grid.last / 500
         let start = bounds.first?.seconds(in: zone).lowerBound ?? ever.lowerBound
         let end = bounds.last?.seconds(in: zone).upperBound ?? ever.upperBound
-        // Each schedule of a list has the blackouts itself.
+        // Each member of a schedule list applies the blackouts itself.
         let calendar = other?.alternatives.isEmpty == true ? other?.calendar : nil
         var closures = Closures(calendar?.blackouts ?? [], in: zone)
         closures.add([(.min..<start).clamped(to: ever), (end..<Int64.max).clamped(to: ever)])
@@ -143,7 +144,7 @@ final class Restriction: Sendable {
 
     private func later(_ fire: Instant) -> Instant { fire.advanced(by: delay) }
 
-    /// `instant` before jitter; bounded, so that no arithmetic overflows.
+    /// `instant` with the jitter subtracted, clamped so that no arithmetic overflows.
     private func earlier(_ instant: Instant) -> Instant {
         let bounds: ClosedRange<Int64> = -1_000_000...Grid.last * 2
         let bounded = min(max(instant.unixMilliseconds, bounds.lowerBound), bounds.upperBound)

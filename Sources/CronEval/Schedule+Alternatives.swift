@@ -1,18 +1,18 @@
-// Several schedules as one.
+// Schedule lists: the union of several schedules.
 
 package import Vocabulary
 
 extension Schedule {
-    /// Stands between the texts of a list; an instant that several of them name is one.
+    /// Separates the schedules of a list; a time that several of them match fires once.
     package static let separator = " | "
 
-    /// The texts of a list, or `text` alone.
+    /// Splits a schedule list into its members, or returns `text` alone.
     package static func alternatives(in text: String) -> [String] {
         guard text.utf8.count <= 1_024, text.utf8.contains(UInt8(ascii: "|")) else { return [text] }
         return text.split(separator: separator, omittingEmptySubsequences: false).map(String.init)
     }
 
-    /// The place in the list of the first schedule that names `instant`.
+    /// The index of the first schedule in the list that fires at `instant`.
     package func alternative(naming instant: Instant) -> Int? {
         guard !alternatives.isEmpty else { return fires(at: instant) ? 0 : nil }
         let time = instant.advanced(by: .zero - delay(at: instant))
@@ -27,9 +27,9 @@ extension Schedule {
 }
 
 extension [Schedule] {
-    /// How many instants in `range` any of them names.
+    /// The number of distinct fire times of these schedules in `range`.
     ///
-    /// - Complexity: O(fires of all but the most frequent).
+    /// - Complexity: O(fire times of all but the most frequent schedule).
     func countOnce(in range: Range<Instant>) -> Int {
         let ranked = map { (schedule: $0, count: $0.count(in: range)) }.sorted {
             $0.count > $1.count

@@ -4,14 +4,14 @@ package import Vocabulary
 
 /// The scheduled times in `(after, through]`, which all have the same delay.
 struct DelayPeriod: Equatable, Sendable {
-    /// Beyond all fires, and far enough from the limits of arithmetic.
+    /// Sentinels outside all fire times, but far enough from the integer limits to avoid overflow.
     fileprivate static let earliest = Instant(unixSeconds: -1_000_000)
     fileprivate static let latest = Instant(unixMilliseconds: Grid.last * 2)
 
     var after = earliest
     var through = latest
     let delay: Duration
-    /// If set, only the times count that this schedule names too.
+    /// If set, restricts the period to times that this schedule also matches.
     var filter: Schedule?
 
     fileprivate func time(of fire: Instant) -> Instant {
@@ -49,9 +49,9 @@ struct DelayPeriod: Equatable, Sendable {
 }
 
 extension Schedule {
-    /// The same schedule, in which each time has the delay that `changes` give it.
+    /// Returns the schedule with each time delayed according to the jitter history in `changes`.
     ///
-    /// `seed`: The job's uid.
+    /// `seed` is the job's uid.
     package func following(
         _ changes: [JitterChange],
         seed: String,
@@ -62,8 +62,9 @@ extension Schedule {
         var start = DelayPeriod.earliest
         var earlier: [(delay: Duration, through: Instant)] = []
         func add(through end: Instant, _ delay: Duration, filter: Schedule? = nil) {
-            // Delays often differ by whole seconds, and two times could then get the same fire. So
-            // while a longer delay still has fires, the shorter one gets a part of a second more.
+            // Delays often differ by whole seconds, so two scheduled times could get the same fire
+            // time. While a longer delay still has fire times, add a fraction of a second to the
+            // shorter one.
             let rivals = earlier.filter { ($0.delay - delay).milliseconds.isMultiple(of: 1_000) }
             let shared = rivals.map { $0.through.advanced(by: $0.delay - delay) }.max() ?? start
             let extra = 1 + (earlier.last?.through.unixMilliseconds ?? 0) % 997
@@ -79,7 +80,7 @@ extension Schedule {
             let era = change.former
             let delay = Spread.delay(upTo: era.rules.jitter, of: seed)
             guard era.keepsDelay else {
-                // Such an edit has divided the fires, and not the scheduled times.
+                // This kind of edit took effect by fire time, not by scheduled time.
                 add(through: era.until.advanced(by: .zero - delay), delay)
                 start = era.until.advanced(
                     by: .zero - Spread.delay(upTo: change.newJitter, of: seed)
@@ -102,7 +103,7 @@ extension Schedule {
         return restricted(by: Restriction(like: restriction, delay: present, periods: periods))
     }
 
-    /// `nil` if nothing was due in `era`, as is also the case with a text that cannot be read.
+    /// The schedule of `era`, or `nil` if it had none or it cannot be parsed.
     private func schedule(of era: Era, seed: String, in zones: ZoneCatalog) -> Self? {
         guard let text = era.schedule else { return nil }
         return ifValid {
@@ -117,14 +118,14 @@ extension Schedule {
         }
     }
 
-    /// How long after its scheduled time `fire` is.
+    /// The delay between `fire` and its scheduled time.
     package func delay(at fire: Instant) -> Duration {
         let possible = periods.filter { $0.contains($0.time(of: fire)) }
         let named = possible.dropFirst().first { withoutJitter.fires(at: $0.time(of: fire)) }
         return (named ?? possible.first)?.delay ?? delay
     }
 
-    /// Of the fires up to `end`, the one with the newest scheduled time up to `limit`.
+    /// The fire time up to `end` whose scheduled time is the latest one up to `limit`.
     package func newest(through end: Instant, scheduledBy limit: Instant) -> Instant? {
         lastFires(through: end, scheduledBy: limit).last
     }
@@ -135,7 +136,8 @@ extension Schedule {
 
     private var withoutJitter: Self { restricted(by: Restriction(like: restriction, delay: .zero)) }
 
-    // After the jitter was shortened, the fires of two periods may alternate. So all are asked.
+    // After jitter is shortened, the fire times of two periods may interleave, so check all
+    // periods.
 
     func nextInPeriods(after instant: Instant) -> Instant? {
         let times = withoutJitter

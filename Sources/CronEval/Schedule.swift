@@ -5,31 +5,31 @@ package import Vocabulary
 /// A set of instants, described by a text such as `0 3 * * *`, `@every 5m` or `@at 1893456000`.
 ///
 /// It is a pure function of its text, zone, seed, anchor and rules, and of the time zone database:
-/// no clock, no state. All instants lie from 1970 in UTC to the end of 2199 on the schedule's
-/// wall; jitter moves the last ones a little beyond.
+/// no clock, no state. All instants lie between 1970 in UTC and the end of 2199 in the schedule's
+/// zone; jitter moves the last ones a little beyond.
 package struct Schedule: Equatable, Sendable {
-    /// As given, blanks included.
+    /// The original text, including whitespace.
     package let text: String
-    /// The zone it is read in: the `CRON_TZ=` prefix's if there is one.
+    /// The schedule's time zone, taken from the `CRON_TZ=` prefix if there is one.
     package let zoneName: String
     let timing: Timing
     let clock: WallClock
     private let warningSet: WarningSet
     let restriction: Restriction?
 
-    /// Reads `text`; the whole dialect is in `docs/jobs/schedules.md`.
+    /// Parses `text`; the whole dialect is in `docs/jobs/schedules.md`.
     ///
     /// - Parameters:
     ///   - text: At most 1,024 bytes, of any content.
-    ///   - zone: A name of the time zone database; a `CRON_TZ=` prefix goes before it.
-    ///   - zones: Where zones are found; not even counted, for that takes as long as two fields.
-    ///   - seed: What `H` and jitter spread by: the job's uid. Without one, both are refused.
+    ///   - zone: A name from the time zone database. A `CRON_TZ=` prefix overrides it.
+    ///   - zones: The zone catalog. It is borrowed, since retaining it costs as much as two fields.
+    ///   - seed: The job's uid, which seeds `H` and jitter. Without a seed, both are rejected.
     ///   - anchor: An instant at which `@every` fires.
-    ///   - clockChanges: What becomes of wall times that are skipped or repeated.
-    ///   - calendar: The days on which it may fire.
-    ///   - jitter: It fires later by a part of this that the seed decides; at most a day counts.
-    /// - Throws: The first fault, reading from the left.
-    /// - Complexity: O(bytes), plus a file the first time that a zone is used.
+    ///   - clockChanges: How to treat wall-clock times that are skipped or repeated.
+    ///   - calendar: The days on which the schedule may fire.
+    ///   - jitter: The upper bound of a delay derived from the seed, capped at a day.
+    /// - Throws: The leftmost error.
+    /// - Complexity: O(bytes), plus one file read the first time that a zone is used.
     package init(
         parsing text: String,
         zone: String = "UTC",
@@ -87,8 +87,9 @@ package struct Schedule: Equatable, Sendable {
         )
     }
 
-    /// What takes more than a plain text in a known zone; a function of its own, so that the others
-    /// are put together where the caller wants them.
+    /// The slow path, for anything but a plain expression in a known zone.
+    ///
+    /// It is a separate function so that the fast path can build its result in place.
     @inline(never)
     private static func elaborate(
         text: String,
@@ -172,10 +173,10 @@ package struct Schedule: Equatable, Sendable {
         )
     }
 
-    /// What is accepted but may surprise.
+    /// Warnings about valid but possibly surprising parts of the schedule.
     package var warnings: [ScheduleWarning] { warningSet.all }
 
-    /// Whether no date satisfies it, as with `0 0 30 2 *`; then there is no next and no previous.
+    /// Whether no date matches, as with `0 0 30 2 *`, so that there are no fire times at all.
     package var neverFires: Bool { warningSet.contains(.neverFires) }
 
     /// The first fire strictly after `instant`, or `nil` if there is none until the end of 2199.
@@ -196,7 +197,7 @@ package struct Schedule: Equatable, Sendable {
 
     /// The last fire strictly before `instant`, or `nil` if there is none since 1970.
     ///
-    /// The same fires as ``next(after:)``, seen from the other side, for as much.
+    /// This finds the same fire times as ``next(after:)``, at the same cost.
     package func previous(before instant: Instant) -> Instant? {
         guard !neverFires else { return nil }
         guard let restriction else { return timing.previous(before: instant, by: clock) }
@@ -204,9 +205,9 @@ package struct Schedule: Equatable, Sendable {
         return restriction.previous(before: instant, of: timing, by: clock)
     }
 
-    /// How many fires lie in `range`, without finding them.
+    /// Counts the fire times in `range` without enumerating them.
     ///
-    /// - Complexity: O(months and offset changes in `range`): some 50 µs for a century.
+    /// - Complexity: O(months and offset changes in `range`): about 50 µs for a century.
     package func count(in range: Range<Instant>) -> Int {
         guard !neverFires else { return 0 }
         guard let restriction else { return timing.count(in: range, by: clock) }
@@ -214,10 +215,10 @@ package struct Schedule: Equatable, Sendable {
         return restriction.count(in: range, of: timing, by: clock)
     }
 
-    /// The same schedule under a jitter of its own; see
+    /// Returns the schedule with jitter, as in
     /// ``init(parsing:zone:in:seed:anchor:clockChanges:calendar:jitter:)``.
     ///
-    /// - Precondition: It has none yet.
+    /// - Precondition: The schedule has no jitter yet.
     package func delayed(upTo jitter: Duration, seed: String) -> Self {
         precondition(delay == .zero, "a schedule that is delayed by \(delay)")
         let delay = Spread.delay(upTo: jitter, of: seed)
@@ -225,7 +226,7 @@ package struct Schedule: Equatable, Sendable {
         return restricted(by: Restriction(like: restriction, delay: delay))
     }
 
-    /// The same schedule without its fires before and after `bounds`.
+    /// Returns the schedule restricted to fire times within `bounds`.
     package func within(_ bounds: ScheduleBounds) -> Self {
         guard !bounds.isOpen else { return self }
         let moved = anchored(by: bounds)
@@ -234,7 +235,7 @@ package struct Schedule: Equatable, Sendable {
         )
     }
 
-    /// The same schedule with its intervals counted from the first day, if `bounds` ask for that.
+    /// Returns the schedule with intervals counted from the first day, if `bounds` requests that.
     package func anchored(by bounds: ScheduleBounds) -> Self {
         guard bounds.anchor == .firstDay, let first = bounds.first else { return self }
         guard alternatives.isEmpty else {
@@ -251,7 +252,7 @@ package struct Schedule: Equatable, Sendable {
         )
     }
 
-    /// The same schedule as if it went on for ever.
+    /// The schedule with its end date removed.
     package var withoutLastDay: Self {
         guard var bounds = restriction?.bounds, bounds.last.take() != nil else { return self }
         return restricted(by: Restriction(like: restriction, within: bounds, in: clock.zone))
@@ -268,12 +269,13 @@ package struct Schedule: Equatable, Sendable {
         )
     }
 
-    /// How much later than its text says it fires under its present jitter.
+    /// The delay that the current jitter adds to each scheduled time.
     package var delay: Duration { restriction?.delay ?? .zero }
 }
 
 extension ZoneCatalog {
-    /// The zone that the text names at `range`, or something else if that is `nil`.
+    /// Looks up a zone or throws; `range` locates `name` in the schedule's text, if it came from
+    /// there.
     fileprivate func required(
         _ name: String,
         at range: Range<Int>?

@@ -1,12 +1,12 @@
-// The quick way through the texts that nearly everybody writes.
+// The fast-path parser for common cron expressions.
 
-/// Reads five fields of stars, numbers, names, ranges, steps and lists, without allocating.
+/// Parses five fields of stars, numbers, names, ranges, steps and lists, without allocating.
 ///
-/// It answers only for what is beyond doubt. For the rest of the dialect, and for everything that
-/// is wrong, ``ScheduleReader`` reads the text again and says so.
+/// It accepts only input that is certainly valid. ``ScheduleReader`` parses everything else again,
+/// to handle the rest of the dialect and to report errors.
 ///
-/// Texts of up to sixteen bytes are loaded once and then shifted out of two words; of longer ones
-/// a word is loaded anew wherever a field or an item begins. Behind the end there are zeros.
+/// Input of up to sixteen bytes is loaded once and shifted out of two words. For longer input, a
+/// word is reloaded at the start of each field or item. Bytes past the end read as zero.
 struct PlainReader {
     /// What one field selects.
     struct Field {
@@ -17,18 +17,18 @@ struct PlainReader {
         var isPlain = false
     }
 
-    /// Five stars.
+    /// The length of the shortest expression, which is five stars.
     private static let minimumLength = 9
     private static let shortLength = 16
 
-    /// The next eight bytes, the first of them lowest.
+    /// The next eight bytes, in little-endian order.
     private var word: UInt64
-    /// The eight behind these, if the text is short.
+    /// The eight bytes after `word`, if the input is short.
     private var rest: UInt64
     /// Where `word` begins; one beyond the end when everything is read.
     private var position = 0
 
-    /// What `text` selects, or `nil` if that takes a closer look.
+    /// Parses `text`, or returns `nil` if it needs the full parser.
     @inline(never)
     static func read(_ text: String) -> PlainFields? {
         let bytes = text.utf8.span
@@ -41,7 +41,7 @@ struct PlainReader {
             let date = reader.readField(.dayOfMonth, 1, 31, closedBy: .blank, bytes),
             let month = reader.readField(.month, 1, 12, closedBy: .blank, bytes),
             let weekday = reader.readField(.dayOfWeek, 0, 6, closedBy: .end, bytes),
-            // A zero that is part of the text has not been taken for its end.
+            // Make sure that a NUL byte in the input was not mistaken for its end.
             reader.position == bytes.count + 1
         else { return nil }
         return PlainFields(minute, hour, date, month, weekday)
@@ -59,7 +59,7 @@ struct PlainReader {
         }
     }
 
-    /// Reads a star or a number and what closes it, or else a list.
+    /// Reads a star, a number or a list, along with its terminator.
     @inline(__always)
     private mutating func readField(
         _ field: ScheduleField,
@@ -104,10 +104,10 @@ struct PlainReader {
         )
     }
 
-    /// Reads items and what closes the last of them.
+    /// Reads a list of items and its terminator.
     ///
-    /// - Returns: What they select, which is nothing if in doubt, and the reader behind them: four
-    ///   words, which go back in registers.
+    /// - Returns: The selected values, or 0 if in doubt, and the advanced reader. These four words
+    ///   are returned in registers.
     @inline(never)
     private static func readList(
         of field: ScheduleField,
@@ -195,7 +195,7 @@ struct PlainReader {
         position &+= count
     }
 
-    /// Looks at eight bytes again.
+    /// Reloads `word` from the current position, if the input is long.
     @inline(__always)
     private mutating func refill(_ bytes: Span<UInt8>) {
         guard bytes.count > Self.shortLength else { return }
@@ -208,7 +208,7 @@ struct PlainReader {
         return word(at: start, in: bytes) >> UInt64((position - start) * 8)
     }
 
-    /// Eight bytes of the text, which the compiler makes one load.
+    /// Reads eight bytes, in a form that the compiler turns into a single load.
     @inline(__always)
     private static func word(at start: Int, in bytes: Span<UInt8>) -> UInt64 {
         let eight = bytes.extracting(start..<start + 8)

@@ -1,9 +1,9 @@
-// The faults of one field of an expression.
+// Errors in a single field of a cron expression.
 
 internal import Vocabulary
 
 extension ScheduleError {
-    /// What other crons write as `~` or `0~30`, in our words.
+    /// The `H` equivalent of what other crons write as `~` or `0~30`.
     private static func spread(meantBy item: ArraySlice<UInt8>) -> String {
         let ends = item.split(separator: UInt8(ascii: "~"), omittingEmptySubsequences: false)
         let isRange = ends.count == 2 && ends.allSatisfy { !$0.isEmpty && $0.allSatisfy(\.isDigit) }
@@ -24,7 +24,7 @@ extension ScheduleError {
         Self(.emptyElement, in: field, at: place..<place, faults.cronValueMissing(field.bounds))
     }
 
-    /// Nothing stands where only a number may: behind `L-`, `#` or `H(`.
+    /// A required number is missing after `L-`, `#` or `H(`.
     static func missingNumber(
         in field: ScheduleField,
         at place: Int,

@@ -1,4 +1,4 @@
-// The faults of a schedule's text as a whole, its macros and its zone.
+// Errors in a schedule's overall syntax, its macros and its time zone.
 
 internal import Vocabulary
 
@@ -12,7 +12,7 @@ extension ScheduleError {
         Self(.empty, at: place..<place, faults.scheduleEmpty())
     }
 
-    /// A control character or one beyond ASCII, wherever it stands.
+    /// A control or non-ASCII character anywhere in the text.
     static func strangeCharacter(in text: String, at place: Int) -> Self {
         let index = text.utf8.index(text.startIndex, offsetBy: place)
         let scalar = text.unicodeScalars[index]
@@ -96,7 +96,7 @@ extension FieldPattern {
 }
 
 extension String {
-    /// The text, cut where it would flood a message.
+    /// The string, truncated for use in an error message.
     var quotable: String {
         utf8.count <= 40 ? self : prefix(37) + "..."
     }

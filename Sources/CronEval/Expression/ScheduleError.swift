@@ -1,10 +1,10 @@
-// What is wrong with a schedule's text, said so that its author can fix it.
+// Parse errors for schedules, with advice on how to fix them.
 
 package import Vocabulary
 
-/// A schedule that could not be understood: the first fault, reading from the left.
+/// The leftmost error in a schedule that could not be parsed.
 package struct ScheduleError: Error, Equatable, Sendable {
-    /// The kind of fault; the raw value is the word the API uses.
+    /// The kind of error; the raw value is its code in the API.
     package enum Code: String, CaseIterable, Hashable, Sendable {
         case empty
         case tooLong
@@ -26,13 +26,13 @@ package struct ScheduleError: Error, Equatable, Sendable {
     }
 
     package let code: Code
-    /// The field at fault, or `nil` when the text as a whole is.
+    /// The invalid field, or `nil` if the error concerns the whole text.
     package let field: ScheduleField?
-    /// Where the fault starts, counted in bytes from 1; 1 if it is not in the text.
+    /// The 1-based byte position of the error, or 1 if it is not in the text.
     package let column: Int
-    /// How many bytes are at fault; 0 if something is missing at ``column``.
+    /// The number of offending bytes, or 0 if something is missing at ``column``.
     package let length: Int
-    /// What is wrong, with the value, and what to write instead; without the place.
+    /// The problem, the offending value and a suggested fix, without the position.
     package let fault: Reason
 
     init(
@@ -48,10 +48,10 @@ package struct ScheduleError: Error, Equatable, Sendable {
         self.fault = fault
     }
 
-    /// The sentence of its ``fault``.
+    /// The text of ``fault``.
     package var message: String { fault.text }
 
-    /// Where, what, and what to write instead.
+    /// The full message: position, problem and suggested fix.
     package var reason: Reason { Self.faults.inSchedule(field?.words, column, fault) }
 
     static var faults: ScheduleFaultReasons { Reasons.scheduleFaults }

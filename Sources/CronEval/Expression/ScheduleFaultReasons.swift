@@ -1,4 +1,4 @@
-// Why a text is no schedule.
+// Error messages for invalid schedules.
 
 package import Vocabulary
 

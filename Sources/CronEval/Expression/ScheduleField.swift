@@ -4,7 +4,7 @@
 package enum ScheduleField: String, CaseIterable, Hashable, Sendable {
     case second, minute, hour, dayOfMonth, month, dayOfWeek, year
 
-    /// As people say it: `day of month`.
+    /// The human-readable name, as in `day of month`.
     package var words: String {
         switch self {
         case .dayOfMonth: "day of month"
@@ -13,12 +13,12 @@ package enum ScheduleField: String, CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// What a value may be; Sunday is both 0 and 7.
+    /// The accepted values; Sunday is both 0 and 7.
     package var allowed: ClosedRange<Int> {
         self == .dayOfWeek ? 0...7 : cycle
     }
 
-    /// What `*` stands for, and what a range wraps around in.
+    /// The values that `*` selects, and within which a range wraps around.
     var cycle: ClosedRange<Int> {
         switch self {
         case .second, .minute: 0...59
@@ -30,12 +30,12 @@ package enum ScheduleField: String, CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// What `H` without a range spreads over: days that every month has.
+    /// The default range of `H`; for the day of month, only days that every month has.
     var spread: ClosedRange<Int> {
         self == .dayOfMonth ? 1...28 : cycle
     }
 
-    /// `cycle` in words, as in `0-59`.
+    /// `allowed` as text, as in `0-59`.
     var bounds: String {
         "\(allowed.lowerBound)-\(allowed.upperBound)"
     }

@@ -1,9 +1,9 @@
-// Reads what follows `@every` and `@at`.
+// Parses the arguments of `@every` and `@at`.
 
 internal import Vocabulary
 
 extension ScheduleReader {
-    /// 366 days; an interval is at most this.
+    /// The maximum interval: 366 days, in milliseconds.
     private static let longestPeriod: Int64 = 366 * 86_400_000
     private static let shortestPeriod: Int64 = 100
     private static let units: [(name: String, milliseconds: Int64)] = [
@@ -53,7 +53,7 @@ extension ScheduleReader {
             throw .invalidInstant(string(word), at: word)
         }
         let seconds = moment.seconds(in: zone)
-        // 1970 in UTC to the end of 2199 on the wall of UTC.
+        // Accept 1970 through 2199, in UTC.
         let limit = CivilMonth(year: 2200, month: 1).firstDay * 86_400
         guard (0..<limit).contains(seconds) else {
             throw .instantOutOfBounds(string(word), at: word)

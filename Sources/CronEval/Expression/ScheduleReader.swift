@@ -10,12 +10,12 @@ struct ScheduleReader {
     let seed: String?
     let anchor: Instant
     var position = 0
-    /// Behind the last byte that is no blank.
+    /// The index after the last non-blank byte.
     let end: Int
     private(set) var warnings: WarningSet = []
     private var dials: [SpreadDials.Dial] = []
 
-    /// - Throws: If the text is too long or holds a byte that no schedule has.
+    /// - Throws: If the text is too long or contains a byte that is never valid in a schedule.
     init(text: String, seed: String?, anchor: Instant) throws(ScheduleError) {
         guard text.utf8.count <= Self.maximumLength else { throw .tooLong(text.utf8.count) }
         bytes = Array(text.utf8)
@@ -88,7 +88,7 @@ struct ScheduleReader {
         return position < end ? pattern.repeating(try readCycle(), from: 0) : pattern
     }
 
-    /// Reads such as `every 2 weeks`, up to the end.
+    /// Reads a suffix such as `every 2 weeks`, up to the end.
     private mutating func readCycle() throws(ScheduleError) -> DayCycle {
         let range = position..<end
         let words = string(range).split(whereSeparator: \.isWhitespace)
@@ -99,7 +99,7 @@ struct ScheduleReader {
         return DayCycle(count: count, unit: unit)
     }
 
-    /// Reads what follows the prefix for its `H`s alone.
+    /// Parses the text after the prefix only to collect its `H`s.
     mutating func readDials() throws(ScheduleError) -> [SpreadDials.Dial] {
         guard position < end else { throw .empty(at: position) }
         guard bytes[position] != UInt8(ascii: "@") else { return [] }
@@ -130,9 +130,9 @@ extension UInt8 {
 }
 
 extension FieldPattern {
-    /// What the macro called `name` stands for, or `nil`.
+    /// The pattern of the macro `name`, or `nil` if it is unknown.
     ///
-    /// - Throws: For `@reboot`, which exists elsewhere.
+    /// - Throws: For `@reboot`, which only other crons support.
     static func named(_ name: String, at range: Range<Int>) throws(ScheduleError) -> Self? {
         switch name {
         case "@yearly", "@annually": yearly

@@ -1,4 +1,4 @@
-// What a schedule says and probably does not mean.
+// Warning messages for schedules that are valid but probably unintended.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// What is accepted but may surprise its author.
+// Warnings about valid schedules that may surprise their author.
 
 package import Vocabulary
 
@@ -25,7 +25,7 @@ package enum ScheduleWarning: Hashable, Sendable {
 }
 
 extension ScheduleWarning: CustomStringConvertible {
-    /// One sentence for people: what happens, and what to write for the other meaning.
+    /// A message that explains the behavior and how to write the alternative.
     package var reason: Reason {
         switch self {
         case .stepExceedsField(let field): Reasons.schedules.stepExceedsField(field.words)
@@ -38,7 +38,7 @@ extension ScheduleWarning: CustomStringConvertible {
     package var description: String { reason.text }
 }
 
-/// The warnings of one schedule in two bytes, in the order in which they are told.
+/// A schedule's warnings as a two-byte set, with the bits in reporting order.
 struct WarningSet: OptionSet, Sendable {
     let rawValue: UInt16
 
@@ -53,9 +53,9 @@ struct WarningSet: OptionSet, Sendable {
         self.rawValue = rawValue
     }
 
-    /// What follows from the days alone.
+    /// Derives the warnings that depend only on the date fields.
     init(of dates: DatePattern) {
-        // Nearly always some day can be named that every selected month has.
+        // Fast path: nearly every schedule selects a day that exists in every month.
         if dates.selectsSomeDayOfEveryMonth {
             self = []
         } else if dates.isEmpty {

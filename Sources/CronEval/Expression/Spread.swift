@@ -1,4 +1,4 @@
-// Where `H` and jitter put a job: the same place for ever, spread evenly over jobs.
+// Stable, evenly distributed per-job offsets for `H` and jitter.
 
 internal import Vocabulary
 
@@ -9,9 +9,9 @@ enum Spread {
         StableHash.of("\(seed)\0\(field.rawValue)")
     }
 
-    /// A whole number of milliseconds from zero to less than `jitter`, which counts up to a day.
+    /// A delay in whole milliseconds, from zero to below `jitter`, which is capped at a day.
     ///
-    /// - Throws: If there is a jitter and nothing to spread by.
+    /// - Throws: If there is jitter but no seed.
     static func delay(upTo jitter: Duration, seed: String?) throws(ScheduleError) -> Duration {
         guard jitter.milliseconds > 0 else { return .zero }
         guard let seed else { throw .jitterSeedRequired }

@@ -1,24 +1,24 @@
-// What of a job's hash its schedule depends on, so that jobs with the same share one.
+// The parts of a job's hash that affect its schedule, so that equal schedules can be shared.
 
 package import Vocabulary
 
-/// The numbers that the `H`s of a text take from a seed's hash.
+/// The values that a schedule's `H`s derive from a seed's hash.
 ///
 /// Two seeds with the same ``setting(after:)`` give the same schedule.
 package struct SpreadDials: Equatable, Sendable {
-    /// One number: the hash of the seed and the field, modulo something.
+    /// One derived value: the hash of the seed and `field`, modulo `modulus`.
     struct Dial: Hashable, Sendable {
         let field: ScheduleField
         let modulus: UInt64
     }
 
     private let dials: [Dial]
-    /// How many settings there are; `nil`: too many to count.
+    /// The number of possible settings, or `nil` if that overflows.
     package let count: UInt64?
 
-    /// Reads `text`; `nil` if it has no `H`.
+    /// Parses `text`, or returns `nil` if it has no `H`.
     ///
-    /// - Throws: The first fault, as reading the schedule would; of zones nothing is said.
+    /// - Throws: The same first error as parsing the schedule, except that zones are not checked.
     package init?(of text: String) throws(ScheduleError) {
         let dials = try Schedule.alternatives(in: text).map { text throws(ScheduleError) in
             var reader = try ScheduleReader(text: text, seed: "", anchor: .epoch)
@@ -37,9 +37,9 @@ package struct SpreadDials: Equatable, Sendable {
         self.count = count
     }
 
-    /// The setting of the seed that was added to `seed`: from 0 to less than ``count``.
+    /// The setting, from 0 to below ``count``, for a hasher that has consumed the seed.
     ///
-    /// Means nothing where ``count`` is `nil`.
+    /// The result is meaningless if ``count`` is `nil`.
     package func setting(after seed: StableHash) -> UInt64 {
         var setting: UInt64 = 0
         var last: (field: ScheduleField, hash: UInt64)?

@@ -1,4 +1,4 @@
-// Months as the search sees them: how long, and on which weekday they begin.
+// A month's length and first weekday, as needed by the search.
 
 /// One month of the years 1969 to 2200.
 struct CivilMonth: Equatable {
@@ -44,7 +44,7 @@ struct CivilMonth: Equatable {
         length = Self.length(of: month, in: year)
     }
 
-    /// How long `month` is at least; 28 for February.
+    /// The minimum length of `month`, which is 28 for February.
     static func shortestLength(of month: Int) -> Int {
         length(of: month, in: 1970)
     }

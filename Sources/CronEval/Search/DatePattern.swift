@@ -2,7 +2,7 @@
 
 /// The day, month and year fields.
 struct DatePattern: Equatable, Sendable {
-    /// What only few schedules ask for.
+    /// The rarely used date features, if any.
     let special: SpecialDates?
     /// One bit per month, at 1 to 12.
     let months: UInt32
@@ -26,7 +26,7 @@ struct DatePattern: Equatable, Sendable {
 
     /// Whether no date at all is selected.
     ///
-    /// Without a year field 41 years decide it: every date meets every weekday in them.
+    /// Without a year field, checking 41 years suffices: every date falls on every weekday in them.
     var isEmpty: Bool {
         let years = years
         var year = years == .all ? 1999 : 1969
@@ -106,7 +106,7 @@ extension DatePattern: DateSource {
         return month.firstDay + Int64(mask.trailingZeroBitCount - 1)
     }
 
-    /// - Complexity: As of ``first(atOrAfter:)``.
+    /// - Complexity: The same as ``first(atOrAfter:)``.
     func last(atOrBefore day: Int64) -> Int64? {
         guard day >= DayBounds.first else { return nil }
         if isEveryDay { return min(day, DayBounds.last) }

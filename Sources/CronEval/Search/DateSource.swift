@@ -1,6 +1,6 @@
-// What a search of wall times asks about days.
+// The interface through which the wall-time search queries days.
 
-/// A set of days, counted from 1970-01-01, that can be searched from both sides.
+/// A set of days, counted from 1970-01-01, that can be searched in both directions.
 protocol DateSource: Sendable {
     /// The first selected day that is not before `day`, or `nil` if there is none until 2199.
     func first(atOrAfter day: Int64) -> Int64?
@@ -12,9 +12,9 @@ protocol DateSource: Sendable {
     func count(in days: Range<Int64>) -> Int
 }
 
-/// The days that anything may fall on.
+/// The range of supported days.
 enum DayBounds {
-    /// 1969-12-30: earlier than the epoch on any wall.
+    /// 1969-12-30, which precedes the epoch in every time zone.
     static var first: Int64 { -2 }
     /// 2199-12-31.
     static var last: Int64 { 84_005 }

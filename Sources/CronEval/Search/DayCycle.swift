@@ -1,4 +1,4 @@
-// Every second week, every third day: what the fields of cron cannot say.
+// Cycles such as every second week or every third day, which cron fields cannot express.
 
 internal import Vocabulary
 
@@ -10,10 +10,10 @@ struct DayCycle: Equatable, Sendable {
 
     let count: Int64
     let unit: Unit
-    /// A day that it keeps, counted from 1970-01-01.
+    /// A day that the cycle keeps, counted from 1970-01-01.
     var origin: Int64 = 0
 
-    /// Those of the `days` of `month`, one bit each at 1 to 31, that it keeps.
+    /// Filters the `days` of `month`, a mask with bits 1 to 31, to those that the cycle keeps.
     func keeping(_ days: UInt32, in month: CivilMonth) -> UInt32 {
         let first = period(of: origin)
         var kept = days
@@ -39,7 +39,8 @@ struct DayCycle: Equatable, Sendable {
 extension FieldPattern {
     var cycle: DayCycle? { dates.special?.cycle }
 
-    /// The same under `cycle`, which begins with the first selected day that is not before `day`.
+    /// Returns the pattern with `cycle` applied, starting at the first selected day on or after
+    /// `day`.
     func repeating(_ cycle: DayCycle, from day: Int64) -> Self {
         func selected(under cycle: DayCycle?) -> DatePattern {
             let special = (dates.special ?? SpecialDates.none).with(cycle)

@@ -26,7 +26,7 @@ struct DayPattern: Equatable, Sendable {
         let first = month.firstWeekday
         let existing = UInt32(truncatingIfNeeded: 2 << UInt64(month.length)) &- 2
         var byDate = days
-        // Turned so that bit 0 is the weekday on which the month begins.
+        // Rotate so that bit 0 is the weekday on which the month begins.
         let turned = (UInt64(weekdays) << 7 | UInt64(weekdays)) >> UInt64(first) & 0x7F
         var byWeekday = UInt32(truncatingIfNeeded: turned * SpecialDates.everyLane << 1)
         if let special {

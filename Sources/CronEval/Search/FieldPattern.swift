@@ -3,7 +3,8 @@
 /// What the fields of a cron expression select.
 struct FieldPattern: Equatable, Sendable {
     let walls: WallTimes<DatePattern>
-    /// Whether it follows the clock through changes of the offset, rather than firing once.
+    /// Whether the pattern follows the clock through offset changes, instead of firing exactly
+    /// once.
     let isInterval: Bool
 
     var times: TimePattern { walls.times }

@@ -1,17 +1,18 @@
-// From wall times to instants: what becomes of a schedule when clocks change.
+// Converts wall-clock matches to instants, handling clock changes.
 
-/// The fires of wall times by one clock, in UTC seconds.
+/// Searches for fire times, in UTC seconds, under a given wall clock.
 ///
-/// Within a segment of one offset, wall time is a straight line, so a search of wall times answers
-/// until the segment ends; the answer stays good for later segments whose wall time goes on from
-/// there. Only where clocks went back behind the search's start must it be asked again.
+/// Wall time is linear within a segment of constant offset, so one wall-time search is valid to the
+/// segment's end, and for later segments whose wall time continues from there. It must be repeated
+/// only where clocks went back to before the search's start.
 ///
 /// A schedule that makes up for gaps fires at S + r for each skipped wall time, where S is the end
-/// of the gap and r < 60 what is left of the skipped time after whole minutes: its *echo*.
+/// of the gap and r < 60 is the skipped time's remainder after whole minutes. This is its *echo*.
 extension WallTimes {
     private static var none: Int64 { .max / 4 }
 
-    /// The first fire from the second `time` on, which lies from 0 to the year 2200.
+    /// The first fire time at or after the second `time`, which must be between 0 and the year
+    /// 2200.
     ///
     /// - Returns: `nil` if there is none until the end of 2199.
     func firstFire(atOrAfter time: Int64, by clock: WallClock) -> Int64? {
@@ -80,9 +81,9 @@ extension WallTimes {
         }
     }
 
-    /// How many fires lie in `seconds`, which begin at 0 at the earliest.
+    /// The number of fire times in `seconds`, which must not begin before 0.
     ///
-    /// - Complexity: O(offset changes and months in between), whatever fires in them.
+    /// - Complexity: O(offset changes and months in the range), regardless of the number of fires.
     func fireCount(in seconds: Range<Int64>, by clock: WallClock) -> Int {
         guard !seconds.isEmpty else { return 0 }
         if clock.zone.isUniversal { return count(in: seconds) }
@@ -124,7 +125,7 @@ extension WallTimes {
         return segment.start + Int64(63 - echoes.leadingZeroBitCount)
     }
 
-    /// The echoes in `seconds` that do not coincide with a match of their own.
+    /// The number of echoes in `seconds` that do not coincide with a regular match.
     private func echoCount(
         in seconds: Range<Int64>,
         of segment: TimeZoneRules.Segment,
@@ -141,7 +142,7 @@ extension WallTimes {
         return count
     }
 
-    /// The seconds after the gap at the segment's start at which skipped times are made up for.
+    /// A bit mask of the seconds after the gap at the segment's start in which skipped times fire.
     private func echoes(
         of segment: TimeZoneRules.Segment,
         last previous: TimeZoneRules.Segment
@@ -149,7 +150,7 @@ extension WallTimes {
         let resumed = segment.start + segment.offset
         var wall = segment.start + previous.offset
         var echoes: UInt64 = 0
-        // A minute that lies in the gap as a whole gives all echoes there can be.
+        // One full minute inside the gap already yields every possible echo.
         while let match = first(atOrAfter: wall), match < resumed,
             echoes.nonzeroBitCount < times.seconds.nonzeroBitCount
         {

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// One fire every so many milliseconds, for ever, in elapsed time.
+/// Fire times at a fixed interval of elapsed milliseconds.
 struct Grid: Equatable, Sendable {
     let period: Int64
     /// The first fire of 1970.
@@ -35,7 +35,7 @@ struct Grid: Equatable, Sendable {
     func count(in instants: Range<Instant>) -> Int {
         let bounds = instants.clamped(to: .epoch..<Instant(unixMilliseconds: Self.last + 1))
         guard !bounds.isEmpty else { return 0 }
-        // The fires before a time, less a constant.
+        // The number of fire times before `instant`, minus a constant.
         func before(_ instant: Instant) -> Int64 {
             (instant.unixMilliseconds - 1 - phase).floorDivided(by: period)
         }
