@@ -51,10 +51,10 @@ package enum SavedText {
         }
     }
 
-    /// The lines of a text that has been read already, whatever ends them.
+    /// Splits an already decoded string into lines at LF or CR LF.
     ///
-    /// Swift counts CR LF as one `Character` that is no LF, so that splitting a `String` at `"\n"`
-    /// finds no line in a file from Windows.
+    /// Swift treats CR LF as one `Character` that differs from LF, so splitting a `String` at LF
+    /// finds no line breaks in a file from Windows.
     package static func lines(in text: String) -> [Substring] {
         var lines = text.split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" }
         if lines.count > 1, lines.last?.isEmpty == true { lines.removeLast() }

@@ -1,18 +1,18 @@
 // Where a node finds a secret that a job needs.
 
-/// A name for a secret's value, which no spec holds.
+/// A reference to a secret's value, which is never stored in a spec.
 package enum SecretReference: Hashable, Sendable {
-    /// The whole of a file on the node, without one newline at its end.
+    /// The contents of a file on the node, without one trailing newline.
     case file(String)
     /// The value of the tenant's secret of this name.
     case stored(String)
 
     private static let fileMark = "file:"
     private static let storedMark = "secret:"
-    /// What every reference begins with.
+    /// The prefixes with which a reference can begin.
     package static let marks = [storedMark, fileMark]
 
-    /// What people write: `secret:db`, or `file:/etc/rota/secrets/db`.
+    /// The manifest form, such as `secret:db` or `file:/etc/rota/secrets/db`.
     package var text: String {
         switch self {
         case .file(let path): Self.fileMark + path
@@ -26,10 +26,11 @@ package enum SecretReference: Hashable, Sendable {
         return name
     }
 
-    /// Whether `text` is meant as one, be it right or wrong.
+    /// Whether `text` begins like a reference, valid or not.
     package static func isMeant(by text: String) -> Bool { marks.contains(where: text.hasPrefix) }
 
-    /// `nil` unless it is `secret:` with a name, or `file:` with an absolute path without a way up.
+    /// Parses `secret:` with a name, or `file:` with an absolute path without `..`; otherwise
+    /// `nil`.
     package init?(text: String) {
         if text.hasPrefix(Self.storedMark) {
             let name = String(text.dropFirst(Self.storedMark.count))
@@ -48,13 +49,13 @@ package enum SecretReference: Hashable, Sendable {
 }
 
 extension [String: SecretReference] {
-    /// The names of the tenant's secrets among them, each once and in order.
+    /// The sorted, distinct names of the tenant secrets that these references use.
     package var storedNames: [String] { Set(values.compactMap(\.storedName)).sorted() }
 }
 
-/// Values of one tenant's secrets, by their names, on their way from a node to its runner.
+/// One tenant's decrypted secrets by name, as passed from a node to its runner.
 ///
-/// Printing it, or something that holds it, shows none of them.
+/// Printing this value, or one that contains it, never shows the secrets.
 package struct OpenedSecrets: Equatable, Sendable, CustomReflectable {
     package var values: [String: String]
 
@@ -62,7 +63,7 @@ package struct OpenedSecrets: Equatable, Sendable, CustomReflectable {
 
     package var customMirror: Mirror { Mirror(self, children: ["names": values.keys.sorted()]) }
 
-    /// Why `name` is of no use, with what to do about it.
+    /// Returns the error message for a secret without a value, including the fix.
     package static func lack(of name: String) -> String {
         "the secret \(name) has no value here; rota secret set \(name)"
     }

@@ -1,4 +1,4 @@
-// Chance that can be replayed: cores get their seed from the shell.
+// Reproducible random numbers; cores get their seed from the shell.
 
 /// SplitMix64: small, fast, and the same on every machine.
 ///

@@ -1,15 +1,17 @@
-// Whose runs a node takes.
+// The tenants whose runs a node accepts.
 
 /// All tenants, or those that a host's owner has named.
 ///
-/// A node tells the others by a tag, which members of older releases pass on unread.
+/// A node advertises this in a tag, which members of older releases forward without interpreting
+/// it.
 package struct ServedTenants: Equatable, Sendable {
     package static let tag = "rota.tenants"
-    /// Of the names with commas between them: a member with its tags has to fit into a datagram.
+    /// The size limit for the comma-separated names, since a member and its tags must fit in a
+    /// datagram.
     package static let byteLimit = 400
     package static let all = Self(tags: [:])
 
-    /// `nil`: all.
+    /// The names of the served tenants; `nil` means all.
     package let names: Set<String>?
 
     /// `nil` if the names are longer than ``byteLimit``.
@@ -18,7 +20,7 @@ package struct ServedTenants: Equatable, Sendable {
         guard tagValue?.utf8.count ?? 0 <= Self.byteLimit else { return nil }
     }
 
-    /// Those of the node that has `tags`.
+    /// Reads the served tenants from a node's `tags`.
     package init(tags: [String: String]) {
         names = tags[Self.tag].map { Set($0.split(separator: ",").map(String.init)) }
     }

@@ -1,8 +1,8 @@
-// A script's statements and what they assign, told without parsing a shell.
+// A script's statements and assignments, found without a full shell parser.
 
-/// What stands between two of `;`, `&`, `|` and the ends of lines, also inside quotes.
+/// The text between two separators (`;`, `&`, `|` or a line end), even if they are quoted.
 struct ShellStatement {
-    /// What may stand before the command.
+    /// The keywords that may precede a command.
     private static let keywords: Set<Substring> = [
         "(", "{", "do", "elif", "else", "if", "then", "until", "while",
     ]
@@ -10,9 +10,9 @@ struct ShellStatement {
     private static let declarations: Set<Substring> = ["declare", "export", "local", "readonly"]
 
     let text: Substring
-    /// Whether it follows `&` or `|`, and so may be left out, or run in a shell of its own.
+    /// Whether the statement follows `&` or `|`, and so may be skipped or run in a subshell.
     let isChained: Bool
-    /// Divided by spaces outside quotes and brackets; without a comment.
+    /// The words, split at spaces outside quotes and parentheses, without any comment.
     let words: [Substring]
 
     static func all(in script: String) -> [Self] {
@@ -56,7 +56,7 @@ struct ShellStatement {
         return nil
     }
 
-    /// How many more brackets it opens than it closes.
+    /// The number of parentheses that the statement opens, minus those that it closes.
     var bracketBalance: Int {
         words.reduce(0) { sum, word in
             let bare = word.split(omittingEmptySubsequences: false, whereSeparator: "\"'".contains)
@@ -65,7 +65,7 @@ struct ShellStatement {
         }
     }
 
-    /// What `X=1`, `export X=1`, `for X in …` and `read X Y` set; `X=1 program` sets nothing.
+    /// The variables set by `X=1`, `export X=1`, `for X in …` or `read X Y`, but not `X=1 program`.
     var assigned: Set<String> {
         let words = words.drop(while: Self.keywords.contains)
         let command = words.drop { Self.target(of: $0) != nil }
@@ -91,7 +91,7 @@ struct ShellStatement {
             if character == awaited.last {
                 awaited.removeLast()
             } else if character == "(" {
-                // One that begins a word opens a subshell, or is text.
+                // A parenthesis at the start of a word opens a subshell, or is literal text.
                 if awaited.last != "'", former == "$" || former == "=" || awaited.last == ")" {
                     awaited.append(")")
                 }
@@ -104,25 +104,25 @@ struct ShellStatement {
     }
 }
 
-/// The variables that a script has surely set when it comes to a statement.
+/// The variables that are definitely set when a script reaches a statement.
 struct ShellScope {
     private static let openers: Set<Substring> = ["{", "case", "for", "if", "until", "while"]
     private static let closers: Set<Substring> = ["}", "done", "esac", "fi"]
 
-    /// A condition, a loop, a function or a subshell, with the variables that it has set first.
+    /// A condition, loop, function or subshell, with the variables that were first set in it.
     private struct Block {
         var isSubshell = false
         var names: [String] = []
     }
 
     private var lasting: Set<String> = []
-    /// Those that are open, the whole script first.
+    /// The stack of open blocks, beginning with the whole script.
     private var blocks = [Block()]
     /// How many subshells end with the statement that was entered last.
     private var endingSubshells = 0
-    /// How many begin within it.
+    /// How many subshells begin within the statement that was entered last.
     private var comingSubshells = 0
-    /// What was set behind `&&` or `|`, which holds for the rest of that list only.
+    /// The variables set after `&&` or `|`, which count as set only for the rest of that list.
     private var chained: Set<String> = []
     private var isChained = false
 
@@ -140,7 +140,7 @@ struct ShellScope {
             leaveBlock()
             if isBranch { blocks.append(Block()) }
         }
-        // In `X=$(a | b)` the subshell begins behind what is set.
+        // In `X=$(a | b)` the subshell begins after the assigned name.
         let isInside = statement.words.contains { $0.first == "(" }
         if isInside { openSubshells(balance) }
         comingSubshells = isInside ? 0 : balance
@@ -152,7 +152,7 @@ struct ShellScope {
         }
     }
 
-    /// Notes what the statement that was entered last assigns.
+    /// Records the variables assigned by the statement that was entered last.
     mutating func set(_ names: Set<String>) {
         if isChained {
             chained.formUnion(names)

@@ -1,7 +1,7 @@
-// What the members of a shell task may be: the same for those who write specs and who read them.
+// The validation rules for shell task fields, shared by the writers and readers of specs.
 
 extension ShellTask {
-    /// Bounds on what people write.
+    /// The limits for user-written fields.
     package enum Limits {
         package static let commandBytes = 65_536
         package static let pathBytes = 4_096
@@ -25,9 +25,9 @@ extension ShellTask {
         return name.hasPrefix("ROTA_") ? "names with ROTA_ are set by Rota; choose another" : nil
     }
 
-    /// Whether `name` can be that of a user.
+    /// Whether `name` is a valid user name.
     ///
-    /// A number in a name's place would be somebody else on the next node.
+    /// Numeric IDs are refused, because one could mean a different user on each node.
     ///
     /// - SeeAlso: useradd(8), "Caveats".
     package static func isUser(_ name: String) -> Bool {

@@ -2,44 +2,44 @@
 
 /// A command, run in a session of its own.
 package struct ShellTask: Hashable, ProcessTask {
-    /// What is started.
+    /// The ways to specify what a shell task runs.
     package enum Form: Hashable, Sendable {
         /// A line for the shell.
         case line(String)
-        /// A program's path and its arguments, which no shell takes apart; never empty.
+        /// A program's path and its arguments, run without a shell; never empty.
         case program([String])
-        /// A text for the program that its `#!` line names.
+        /// A script for the interpreter that its `#!` line names.
         case script(TaskFile)
     }
 
-    /// What becomes of processes that are still there when the command has ended.
+    /// The handling of processes that remain after the command has exited.
     package enum Leftovers: String, CaseIterable, Hashable, Sendable {
-        /// They are ended.
+        /// The remaining processes are terminated.
         case end
-        /// The run goes on until they have ended by themselves.
+        /// The run continues until the remaining processes exit.
         case wait
-        /// They go on, and the run is over without them, as under cron.
+        /// The run ends and leaves the processes running, as cron does.
         case leave
     }
 
-    /// Stands for the home folder of the user as whom the task runs, which only its node knows.
+    /// The placeholder for the home folder of the task's user, which only the node can resolve.
     package static let home = "~"
 
     package var form: Form
-    /// What lies in the run's folder besides the script, in the order of the names.
+    /// The files placed in the run's folder besides the script, sorted by name.
     package var files: [TaskFile] = []
-    /// Runs the line; of no use to a program or script.
+    /// The shell that runs a command line; unused for a program or script.
     package var shell = "/bin/sh"
-    /// A path, or ``home``; `nil`: the run's folder if it has one, else the node's own.
+    /// The working directory or ``home``; with `nil`, the run's folder if any, or else the node's.
     package var directory: String?
     package var environment: [String: String] = [:]
     /// Text for standard input; `nil`: `/dev/null`.
     package var input: String?
-    /// As whom it runs; `nil`: as the node's own user.
+    /// The user to run as; `nil` for the node's own user.
     package var user: String?
-    /// Bits that are taken from the modes of new files; `nil`: the node's own.
+    /// The mode bits that are cleared on new files; `nil` to inherit the node's umask.
     package var umask: Int?
-    /// From -20, the greediest, to 19; `nil`: the node's own.
+    /// The nice value, from -20 (highest priority) to 19; `nil` to inherit the node's.
     package var niceness: Int?
     package var limits = TaskLimits()
     /// Exit codes that count as success; empty: 0.
@@ -62,20 +62,20 @@ package struct ShellTask: Hashable, ProcessTask {
         form = .script(TaskFile(script: script))
     }
 
-    /// Its script, if that is what is started.
+    /// The script to run; `nil` if the task has another form.
     package var script: TaskFile? {
         get { if case .script(let file) = form { file } else { nil } }
         set { form = newValue.map(Form.script) ?? form }
     }
 
-    /// Its command as a script, if somebody has pasted one with its `#!` line.
+    /// The command as a script, if it begins with a `#!` line.
     package var pastedScript: TaskFile? {
         guard case .line(let line) = form else { return nil }
         let text = line.drop { $0.isWhitespace || $0 == "\u{FEFF}" }
         return text.hasPrefix("#!") ? TaskFile(script: String(text)) : nil
     }
 
-    /// The task as it is started: a `#!` line is obeyed, unless the task names a `shell` itself.
+    /// The task as it is run: a command's `#!` line is honored unless the task sets `shell`.
     package var asStarted: Self {
         guard let pasted = pastedScript, shell == Self(command: "").shell,
             pasted.interpreter != [shell],
@@ -87,7 +87,7 @@ package struct ShellTask: Hashable, ProcessTask {
         return task
     }
 
-    /// Its script and its files; a run has a folder of its own if there are any.
+    /// The task's script and files; if there are any, each run gets its own folder.
     package var attached: [TaskFile] { script.map { [$0] + files } ?? files }
 
     /// The path of what is started: the shell, the program itself, or a script's interpreter.
@@ -99,7 +99,7 @@ package struct ShellTask: Hashable, ProcessTask {
         }
     }
 
-    /// Its arguments, the program's own name left out, and so the path of a script.
+    /// The executable's arguments, excluding its own name and a script's path.
     package var arguments: [String] {
         switch form {
         case .line(let line): ["-c", line]

@@ -1,11 +1,12 @@
-// Texts as words of a shell's command line.
+// Quoting of strings for a shell's command line.
 
 extension String {
     /// The text as one word of a POSIX shell.
     package var shellQuoted: String {
         let plain = Set("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789@%+=:,./-_")
         if !isEmpty, allSatisfy({ plain.contains($0) }) { return self }
-        // By bytes, as the shell reads: a quote with an accent on it is another `Character`.
+        // Compare bytes, as the shell does: a quote with a combining accent is a different
+        // `Character`.
         let bytes = Array(utf8).replacing("'".utf8, with: "'\\''".utf8)
         return "'" + String(decoding: bytes, as: UTF8.self) + "'"
     }

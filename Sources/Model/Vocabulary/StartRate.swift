@@ -1,6 +1,6 @@
-// How many starts a stretch of time may have.
+// A rate limit for starts.
 
-/// Such as `500/s`: no stretch of `period` has more than `count` starts.
+/// A rate such as `500/s`: at most `count` starts in any window of length `period`.
 package struct StartRate: Hashable, Sendable, CustomStringConvertible {
     package enum Period: String, CaseIterable, Sendable {
         case second = "s"
@@ -21,7 +21,7 @@ package struct StartRate: Hashable, Sendable, CustomStringConvertible {
     package let count: Int
     package let period: Period
 
-    /// Reads a number of ``counts``, a slash, and `s`, `m` or `h`.
+    /// Parses a number within ``counts``, a slash, and `s`, `m` or `h`.
     package init?(_ text: String) {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count == 2, let count = Int(parts[0]), Self.counts.contains(count),

@@ -1,14 +1,15 @@
-// A spec as it was read, for those who would write it again.
+// A job's original bytes, cached to avoid serializing its spec again.
 
 /// The stored bytes of a job that has nothing but its spec.
 ///
-/// All are equal: it says nothing that the spec beside it does not say.
+/// All instances compare equal, since the bytes add nothing to the spec that they accompany.
 package struct StoredBody: Equatable, Sendable {
     package private(set) var bytes: [UInt8]?
 
     package init() {}
 
-    /// Keeps none of a `job` with more, such as pauses, which an older runner may not know.
+    /// Keeps `bytes` unless `job` has more than a spec, such as pauses, which an older runner may
+    /// not support.
     package init(_ bytes: [UInt8], of job: Job) {
         if job == Job(spec: job.spec) { self.bytes = bytes }
     }

@@ -1,4 +1,4 @@
-// Texts that must fit somewhere.
+// Truncation of strings to a size limit.
 
 extension String {
     /// At most `limit` bytes, cut between characters and marked with `…`.

@@ -1,21 +1,21 @@
-// A text that a job brings along, to be a file while it runs.
+// A text file that is stored with a job and written to disk for each run.
 
 /// A script or another file of a shell task.
 ///
-/// Two are equal if their bytes are. `String` takes the normal forms of Unicode for the same, and
-/// no program that reads the file does.
+/// Equality compares bytes, because `String` treats Unicode normal forms as equal, but programs
+/// that read the file do not.
 package struct TaskFile: Hashable, Sendable {
-    /// Bounds on what one task brings.
+    /// The limits on one task's files.
     package enum Limits {
-        /// Its script, its files and their names together.
+        /// The size limit for the script, files and file names together.
         package static let bytes = 256 << 10
         package static let count = 100
         package static let nameBytes = 255
-        /// The steps of a name: its folders, and the file.
+        /// The maximum number of path components in a name, including the file itself.
         package static let depth = 8
     }
 
-    /// What the file of a task's script is called.
+    /// The file name of a task's script.
     package static let scriptName = "rota-script"
 
     /// Its path within the run's folder.
@@ -36,7 +36,7 @@ package struct TaskFile: Hashable, Sendable {
     /// Whether it begins with `#!`.
     package var isExecutable: Bool { text.utf8.starts(with: "#!".utf8) }
 
-    /// The program that its `#!` line names, and the one argument that the rest of the line is.
+    /// The program on the `#!` line, followed by the rest of that line as a single argument.
     ///
     /// - SeeAlso: execve(2), "Interpreter scripts".
     package var interpreter: [String] {
@@ -51,9 +51,9 @@ package struct TaskFile: Hashable, Sendable {
         }
     }
 
-    /// What stands between the slashes of `path`, as the kernel sees them.
+    /// Splits `path` into components by bytes, as the kernel does.
     ///
-    /// A slash with an accent after it is another `Character`, and still a slash.
+    /// A slash with a combining accent is a different `Character`, but still a separator.
     package static func steps(of path: String) -> [String] {
         path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
             .map { String(decoding: $0, as: UTF8.self) }

@@ -1,24 +1,24 @@
-// How much a task may take of its node.
+// The resource limits of a task.
 
-/// Limits on a task's processes; `nil`: those of the node itself.
+/// Limits on a task's processes; a `nil` field inherits the node's limit.
 ///
-/// Where the node may make cgroups, memory and processes are counted for the run as a whole. Where
-/// it may not, each process has the memory for itself, and processes are counted by user, root's
-/// not at all; see setrlimit(2).
+/// If the node can create cgroups, memory and processes are counted for the whole run. Otherwise
+/// the memory limit applies to each process, and processes are counted per user, with root exempt;
+/// see setrlimit(2).
 package struct TaskLimits: Hashable, Sendable {
-    /// In bytes; without a cgroup what one process may allocate, RLIMIT_DATA.
+    /// The memory limit in bytes; without a cgroup it applies per process, as RLIMIT_DATA.
     package var memory: Int?
     /// Time on a CPU for each process, in whole seconds; KILL comes a second after the limit.
     package var cpuTime: Duration?
     package var processes: Int?
     /// Descriptors that one process may have open.
     package var files: Int?
-    /// In bytes, of any file that is written.
+    /// The size limit in bytes for any file that the task writes.
     package var fileSize: Int?
 
     package init() {}
 
-    /// The lower of two limits each.
+    /// Returns the lower of this value's and `other`'s limit for each resource.
     package func within(_ other: Self) -> Self {
         func lower<Size: Comparable>(_ one: Size?, _ two: Size?) -> Size? {
             guard let one, let two else { return one ?? two }

@@ -1,20 +1,20 @@
-// `{{json.NAME}}`: a value that cannot end the JSON string that it stands in.
+// `{{json.NAME}}`: a value that is escaped so that it cannot end the JSON string around it.
 
 extension TaskTemplate {
     package static let jsonPrefix = "json."
 
-    /// One place for a value, in a template that is a JSON text.
+    /// One placeholder in a JSON template.
     package struct JSONPlace: Equatable, Sendable {
-        /// Without `json.`.
+        /// The variable's name, without the `json.` prefix.
         package let name: String
         package let isEscaped: Bool
         package let isInString: Bool
     }
 
-    /// Whether it has a `{{json.NAME}}`, which release 0.2.0 cannot fill.
+    /// Whether the template uses `{{json.NAME}}`, which release 0.2.0 cannot fill.
     package var hasJSONNames: Bool { pieces.contains { $0 != $0.bare } }
 
-    /// Its places but those of secrets, as they lie if the text around them is JSON.
+    /// The placeholders other than secrets, with their context if the surrounding text is JSON.
     package var jsonPlaces: [JSONPlace] {
         var places: [JSONPlace] = []
         var isInString = false
@@ -56,7 +56,7 @@ extension TaskTemplate {
         return text
     }
 
-    /// Whether `name` is `json.` and a name that every task has.
+    /// Whether `name` is `json.` followed by a variable that is available to every task.
     static func isJSONName(_ name: String) -> Bool {
         let inner = bare(name)
         let isSecret = inner.hasPrefix(secretPrefix) && inner != secretPrefix
@@ -69,14 +69,14 @@ extension TaskTemplate {
         name.hasPrefix(jsonPrefix) ? String(name.dropFirst(jsonPrefix.count)) : name
     }
 
-    /// What is put in the place of `name`.
+    /// Returns the value to substitute for `name`, escaped if it has the `json.` prefix.
     static func value(of name: String, in values: [String: String]) -> String? {
         name.hasPrefix(jsonPrefix) ? values[bare(name)].map(escapedForJSON) : values[name]
     }
 }
 
 extension TaskTemplate.Piece {
-    /// The same without a `json.` in front.
+    /// This piece without its `json.` prefix.
     var bare: Self {
         guard case .name(let written) = self, written.hasPrefix(TaskTemplate.jsonPrefix) else {
             return self

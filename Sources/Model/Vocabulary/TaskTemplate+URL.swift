@@ -1,9 +1,9 @@
-// Addresses with places for values, none of which can lead elsewhere.
+// Filling of URL templates so that no value can escape its path segment.
 
 extension TaskTemplate {
-    /// The URL with `values` in its places, each percent-encoded and within its segment.
+    /// Returns the URL filled with `values`, each percent-encoded and confined to its segment.
     ///
-    /// - Throws: What has no value, and as ``checkSegments(of:mayBeEmpty:)``.
+    /// - Throws: If a name has no value, or if ``checkSegments(of:mayBeEmpty:)`` fails.
     package func filledURL(
         with values: [String: String],
         mayBeEmpty: (String) -> Bool
@@ -13,11 +13,12 @@ extension TaskTemplate {
         return url
     }
 
-    /// Refuses `url`, which is this template with encoded values, if one leaves its segment.
+    /// Throws if a value escapes its segment in `url`, which is this template filled with encoded
+    /// values.
     ///
     /// Encoding is not enough: clients and servers resolve `.` and `..`, also as `%2E`, and some do
-    /// so after they have decoded `%2F`. A segment that comes out empty names the collection above
-    /// it, so only the values that `mayBeEmpty` allows, by name, can make it so.
+    /// so after they have decoded `%2F`. An empty segment addresses the parent collection, so only
+    /// the names that `mayBeEmpty` allows may produce one.
     ///
     /// - SeeAlso: RFC 3986, sections 5.2.4 and 6.2.2.
     package func checkSegments(of url: String, mayBeEmpty: (String) -> Bool) throws(ValidationError)
@@ -39,7 +40,7 @@ extension TaskTemplate {
         }
     }
 
-    /// The names that stand between each two slashes, up to the query.
+    /// The variable names in each slash-separated segment before the query.
     private var namesBySegment: [[String]] {
         var segments: [[String]] = [[]]
         for piece in pieces {

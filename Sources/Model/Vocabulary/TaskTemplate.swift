@@ -1,26 +1,26 @@
-// Texts of a job with places for what differs from run to run.
+// Templates: a job's strings with placeholders for values that vary between runs.
 
-/// A text with names in double braces, such as `{{instant}}`.
+/// A string with names in double braces, such as `{{instant}}`.
 ///
-/// A template is read when a job is edited, so that a name that nobody knows is found then and not
-/// by night. What is filled in is never read as a template again.
+/// A template is parsed when its job is edited, so that an unknown name is reported then and not at
+/// run time. Substituted values are never parsed as templates.
 package struct TaskTemplate: Hashable, Sendable {
     enum Piece: Hashable {
         case text(String)
-        /// As it is written, also with `json.` in front.
+        /// A variable name as written, including any `json.` prefix.
         case name(String)
         case secret(String)
     }
 
-    /// What stands for two braces themselves.
+    /// The name that expands to a literal `{{`.
     private static let braces = "open"
     package static let secretPrefix = "secret."
 
     private(set) var pieces: [Piece] = []
-    /// What stands in double braces in an application's data, and stays there as text.
+    /// The unrecognized names in double braces in application data, which are kept as literal text.
     package private(set) var unknownNames: [String] = []
 
-    /// Why a text is no template, with what to write instead.
+    /// The reason why a template is invalid, with a suggested fix.
     package struct ValidationError: Error, Equatable, Sendable {
         package let detail: String
 
@@ -29,7 +29,8 @@ package struct TaskTemplate: Hashable, Sendable {
         }
     }
 
-    /// `more`: Further names that it may have; one that ends in a dot stands for all that begin so.
+    /// Parses `text`; `more` lists additional allowed names, where one that ends in a dot is a
+    /// prefix.
     package init(_ text: String, knowing more: [String] = []) throws(ValidationError) {
         let (places, rest) = Self.split(text)
         for place in places {
@@ -44,9 +45,10 @@ package struct TaskTemplate: Hashable, Sendable {
         append(text: rest)
     }
 
-    /// Reads an application's own data, which may have braces for other purposes.
+    /// Parses application data, which may use braces for other purposes.
     ///
-    /// `isKnown` gets each name without its `json.`. `nil` if the text has no names at all.
+    /// `isKnown` receives each name without its `json.`. Returns `nil` if `text` has no names at
+    /// all.
     package init?(data text: String, isKnown: (String) -> Bool) {
         let (places, rest) = Self.split(text)
         guard !places.isEmpty else { return nil }
@@ -85,7 +87,7 @@ package struct TaskTemplate: Hashable, Sendable {
     }
 
     private mutating func append(_ name: String, _ more: [String]) throws(ValidationError) {
-        // The forms of a channel belong to no run, and take only the names that they always took.
+        // A channel's templates belong to no run, so they do not accept the newer run variables.
         let isOfTask = more.isEmpty || more.contains(MessageTask.rowPrefix)
         let facts = RunVariable.allCases.lazy.filter { isOfTask || !$0.isNewInMessages }.map(
             \.rawValue
@@ -93,7 +95,8 @@ package struct TaskTemplate: Hashable, Sendable {
         if name == Self.braces {
             pieces.append(.text("{{"))
         } else if more.isEmpty, Self.isJSONName(name) {
-            // Only messages know more names, and there each channel escapes by itself.
+            // Only messages pass additional names, and for those each channel does its own
+            // escaping.
             pieces.append(.name(name))
         } else if facts.contains(name) || InputName.isOne(name)
             || more.contains(where: { $0.hasSuffix(".") ? name.hasPrefix($0) : name == $0 })
@@ -112,7 +115,7 @@ package struct TaskTemplate: Hashable, Sendable {
         }
     }
 
-    /// The secrets it asks for.
+    /// The secrets that the template uses.
     package var secrets: Set<String> {
         Set(
             pieces.compactMap {
@@ -121,29 +124,29 @@ package struct TaskTemplate: Hashable, Sendable {
         )
     }
 
-    /// The parameters and results it asks for.
+    /// The parameters and results that the template uses.
     package var inputs: [String] { names.filter(InputName.isOne) }
 
-    /// What it asks about the run itself.
+    /// The built-in run variables that the template uses.
     package var facts: [RunVariable] { names.compactMap(RunVariable.init) }
 
-    /// Whether it asks for a parameter, a result, or a timer's key or payload.
+    /// Whether the template uses a parameter, a result, or a timer's key or payload.
     package var namesInputOrTimer: Bool { !inputs.isEmpty || facts.contains(where: \.isOfTimer) }
 
-    /// All that it asks for but secrets.
+    /// All names that the template uses, except secrets.
     package var names: [String] {
         pieces.compactMap { if case .name(let name) = $0.bare { name } else { nil } }
     }
 
-    /// Whether it is the same text for every run.
+    /// Whether the template has no placeholders.
     package var isPlain: Bool {
         pieces.allSatisfy { if case .text = $0 { true } else { false } }
     }
 
-    /// The text with `values` in its places; those of secrets are named `secret.NAME`.
+    /// Returns the template filled with `values`, in which secrets are keyed as `secret.NAME`.
     ///
-    /// `escape` is done to each value, not to the text around it. Throws what has no value, and
-    /// stops at the first value that takes the text beyond `limit` bytes.
+    /// `escape` is applied to each value, not to the surrounding text. Throws if a name has no
+    /// value, or at the first value that takes the result beyond `limit` bytes.
     package func filled(
         with values: [String: String],
         limit: Int = TaskTemplate.byteLimit,
@@ -171,12 +174,13 @@ package struct TaskTemplate: Hashable, Sendable {
         return text
     }
 
-    /// `values` as ``filled(with:escape:)`` wants secrets to be called.
+    /// Returns `values` with the key prefix that ``filled(with:limit:escape:)`` expects for
+    /// secrets.
     package static func secretValues(_ values: [String: String]) -> [String: String] {
         Dictionary(uniqueKeysWithValues: values.map { (secretPrefix + $0.key, $0.value) })
     }
 
-    /// `value` with nothing in it that means something in a URL.
+    /// Percent-encodes everything in `value` except unreserved characters.
     ///
     /// - SeeAlso: RFC 3986, section 2.3.
     package static func escapedForURL(_ value: String) -> String {
@@ -193,7 +197,7 @@ package struct TaskTemplate: Hashable, Sendable {
 }
 
 extension Substring {
-    /// Where `text`, of two ASCII characters, comes first.
+    /// Returns the first occurrence of `text`, which must be two ASCII characters.
     fileprivate func firstRange(of text: String) -> Range<Index>? {
         let wanted = Array(text.utf8)
         var index = startIndex

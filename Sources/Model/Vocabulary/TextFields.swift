@@ -1,23 +1,24 @@
 // Which fields of a manifest hold text, so that `VERSION: 2.0` is not read as the number 2.
 
-/// The fields of documents whose values are text even if they look like numbers or flags.
+/// The document fields whose values are strings even if they look like numbers or Booleans.
 ///
-/// YAML and JSON know no such thing: to them `2.0`, `0x1F` and `False` are a number, a number and a
-/// flag, of which only the value is left. Readers that are given this keep the letters instead.
+/// YAML and JSON have no such concept: they parse `2.0` and `0x1F` as numbers and `False` as a
+/// Boolean, and lose the spelling. A parser that is given these fields keeps the original
+/// characters.
 package struct TextFields: Sendable {
-    /// What a field is to its document.
+    /// How the value of a field is interpreted.
     package enum Place: Sendable {
-        /// Its value is what it looks like.
+        /// The value's type is inferred from its syntax.
         case other
-        /// Its value is text.
+        /// The value is a string.
         case text
         /// A list or mapping whose values are text.
         case texts
-        /// One text, or such a list.
+        /// A string, or a list or mapping of strings.
         case textOrTexts
-        /// An application's own document: every value in it is what it looks like.
+        /// An application's own document, in which every value's type is inferred from its syntax.
         case data
-        /// A mapping in which one field is data, though others of its name are not.
+        /// A mapping in which one field is data, although fields of that name elsewhere are not.
         case holder
 
         /// Whether a scalar here is text.
@@ -28,17 +29,18 @@ package struct TextFields: Sendable {
 
     private var heldName: String?
 
-    /// None: every value is what it looks like.
+    /// No string fields, so every value's type is inferred from its syntax.
     package static let none = Self(single: [], several: [], data: [])
 
-    /// By the names of fields that hold a `single` text, `several` of them, or others' `data`.
+    /// Takes the names of fields that hold a `single` string, `several` strings, or application
+    /// `data`.
     package init(single: Set<String>, several: Set<String>, data: Set<String>) {
         for name in single { places[name] = .text }
         for name in several { places[name] = single.contains(name) ? .textOrTexts : .texts }
         for name in data { places[name] = .data }
     }
 
-    /// The same, where the field `name` is data only within the field `holder`.
+    /// Returns a copy in which the field `name` is data only within the field `holder`.
     package func with(data name: String, onlyIn holder: String) -> Self {
         var fields = self
         fields.places[name] = nil
@@ -47,9 +49,9 @@ package struct TextFields: Sendable {
         return fields
     }
 
-    /// What the field called `name` is, in a mapping that is itself `parent`.
+    /// Returns how to interpret the field `name` in a mapping that is interpreted as `parent`.
     package func place(of name: String, in parent: Place = .other) -> Place {
-        // Most documents are read without any, and should not pay for hashing each name.
+        // Most documents are parsed without string fields, so skip hashing each name.
         if places.isEmpty { return .other }
         return switch parent {
         case .texts, .textOrTexts: .text
@@ -59,7 +61,7 @@ package struct TextFields: Sendable {
         }
     }
 
-    /// What the elements of a list are that is itself `list`.
+    /// Returns how to interpret the elements of a list that is interpreted as `list`.
     package func place(ofElementsIn list: Place) -> Place {
         switch list {
         case .texts, .textOrTexts: .text

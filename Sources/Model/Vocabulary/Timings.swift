@@ -1,6 +1,6 @@
 // The grace periods and intervals that tests of real clusters shorten instead of waiting them out.
 
-/// How long a member waits before it reports a problem, and how often it repeats itself.
+/// How long a member waits before it reports a problem, and how often it repeats alerts and checks.
 ///
 /// Users do not set these. Tests do, through the environment variable ``variable``.
 package struct Timings: Equatable, Sendable {
@@ -24,7 +24,7 @@ package struct Timings: Equatable, Sendable {
     /// How long work may be overdue before that is reported.
     package var overdueWork = Duration.seconds(60)
 
-    /// The values that clusters run with.
+    /// Creates the production defaults.
     package init() {}
 
     /// The usual values, except for those that `text` names.

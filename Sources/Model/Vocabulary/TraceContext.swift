@@ -1,10 +1,10 @@
-// Where a run stands in a distributed trace.
+// A run's position in a distributed trace.
 
 /// The ids of one span.
 ///
 /// - SeeAlso: W3C Trace Context, section 3.2.
 package struct TraceContext: Hashable, Sendable {
-    /// The header that carries it, and the variable.
+    /// The names of the HTTP header and the environment variable that carry the context.
     package static let header = "traceparent"
     package static let variable = "TRACEPARENT"
 
@@ -16,7 +16,8 @@ package struct TraceContext: Hashable, Sendable {
         self.span = span
     }
 
-    /// `nil` for what the standard says to ignore; of later versions it reads what it knows.
+    /// Parses a `traceparent`, or the known fields of a later version; `nil` if the standard says
+    /// to ignore it.
     package init?(traceparent text: String) {
         let parts = text.prefix(56).split(separator: "-", omittingEmptySubsequences: false)
         guard parts.prefix(4).map(\.utf8.count) == [2, 32, 16, 2],
@@ -32,15 +33,16 @@ package struct TraceContext: Hashable, Sendable {
     package var traceID: String { trace.description }
     /// 16 hexadecimal digits.
     package var spanID: String { String(Digest(high: span, low: 0).description.prefix(16)) }
-    /// Marked as sampled.
+    /// The value for the `traceparent` header, with the sampled flag set.
     package var traceparent: String { "00-\(traceID)-\(spanID)-01" }
 }
 
-/// What has led to a follower's run; kept with it, so that no edit of its chain changes its trace.
+/// The upstream origin of a follower's run, stored with it so that chain edits do not change its
+/// trace.
 package struct ChainOrigin: Equatable, Sendable {
     /// The first job of its chain.
     package let first: UID
-    /// The last run that it has waited for; `nil` if all jobs before it were passed over.
+    /// The last run that the follower waited for; `nil` if all upstream jobs were skipped.
     package let run: RunID?
 
     package init(first: UID, run: RunID?) {

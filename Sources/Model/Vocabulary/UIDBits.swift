@@ -1,6 +1,6 @@
-// The number that a uid is, for tables that hold millions of them.
+// A compact numeric form of a uid, for tables that hold millions of them.
 
-/// A uid of 32 lower-case hexadecimal digits as a number of 128 bits; orders as the texts do.
+/// A uid of 32 lower-case hexadecimal digits as a 128-bit number, which sorts like the string.
 package struct UIDBits: Hashable, Comparable, Sendable {
     package let high: UInt64
     package let low: UInt64
@@ -10,7 +10,7 @@ package struct UIDBits: Hashable, Comparable, Sendable {
         self.low = low
     }
 
-    /// `nil` for a text of any other form.
+    /// Parses `uid`, or returns `nil` unless it is 32 lower-case hexadecimal digits.
     package init?(_ uid: UID) {
         let bytes = uid.text.utf8.span
         guard bytes.count == 32 else { return nil }
@@ -33,14 +33,14 @@ package struct UIDBits: Hashable, Comparable, Sendable {
         UID(String(decoding: (0..<32).map { digit(at: $0) }, as: UTF8.self))
     }
 
-    /// Adds the digits of the text.
+    /// Adds the uid's hexadecimal digits to `hash`.
     package func add(to hash: inout StableHash) {
         for quarter in 0..<4 { hash.add(eight: digits(of: quarter)) }
     }
 
-    /// What ``add(to:)`` makes of four new hashes.
+    /// Hashes four uids, with the same results as calling ``add(to:)`` on four new hashes.
     ///
-    /// Every step of a hash waits for the one before; four at once take half the time.
+    /// Each step of a hash depends on the previous one, so interleaving four takes half the time.
     package static func hashes(of uids: InlineArray<4, Self>) -> InlineArray<4, StableHash> {
         var hashes = InlineArray<4, StableHash>(repeating: StableHash())
         for quarter in 0..<4 {
@@ -49,8 +49,8 @@ package struct UIDBits: Hashable, Comparable, Sendable {
         return hashes
     }
 
-    /// Eight of the 32 digits, the first in the lowest byte; all at once, because a node that
-    /// starts hashes every uid of its list.
+    /// Returns eight of the 32 digits, the first in the lowest byte, computed in parallel because a
+    /// starting node hashes every uid in its replica.
     private func digits(of quarter: Int) -> UInt64 {
         let half = quarter < 2 ? high : low
         let number = UInt32(truncatingIfNeeded: quarter & 1 == 0 ? half >> 32 : half)
@@ -58,7 +58,7 @@ package struct UIDBits: Hashable, Comparable, Sendable {
         digits = (digits | digits << 16) & 0x0000_FFFF_0000_FFFF
         digits = (digits | digits << 8) & 0x00FF_00FF_00FF_00FF
         digits = (digits >> 4 | digits << 8) & 0x0F0F_0F0F_0F0F_0F0F
-        // Six more than nine needs a fifth bit.
+        // Adding six carries into the fifth bit exactly for the digits above nine.
         let letters = (digits &+ 0x0606_0606_0606_0606) >> 4 & 0x0101_0101_0101_0101
         return digits &+ 0x3030_3030_3030_3030 &+ letters &* (0x61 - 10 - 0x30)
     }

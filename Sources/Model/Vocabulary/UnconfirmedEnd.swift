@@ -1,19 +1,21 @@
-// Runs that count as over, although nobody has seen their work end.
+// Runs that count as ended, although their work is not confirmed to have stopped.
 
-/// Why something of a run may still be at work, although the run is no longer running.
+/// The reason why a run's work may continue although the run is no longer running.
 ///
-/// A run is closed as `lost` so that its job can go on. That proves nothing of its processes.
+/// A run is closed as `lost` so that its job can continue; that does not prove that its processes
+/// ended.
 package enum UnconfirmedEnd: String, CaseIterable, Sendable {
-    /// Its node was lost, and has not said since that its processes are gone.
+    /// The node was lost, and has not reported since that the run's processes are gone.
     case nodeSilent = "node-silent"
-    /// Its worker or executor has not said that its handler has returned.
+    /// The worker or executor has not reported that the handler returned.
     case handlerSilent = "handler-silent"
-    /// A request or statement was given up, and its server has not said that the work is over.
+    /// A request or statement was abandoned, and its server has not confirmed that the work ended.
     case serverSilent = "server-silent"
-    /// The kernel has not ended all of its processes, as when they wait for a disk.
+    /// The kernel has not ended all of the run's processes, as when they are blocked on a disk.
     case survivedKill = "survived-kill"
 
-    /// How a runner says this in a run's reason and log; `nil`: only others can have this doubt.
+    /// The note that a runner adds to the run's reason and log; `nil` if runners never report this
+    /// case.
     package var note: Reason? {
         switch self {
         case .nodeSilent: nil
@@ -23,23 +25,23 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
         }
     }
 
-    /// What the record of `run` leaves in doubt; `nil` if it runs, or is known to be over.
+    /// Determines why the end of `run` is unconfirmed; `nil` if it is running or known to be over.
     ///
     /// - Parameters:
-    ///   - run: As the store has it.
-    ///   - isLost: Whether it is lost, also if it is still open and its session is gone.
-    ///   - task: That of its job; `nil` if the job is gone.
+    ///   - run: The stored record.
+    ///   - isLost: Whether the run is lost, which includes an open run whose session is gone.
+    ///   - task: The job's task; `nil` if the job is gone.
     package init?(of run: RunRecord, isLost: Bool, task: TaskSpec?) {
         let ending = run.ending
         let doubt =
             ending.facts == nil
             ? LegacyEndings.doubt(ofReason: ending.text, isLost: isLost, task: task) : ending.doubt
         guard let doubt else { return nil }
-        // The store does not know where the work of a lost node is done.
+        // The store does not record whether a lost node's run was executing in an application.
         self = doubt == .nodeSilent && task?.app != nil ? .handlerSilent : doubt
     }
 
-    /// What is not known of a run of `node`.
+    /// Returns a message that explains what is unconfirmed about a run on `node`.
     package func detail(on node: String) -> String {
         switch self {
         case .nodeSilent: "Node \(node) has not confirmed that the run's processes are gone."
@@ -50,7 +52,7 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
         }
     }
 
-    /// What to do about it.
+    /// Returns the suggested action for a run on `node`.
     package func hint(on node: String) -> String {
         switch self {
         case .nodeSilent:

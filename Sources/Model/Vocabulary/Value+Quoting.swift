@@ -1,8 +1,8 @@
-// Values and their places as refusals name them.
+// Formatting of values and their locations for error messages.
 
 extension Value {
-    /// The value as a refusal shows it: shortened and quoted if it is text, by its kind if it is
-    /// no scalar.
+    /// The value for an error message: a string is shortened and quoted, and a non-scalar is shown
+    /// as its kind.
     package var inMessage: String {
         switch self {
         case .string(let text): "\"\(text.inMessage)\""
@@ -23,7 +23,7 @@ extension Value {
 }
 
 extension String {
-    /// The name as one step of a JSON pointer.
+    /// The string escaped as one component of a JSON pointer.
     ///
     /// - SeeAlso: RFC 6901, section 3.
     package var pointerEscaped: String {

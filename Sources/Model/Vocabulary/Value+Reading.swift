@@ -1,7 +1,7 @@
-// Short ways into documents that were checked when they were written.
+// Convenience accessors for documents that were validated when they were written.
 
 extension Value {
-    /// The texts of the list called `name`; one text counts as a list of one.
+    /// Returns the strings in the list `name`; a single string counts as a list of one.
     package func texts(_ name: String) -> [String] {
         self[name]?.string.map { [$0] } ?? items(name).compactMap(\.string)
     }
@@ -14,12 +14,12 @@ extension Value {
         self[name]?.string.flatMap(DurationText.parse)
     }
 
-    /// The entries of the mapping of texts called `name`, by their names.
+    /// Returns the entries of the string mapping `name`, sorted by key.
     package func pairs(_ name: String) -> [(name: String, value: String)] {
         (self[name]?.object ?? [:]).map { ($0, $1.string ?? "") }.sorted { $0.name < $1.name }
     }
 
-    /// What stands at a path such as `messages.0.status`, as text.
+    /// Returns the value at a path such as `messages.0.status`, as a string.
     package func text(at path: String) -> String? {
         let found = path.split(separator: ".").reduce(Optional(self)) { value, step in
             value?[String(step)] ?? UInt16(step).flatMap { value?.array?.dropFirst(Int($0)).first }
@@ -27,7 +27,8 @@ extension Value {
         return found?.string ?? found?.integer.map(String.init) ?? found?.bool.map(String.init)
     }
 
-    /// A mapping without the members that say nothing.
+    /// Returns a mapping without the members that are null, false, an empty string or an empty
+    /// list.
     package static func sparse(_ members: [String: Value]) -> Self {
         .object(members.filter { ![.null, "", [], false].contains($1) })
     }

@@ -1,4 +1,4 @@
-// A document without a schema: what JSON and YAML both say.
+// The schemaless document model shared by JSON and YAML.
 
 /// A JSON value.
 package enum Value: Hashable, Sendable {
@@ -9,8 +9,8 @@ package enum Value: Hashable, Sendable {
     case string(String)
     case array([Value])
     case object([String: Value])
-    /// Checked JSON text, which is written as it is: a decimal with more digits than a `Double`
-    /// holds, or a member that the reader was asked to keep.
+    /// Validated JSON text that is written unchanged: a decimal with more digits than a `Double`
+    /// holds, or a member that the parser was asked to keep raw.
     case verbatim(String)
 
     /// The kind of value in words, for messages.
@@ -57,7 +57,7 @@ package enum Value: Hashable, Sendable {
         return fields
     }
 
-    /// The field called `name`, or `nil` if this is no object or has none.
+    /// The field called `name`, or `nil` if this is not an object or lacks that field.
     package subscript(name: String) -> Value? {
         object?[name]
     }
@@ -87,15 +87,15 @@ extension Value {
     /// The RFC 3339 instant in this text.
     package var instant: Instant? { string.flatMap { Instant(rfc3339: $0) } }
 
-    /// Every text in it, at any depth and in no order.
+    /// Every string in this value, at any depth and in no particular order.
     package var allTexts: [String] {
         string.map { [$0] } ?? (array ?? object.map { Array($0.values) } ?? []).flatMap(\.allTexts)
     }
 
-    /// The member's text, or empty.
+    /// Returns the string value of the member `name`, or an empty string.
     package func text(_ name: String) -> String { self[name]?.string ?? "" }
 
-    /// This mapping with `members`, which replace those of their names.
+    /// Returns this mapping with `members` added, replacing any with the same names.
     package func with(_ members: [String: Value]) -> Self {
         .object((object ?? [:]).merging(members) { $1 })
     }

@@ -1,8 +1,9 @@
-// Which variables a command names, told from its text alone.
+// Detection of the variables that a command uses, from its text alone.
 
 /// The variables that a command or script may read.
 ///
-/// No shell is parsed: quotes and comments hide nothing, so it finds too many rather than too few.
+/// This is not a shell parser: it also scans quotes and comments, so it errs towards finding too
+/// many.
 package struct VariableUses: Sendable {
     /// Shells and Rota set these for every task.
     private static let given: Set = [
@@ -14,17 +15,18 @@ package struct VariableUses: Sendable {
         "cat", "date", "hostname", "id", "ls", "mktemp", "nproc", "pwd", "uname", "uuidgen",
         "whoami",
     ]
-    /// Words after which programs name the variable that they look up.
+    /// The words that precede a variable's name when a program looks it up.
     private static let lookups: Set = [
         "ENV", "ENVIRON", "Getenv", "_ENV", "env", "environ", "getenv", "printenv",
     ]
 
     private let text: String
-    /// As in `$X`, `${X}`, `${X:-y}`, `${#X}`, `${!X}`, `$(X)`, `$((X + 1))` and `getenv("X")`.
+    /// The names used as in `$X`, `${X}`, `${X:-y}`, `${#X}`, `${!X}`, `$(X)`, `$((X + 1))` or
+    /// `getenv("X")`.
     private var expanded: Set<String> = []
     /// Every word that could name a variable.
     private var words: Set<String> = []
-    /// Those that stand somewhere else than before the `=` of an assignment.
+    /// The words that occur anywhere other than as the target of an assignment.
     private var mentioned: Set<String> = []
 
     /// - Complexity: O(bytes of `text`).
@@ -71,13 +73,13 @@ package struct VariableUses: Sendable {
             || words.contains(variable) && !variable.contains(where: \.isLowercase)
     }
 
-    /// The names that the text names, in order; see ``contains(_:)``.
+    /// All variable names in the text, sorted; see ``contains(_:)``.
     package var all: [String] { words.union(expanded).filter(contains).sorted() }
 
-    /// Those of ``all`` that it may read: `env X=1 program` only sets X.
+    /// The variables in ``all`` that the script may read; `env X=1 program` only sets X.
     package var read: [String] { expanded.union(mentioned).filter(contains).sorted() }
 
-    /// Those of ``read`` that a script may read where it has not surely set them.
+    /// The variables in ``read`` that the script may read before they are definitely set.
     package var needed: [String] {
         var scope = ShellScope()
         var found: Set<String> = []
@@ -92,8 +94,8 @@ package struct VariableUses: Sendable {
         return found.sorted()
     }
 
-    /// The variables that the text expands or looks up before it has set them anywhere, but for
-    /// those of every task.
+    /// The variables that are expanded or looked up before any assignment, except those that every
+    /// task gets.
     package var inherited: [String] {
         var own = Self.given
         var found: Set<String> = []
@@ -123,7 +125,7 @@ package struct VariableUses: Sendable {
         ["$", "${", "${#", "${!"].contains { before.suffix($0.utf8.count).elementsEqual($0.utf8) }
     }
 
-    /// Kubernetes allows dots and dashes in a name.
+    /// Parses a leading `$(NAME)`, allowing dots and dashes in the name as Kubernetes does.
     private static func nameInParentheses(beginning rest: ArraySlice<UInt8>) -> String? {
         guard rest.starts(with: "$(".utf8) else { return nil }
         let name = rest.dropFirst(2).prefix { isOfName($0) || ".-".utf8.contains($0) }

@@ -1,6 +1,6 @@
-// Who goes first: 1,024 virtual shards, ranked over nodes by rendezvous hashing.
+// The claim order of nodes: 1,024 virtual shards, each ranking them by rendezvous hashing.
 
-/// The unit of who goes first, never of who may.
+/// A group of jobs that decides which node claims first, not which nodes are eligible.
 package struct VirtualShard: Hashable, Comparable, Sendable {
     package static let count = 1_024
 
@@ -18,7 +18,7 @@ package struct VirtualShard: Hashable, Comparable, Sendable {
         self.init(of: hash)
     }
 
-    /// The same of a job whose uid was added to `hash`.
+    /// Returns the shard of the job whose uid was added to `hash`.
     package init(of hash: StableHash) {
         self.init(number: Int(hash.value % UInt64(Self.count)))
     }
@@ -37,7 +37,7 @@ package struct VirtualShard: Hashable, Comparable, Sendable {
 
 /// A hash that is the same in every process and release, unlike `Hasher`'s.
 ///
-/// It takes bytes one by one, so that what begins alike need not be hashed twice.
+/// It is incremental, so a common prefix need not be hashed twice.
 package struct StableHash: Sendable {
     private var state: UInt64 = 0xCBF2_9CE4_8422_2325
 

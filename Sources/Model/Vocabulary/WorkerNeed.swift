@@ -1,4 +1,4 @@
-// What a job needs of a worker, and what a worker has free.
+// A job's requirements on workers, and a worker's free capacity.
 
 /// An application of one tenant.
 package struct AppName: Hashable, Sendable {
@@ -9,7 +9,7 @@ package struct AppName: Hashable, Sendable {
 
     package init(_ name: String, in tenant: String) { (self.name, self.tenant) = (name, tenant) }
 
-    /// Capitals are allowed, as XXL-JOB's apps have them.
+    /// Whether `name` is a valid app name; capitals are allowed because XXL-JOB's apps use them.
     package static func isValid(_ name: String) -> Bool {
         ObjectKey.isValid(name: name.lowercased())
     }
@@ -28,7 +28,7 @@ package struct WorkerNeed: Hashable, Sendable {
     package let handler: String
     package let build: Int
 
-    /// `nil` for a task that is no worker's.
+    /// Returns the requirements of a worker task, or `nil` for any other task.
     package init?(of task: TaskSpec, in tenant: String) {
         guard case .worker(let task) = task else { return nil }
         (app, handler, build) = (AppName(task.app, in: tenant), task.handler, task.build)

@@ -2,7 +2,7 @@
 
 /// What to install where a time zone is missing.
 package enum ZonePackage {
-    /// The areas whose zones are in `tzdata`, but for names that have gone out of use.
+    /// The areas whose zones are in `tzdata`, except for obsolete names.
     private static let areas: Set<Substring> = [
         "Africa", "America", "Antarctica", "Arctic", "Asia", "Atlantic", "Australia", "Etc",
         "Europe", "Indian", "Pacific",

@@ -1,4 +1,4 @@
-// A tenant's messages leave from a node that serves it, whichever node is the notifier.
+// Relaying of a tenant's messages from the notifier to a node that serves that tenant.
 
 internal import Documents
 internal import Gossip
@@ -10,25 +10,27 @@ internal import Platform
 internal import Sealing
 internal import Vocabulary
 
-/// Passes one try to another node, which has the tenant's secrets, mailer and network.
+/// Forwards one delivery attempt to another node, which has the tenant's secrets, mailer and
+/// network.
 struct DeliveryRelay: Sendable {
-    /// What has come of asking one node.
+    /// The result of forwarding a delivery to one node.
     enum Reply {
-        /// It has made the try, or may have.
+        /// The node made the attempt, or may have.
         case tried(Attempt)
-        /// It has certainly not.
+        /// The node definitely did not make the attempt.
         case declined(Attempt)
-        /// It is of 0.2.0, and knows no tenants of its host.
+        /// The node runs release 0.2.0, which does not support per-host tenants.
         case tooOld
     }
 
     private static let path = "/v1/member/deliveries"
-    /// Longer than a node waits for its runner.
+    /// The request timeout, which is longer than a node waits for its runner.
     private static let patience = Duration.seconds(45)
 
     let node: NodeParts
 
-    /// The nodes that may be asked, in this order; each try of a message begins with the next.
+    /// Returns the nodes that can send `message`, rotated so that each attempt begins with the
+    /// next.
     static func carriers(of message: Message, among members: [Member]) -> [Member] {
         let serving = members.filter {
             $0.role == .node && $0.state == .alive && !$0.httpAddress.isEmpty
@@ -38,11 +40,12 @@ struct DeliveryRelay: Sendable {
         return Array(serving[first...] + serving[..<first])
     }
 
-    /// Asks the first three of `carriers` in turn, until one has tried or may have.
+    /// Asks the first three of `carriers` in turn, until one has made the attempt or may have.
     ///
-    /// A carrier's own fault is none of this node's: another notifier would ask the same ones.
+    /// A carrier's host fault is not attributed to this node, since another notifier would use the
+    /// same carriers.
     ///
-    /// - Returns: `nil` if none of them takes deliveries, so that nothing was sent.
+    /// - Returns: `nil` if none of them accepts deliveries, so that nothing was sent.
     static func offer(
         _ delivery: Delivery,
         to carriers: [Member],
@@ -64,7 +67,8 @@ struct DeliveryRelay: Sendable {
         return failure
     }
 
-    /// What became of it; `nil`: there is no other node for it, so nothing was sent.
+    /// Forwards `delivery` and returns the outcome; `nil` if no other node can take it, so nothing
+    /// was sent.
     func pass(_ delivery: Delivery) async -> Attempt? {
         let others = node.members.filter { $0.name != node.name }
         return await Self.offer(delivery, to: Self.carriers(of: delivery.message, among: others)) {
@@ -74,7 +78,7 @@ struct DeliveryRelay: Sendable {
 
     private func ask(_ carrier: Member, for delivery: Delivery) async -> Reply {
         let value = delivery.value(leavingAt: SystemClock.monotonic)
-        // It holds the channel's secrets, and members may talk plain HTTP.
+        // The delivery holds the channel's secrets, and members may use plain HTTP.
         let sealed = node.vault.seal(JSON.bytes(value), for: Self.path)
         let task = "\(carrier.name) serves this tenant and was to send it"
         do throws(HTTPClientError) {

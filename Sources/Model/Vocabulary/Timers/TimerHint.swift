@@ -1,9 +1,9 @@
-// Word of timers that will be due before nodes would find them by themselves.
+// A notification of timers that will be due before nodes would find them by polling.
 
-/// When the first of some timers of a job is due, and in which lanes they are.
+/// The earliest due time and the lanes of a group of one job's timers.
 package struct TimerHint: Equatable, Sendable {
     package let job: UID
-    /// By the store's clock.
+    /// The earliest due time, on the store's clock.
     package let at: Instant
     package let lanes: TimerLanes
 

@@ -1,8 +1,8 @@
-// What names a timer, and how it is found again.
+// Timer identifiers, and the hashes by which timers are looked up.
 
 /// The caller's name for one timer of a job; two keys are the same only byte for byte.
 package struct TimerKey: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// The most bytes of one.
+    /// The maximum size of a key in bytes.
     package static let byteLimit = 200
 
     package let text: String
@@ -29,7 +29,7 @@ package struct TimerKey: Hashable, Comparable, Sendable, CustomStringConvertible
     package var description: String { text }
 }
 
-/// One timer in the whole store.
+/// Identifies one timer across the whole store.
 package struct TimerID: Hashable, Comparable, Sendable {
     package let job: UID
     package let key: TimerKey
@@ -48,9 +48,9 @@ package struct TimerID: Hashable, Comparable, Sendable {
     }
 }
 
-/// A hash of a timer's job and key, by which stores keep it; different timers may share one.
+/// A hash of a timer's job and key, under which it is stored; different timers may collide.
 ///
-/// The id of each of its runs carries it, so that a run is found without an index of runs.
+/// Each of the timer's run IDs contains the hash, so a run can be found without an index of runs.
 package struct TimerHash: Hashable, Comparable, Sendable {
     fileprivate static let bits: UInt64 = 50
 
@@ -58,7 +58,8 @@ package struct TimerHash: Hashable, Comparable, Sendable {
 
     package init(_ rawValue: Int64) { self.rawValue = rawValue }
 
-    /// The mark that `run` would carry if it were a timer's; `nil` if it is no run's id.
+    /// Extracts the hash from `run`, assuming that it is a timer's; returns `nil` if the ID is
+    /// malformed.
     package init?(of run: RunID) {
         guard let number = run.number(in: 10..<20) else { return nil }
         rawValue = Int64(number)
@@ -69,9 +70,9 @@ package struct TimerHash: Hashable, Comparable, Sendable {
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
 
-/// Some of the lanes of a job's timers.
+/// A set of the lanes into which a job's timers are divided.
 ///
-/// A lane says which node goes first, never which one may.
+/// A lane decides which node claims first, not which nodes are eligible.
 package struct TimerLanes: OptionSet, Hashable, Sendable {
     package static let count = 16
     package static let all = Self(rawValue: .max)
@@ -84,7 +85,7 @@ package struct TimerLanes: OptionSet, Hashable, Sendable {
     package func has(_ mark: TimerHash) -> Bool { contains(Self(lane: mark.lane)) }
 }
 
-/// Tells the runs of one claim of timers from those of any other.
+/// Distinguishes the runs of one claim of timers from those of any other.
 package struct ClaimNonce: Hashable, Sendable {
     package let rawValue: UInt64
 
@@ -98,7 +99,8 @@ package struct ClaimNonce: Hashable, Sendable {
 }
 
 extension RunID {
-    /// The id of a timer's run: a ULID with the timer's mark and the claim's nonce for its chance.
+    /// Creates a timer's run ID: a ULID with the timer's hash and the claim's nonce as its random
+    /// bits.
     package init(at now: Instant, _ mark: TimerHash, _ nonce: ClaimNonce) {
         let mark = UInt64(mark.rawValue)
         self.init(at: now, (mark >> 10) << 24, (mark << 30 | nonce.rawValue) << 24)

@@ -1,18 +1,18 @@
 // A timer, as the store keeps it.
 
-/// Where a timer stands.
+/// The lifecycle state of a timer.
 package enum TimerState: String, CaseIterable, Hashable, Sendable {
-    /// For its time, or for its next attempt.
+    /// Waiting for its due time or its next attempt.
     case waiting
     case running
     case done
     case cancelled
-    /// Nothing started it within its job's deadline.
+    /// Not started within its job's deadline.
     case expired
-    /// It stays so until somebody retries or cancels it.
+    /// Failed, and kept in this state until it is retried or cancelled.
     case failed
 
-    /// Whether it may be removed once its job's `keep` is over.
+    /// Whether a timer in this state may be removed after its job's `keep` period.
     package var isSettled: Bool {
         switch self {
         case .done, .cancelled, .expired: true
@@ -21,9 +21,9 @@ package enum TimerState: String, CaseIterable, Hashable, Sendable {
     }
 }
 
-/// What a timer gives its task.
+/// The payload and parameters that a timer passes to its task.
 package struct TimerData: Equatable, Sendable {
-    /// The most bytes of payload and parameters together.
+    /// The size limit in bytes for payload and parameters together.
     package static let byteLimit = 65_536
 
     /// JSON, or the body of a webhook; empty: none.
@@ -37,7 +37,7 @@ package struct TimerData: Equatable, Sendable {
 
     package var byteCount: Int { payload.utf8.count + parameters.byteCount }
 
-    /// As its run gets them, by ``InputName``.
+    /// The payload and parameters as run inputs, keyed by ``InputName``.
     package var inputs: [String: String] {
         var inputs = payload.isEmpty ? [:] : [InputName.payload: payload]
         for (name, value) in parameters { inputs[InputName.parameter(name)] = value }
@@ -45,13 +45,13 @@ package struct TimerData: Equatable, Sendable {
     }
 }
 
-/// What one setting of a timer asks for.
+/// The due time and data from one request to set a timer.
 package struct TimerPlan: Equatable, Sendable {
     package var due: Instant
-    /// The time beyond which no replacement moves it.
+    /// The latest time to which a replacement may postpone the timer.
     package var latest: Instant?
     package var data: TimerData
-    /// The request that has set it, if that was traced.
+    /// The trace context of the request that set the timer, if it was traced.
     package var link: TraceContext?
 
     package init(due: Instant, latest: Instant? = nil, data: TimerData = TimerData()) {
@@ -65,7 +65,7 @@ package struct TimerPlan: Equatable, Sendable {
 package struct TimerAttempt: Equatable, Sendable {
     package var run: RunID
     package var job: ObjectKey
-    /// From 1, within its round.
+    /// The attempt's number within its round, from 1.
     package var number = 1
     package var due = Instant.epoch
     package var fence = Fence(0)
@@ -78,7 +78,7 @@ package struct TimerAttempt: Equatable, Sendable {
     package var exit: ExitStatus?
     package var ending = RunEnding.unexplained
     package var kill: KillOrder?
-    /// While it is open: the keys of the ledger under which it is counted.
+    /// The ledger keys under which the attempt is counted while it is open.
     package var places: [String] = []
     /// The job's `outage_grace` when the attempt was claimed.
     package var outageGrace = Duration.zero
@@ -89,7 +89,7 @@ package struct TimerAttempt: Equatable, Sendable {
     }
 }
 
-/// Where a timer stands among those of its job and state.
+/// A timer's sort position among the timers with the same job and state.
 package struct TimerPlace: Hashable, Comparable, Sendable {
     package let at: Instant
     package let mark: TimerHash
@@ -108,42 +108,41 @@ package struct TimerPlace: Hashable, Comparable, Sendable {
 ///
 /// A *round* is one setting with all its attempts; only `if_exists: replace` begins another.
 package struct TimerRecord: Equatable, Sendable {
-    /// So many runs are kept with it.
+    /// The maximum number of runs kept in a timer's record.
     package static let attemptLimit = 5
 
     package let id: TimerID
     package var plan: TimerPlan
     package var state = TimerState.waiting
-    /// While it waits: when it may start.
-    ///
-    /// Otherwise: since when it is in its state.
+    /// The earliest start time if the timer is waiting; otherwise the time it entered its state.
     package var at: Instant
     package var round = 1
     /// How many attempts this round has begun.
     package var started = 0
-    /// How many of them were given back before their task began.
+    /// The number of this round's attempts that were returned before their task began.
     package var returned = 0
-    /// How many of them followed a failure, and the loss of a node.
+    /// The numbers of attempts that followed a failure and a node loss, respectively.
     package var retries = 0
     package var losses = 0
-    /// Since when it was due at its first claim; attempts that come back move no deadline.
+    /// The timer's due time as of its first claim, so that returned attempts do not extend the
+    /// deadline.
     package var firstTurn: Instant?
-    /// Oldest first, of any round.
+    /// The retained attempts of all rounds, oldest first.
     package var attempts: [TimerAttempt] = []
     /// The round that follows the run under way.
     package var next: TimerPlan?
-    /// Whether a cancel has come too late for the start, and keeps further attempts away.
+    /// Whether a cancel arrived too late to prevent the start, and now prevents further attempts.
     package var isStopped = false
-    /// Whether it came due in a part of the store's history that is lost.
+    /// Whether the timer came due during a lost part of the store's history.
     package var isInDoubt = false
-    /// Names the request that has set it, so that a repetition changes nothing.
+    /// Identifies the request that set the timer, so that repeating it changes nothing.
     package var stamp: UInt64 = 0
-    /// Those of the requests before that one, oldest first.
+    /// The stamps of earlier requests, oldest first.
     package var formerStamps: [UInt64] = []
-    /// Of the store's history, when it was last written.
+    /// The store epoch in which the record was last written.
     package var epoch: UInt32 = 0
 
-    /// One that waits; a time that is past is due `now`.
+    /// Creates a waiting timer; if its due time has passed, it is due `now`.
     package init(_ id: TimerID, _ plan: TimerPlan, at now: Instant) {
         self.id = id
         self.plan = plan
@@ -155,10 +154,10 @@ package struct TimerRecord: Equatable, Sendable {
     /// The newest run of this round.
     package var run: TimerAttempt? { started > 0 ? attempts.last : nil }
 
-    /// Whether its task has had this round, or may have.
+    /// Whether the task has started in this round, or may have.
     package var hasStarted: Bool { started > returned || isInDoubt }
 
-    /// One of its runs, as those of schedules are recorded.
+    /// Converts `attempt` to the record type used for scheduled runs.
     package func record(of attempt: TimerAttempt) -> RunRecord {
         var record = RunRecord(
             id: attempt.run,

@@ -1,10 +1,10 @@
-// What a job says of its timers and its webhook.
+// A job's timer and webhook settings.
 
-/// That a job has timers, and how they are treated.
+/// The settings that enable and configure timers for a job.
 package struct TimerSpec: Hashable, Sendable {
-    /// How long one is kept that is done, cancelled or expired.
+    /// How long a done, cancelled or expired timer is kept.
     package var keep = Duration.seconds(86_400)
-    /// How late its first attempt may be; `nil`: it never expires.
+    /// How late a timer's first attempt may start; with `nil`, timers never expire.
     package var deadline: Duration?
 
     package init() {}
@@ -12,7 +12,7 @@ package struct TimerSpec: Hashable, Sendable {
 
 /// How requests from outside set a job's timers.
 package struct HookSpec: Hashable, Sendable {
-    /// Whose signature a request has.
+    /// The signature scheme that authenticates a request.
     package enum Scheme: String, CaseIterable, Sendable {
         case github, stripe, standard, token
     }
@@ -20,11 +20,11 @@ package struct HookSpec: Hashable, Sendable {
     package var scheme = Scheme.standard
     /// The name of one of the tenant's secrets.
     package var secret = ""
-    /// Under `token`: where the token is; `nil`: behind `Bearer` in `Authorization`.
+    /// The header for the `token` scheme; `nil` for a `Bearer` token in `Authorization`.
     package var header: String?
-    /// Under `token`: what names a delivery; `nil`: the digest of its body does.
+    /// The source of a delivery's ID for the `token` scheme; `nil` to use the body's digest.
     package var key: HookPart?
-    /// What a request must have to start anything.
+    /// The values that a request must have to start a run.
     package var only: [HookPart: String] = [:]
     package var parameters: [String: HookPart] = [:]
     /// Whether the task gets the body.
@@ -48,7 +48,7 @@ package struct HookPart: Hashable, Comparable, Sendable {
         self.text = text
     }
 
-    /// The names on the way into the body; `nil` for a header.
+    /// The unescaped components of the JSON pointer; `nil` for a header.
     package var path: [String]? {
         guard text.hasPrefix("/") else { return nil }
         return text.split(separator: "/", omittingEmptySubsequences: false).dropFirst().map {
@@ -74,12 +74,12 @@ extension JobSpec {
 }
 
 extension HTTPTask {
-    /// Whether a timer's payload is sent as its body.
+    /// Whether a timer's payload is sent as the request's body.
     package var takesPayload: Bool { body == nil && !["GET", "HEAD"].contains(method) }
 }
 
 extension String {
-    /// Whether it has `{{timer}}` or `{{payload}}` in it, with or without `json.` in front.
+    /// Whether the string contains `{{timer}}` or `{{payload}}`, with or without a `json.` prefix.
     package var namesTimer: Bool {
         TaskTemplate(data: self) { RunVariable(rawValue: $0)?.isOfTimer == true }?.isPlain == false
     }
