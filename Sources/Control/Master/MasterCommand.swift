@@ -10,7 +10,7 @@ internal import Platform
 internal import Sealing
 internal import Vocabulary
 
-/// `rota-master` from its command line to its exit code.
+/// The entry point of `rota-master`, which parses and runs its commands.
 package enum MasterCommand {
     package static let table = CommandTable(
         program: "rota-master",
@@ -50,7 +50,7 @@ package enum MasterCommand {
         ] + TokenCommands.all + StoreCommands.all
     )
 
-    /// Runs the program; answers its exit code.
+    /// Runs the program and returns its exit code.
     package static func main(_ words: [String]) async -> Int32 {
         await MemberProgram.master.main(words, table: table) { invocation in
             switch invocation.path {

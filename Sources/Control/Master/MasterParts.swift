@@ -1,4 +1,4 @@
-// The parts of a running master, and small questions that several routes ask.
+// The components of a running master, and small queries that several routes share.
 
 internal import JobIndex
 internal import Compat
@@ -16,7 +16,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// Everything a master consists of; none of it holds anything a node needs.
+/// All components of a master, none of which holds state that a node needs.
 struct MasterParts: Sendable {
     let settings: MasterSettings
     let api: APISettings
@@ -49,10 +49,10 @@ struct MasterParts: Sendable {
     var keys: KeyManager { services.keys }
     var zones: ZoneCatalog { schedules.zones }
     var calendars: CalendarCache { operations.calendars }
-    /// The list as the store has it.
+    /// Access to the job list in the store.
     var editor: Editor { operations.editor }
 
-    /// Where any run's log is read.
+    /// The source from which any run's log can be read.
     var logs: LogOrigin {
         LogOrigin(
             store: store,
@@ -70,7 +70,7 @@ struct MasterParts: Sendable {
         return listed.sorted { $0.name < $1.name }
     }
 
-    /// The same with the nodes that only the store knows, by their sessions.
+    /// The listed members, plus nodes that are known only from their sessions in the store.
     func allMembers() async throws(Problem) -> [Member] {
         let listed = await listedMembers()
         return try await ask { store async throws(StoreError) in
@@ -83,7 +83,7 @@ struct MasterParts: Sendable {
         if let named { [named] } else { try await operations.tenants() }
     }
 
-    /// Calls the store, with its failures as refusals.
+    /// Calls the store, converting its errors to `Problem`.
     func ask<Answer: Sendable>(
         _ question: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(Problem) -> Answer {
@@ -100,7 +100,7 @@ struct MasterParts: Sendable {
         return Set(views.filter { $0.isLive && !$0.isGone }.map(\.id))
     }
 
-    /// Who makes `call`, for operations.
+    /// The caller of `call`, in the form that operations take.
     func caller(_ call: Call) -> Caller { sessions.caller(of: call) }
 
     /// The audit log's entry for what `call` does to the cluster.

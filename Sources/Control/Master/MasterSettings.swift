@@ -1,4 +1,4 @@
-// What a master is told when it starts.
+// A master's startup settings.
 
 internal import HTTPClient
 internal import Vocabulary
@@ -11,19 +11,19 @@ package import Membership
 /// A master has the settings of every member, and ``APISettings``.
 package typealias MasterSettings = MemberSettings
 
-/// How a master deals with people and their programs.
+/// The settings of a master's API, sign-in and alerts.
 package struct APISettings: Sendable {
-    /// Gossip has room for so long a name beside the address of the console.
+    /// The longest cluster name that fits into gossip beside the console's address.
     private static let nameBytes = 63
 
-    /// Without a slash at its end.
+    /// The public base URL, without a trailing slash.
     var publicURL: String?
-    /// What alerts call the cluster.
+    /// The cluster's name in alerts.
     var clusterName: String?
-    /// What its own alerts may reach, in the form of an ``AddressRule``.
+    /// The addresses that this master's own alerts may reach, written as an ``AddressRule``.
     var addresses: String?
     var trustedProxies: Set<String> = []
-    /// Requests a second; 0: any.
+    /// The requests per second allowed for each token; 0 means unlimited.
     var tokenRate = 2_000
     var tenantRate = 5_000
     var auditAge = Duration.seconds(365 * 86_400)

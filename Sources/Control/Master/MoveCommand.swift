@@ -56,7 +56,7 @@ enum MoveCommand {
         let startsOver = invocation.flag("start-over")
         var counts = Value.null
         if case .sqlite(let path) = try StoreURL(old) {
-            // As the members' user, so that a store which they could not open fails here.
+            // Run as the members' user, so that a store they could not open fails here.
             let owner = HostUser.ownID == 0 ? HostUser.owner(of: path) : nil
             counts = try await (owner ?? .own).act {
                 try await move(path, to: target, startsOver: startsOver)

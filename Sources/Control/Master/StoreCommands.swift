@@ -1,4 +1,4 @@
-// `rota-master store …`: what people do with the store itself.
+// `rota-master store …`: commands that administer the store directly.
 
 internal import CommandTable
 internal import LockLease
@@ -61,7 +61,7 @@ enum StoreCommands {
 
     static func run(_ invocation: Invocation) async throws -> Int32 {
         let url = try MemberOptions.storeURL(invocation)
-        // Only members make a store; a slip of the keyboard, or a copy without its log, is none.
+        // Only members create a store; a mistyped path, or a copy without its log, is not one.
         if case .sqlite(let path) = try StoreURL(url), !FileStore.exists(path) {
             throw MemberError("there is no store at \(path). Check the path")
         }

@@ -1,4 +1,4 @@
-// `rota-master token …`: who may call the cluster, and no longer.
+// `rota-master token …`: creates, lists and revokes tokens.
 
 internal import Platform
 internal import CommandTable
@@ -14,7 +14,7 @@ internal import Vocabulary
 
 /// Commands that write tokens into the store itself, so that they need no running master.
 enum TokenCommands {
-    /// Of an id's digits, the fewest that name a token.
+    /// The shortest prefix of an id that is accepted for a token.
     private static let fewestDigits = 6
 
     static let all: [Command] = [
@@ -102,7 +102,7 @@ enum TokenCommands {
         return 0
     }
 
-    /// Writes a new token into the store, which is opened only if the token is right.
+    /// Writes a new token into the store, which is opened only if the token is valid.
     static func create(
         name: String,
         tenant: String,
@@ -127,7 +127,7 @@ enum TokenCommands {
         return 0
     }
 
-    /// A table of `tokens`, its title first.
+    /// Formats `tokens` as a table with a header row.
     static func lines(of tokens: [ObjectRecord]) -> [String] {
         let rows = tokens.map { record -> [String] in
             let scope = TokenScope(record)
@@ -182,7 +182,7 @@ enum TokenCommands {
         TokenScope.id(of: record.key.name)
     }
 
-    /// Every token that was not taken back, the oldest first.
+    /// All tokens that have not been revoked, oldest first.
     private static func tokens(in store: any LeaseStore) async throws -> [ObjectRecord] {
         let found = try await store.objects(of: .token, in: "system") { !$0.isDeleted }
         return found.sorted { ($0.createdAt, $0.key) < ($1.createdAt, $1.key) }
@@ -201,7 +201,7 @@ enum TokenCommands {
 }
 
 extension AuditSource {
-    /// Whoever has typed `rota-master words` on this host.
+    /// The audit source for the user who ran `rota-master words` on this host.
     static func command(_ words: String) -> Self {
         Self(
             name: Terminal.environment["SUDO_USER"] ?? HostUser.own.name,

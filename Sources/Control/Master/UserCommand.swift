@@ -1,4 +1,4 @@
-// `rota-master user link`: the way back in for whoever is locked out.
+// `rota-master user link`: prints a sign-in link for a user who is locked out.
 
 internal import CommandTable
 internal import HostSetup
@@ -10,7 +10,7 @@ internal import SignIn
 internal import StoreOpening
 internal import Vocabulary
 
-/// Writes a link into the store itself: whoever can reach the store is trusted already.
+/// Writes a sign-in link directly into the store, since access to the store implies trust.
 enum UserCommand {
     static let link = Command(
         "user link",

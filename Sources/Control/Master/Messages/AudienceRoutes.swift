@@ -1,4 +1,4 @@
-// Who is told of a job, and who uses a channel.
+// Routes that show who is notified about a job, and what uses a channel.
 
 internal import API
 internal import Fields
@@ -24,7 +24,7 @@ struct AudienceRoutes: Sendable {
         _ request: APIRequest<String, Nothing, Nothing>
     ) async throws(Problem) -> AudienceView {
         let caller = master.caller(request.call)
-        // It may read its jobs, but neither policies nor the addresses in them.
+        // An app's token may read its jobs, but not policies or the addresses in them.
         if let app = caller.app { throw Refusals.callers.tokenForApp(app) }
         let (record, job) = try await master.editor.job(request.path, tenant: caller.tenant)
         let rules = try await master.operations.messageRules(caller)
@@ -68,6 +68,6 @@ struct AudienceRoutes: Sendable {
 }
 
 extension [JobSummary] {
-    /// The first twenty of their names.
+    /// The first twenty job names, in sorted order.
     var firstNames: [String] { [String](map(\.key.name).sorted().prefix(20)) }
 }

@@ -1,4 +1,4 @@
-// What is wrong now, and asking for quiet about it.
+// Routes that list current incidents, and acknowledge or silence them.
 
 internal import API
 internal import MemberAPI
@@ -70,6 +70,6 @@ struct IncidentRoutes: Sendable {
 }
 
 extension Incident {
-    /// Where it stands in a list; one that is only seen has a new beginning each time.
+    /// The sort key for paging; it omits the start of an unstored incident, which keeps changing.
     fileprivate var place: String { (isStored ? since.description : "seen") + id }
 }

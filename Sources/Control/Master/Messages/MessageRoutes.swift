@@ -117,7 +117,7 @@ struct MessageRoutes: Sendable {
         return .json(SendingView(messages), status: isOver ? 200 : 202)
     }
 
-    /// Twilio sends a form; others send `{"status": "delivered"}`.
+    /// Records a delivery receipt, sent as a form by Twilio or as `{"status": "delivered"}`.
     private func receive(
         _ request: APIRequest<ReceiptPath, Nothing, Nothing>
     ) async throws(Problem) -> EmptyView {

@@ -1,4 +1,4 @@
-// Templates and policies, tried out.
+// Routes for dry runs of templates and policies.
 
 internal import API
 internal import Notifier
@@ -12,7 +12,7 @@ internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// The routes that tell what templates and policies would make of runs.
+/// The routes that show which messages templates and policies would produce for runs.
 struct MessageRuleRoutes: Sendable {
     private static let week = Duration.seconds(7 * 86_400)
 
@@ -96,7 +96,7 @@ struct MessageRuleRoutes: Sendable {
         )
     }
 
-    /// What the `tried` rules would have sent, and of which jobs none of `all` would tell.
+    /// Simulates the `tried` rules, and lists the jobs that no rule in `all` covers.
     private func simulation(
         of tried: MessageRules,
         within all: MessageRules,

@@ -1,4 +1,4 @@
-// What will start in a stretch of time.
+// The route that lists the starts in a time range.
 
 internal import API
 internal import JobIndex
@@ -13,7 +13,7 @@ internal import Vocabulary
 /// `GET /v1/agenda`.
 struct AgendaRoutes: Sendable {
     private static let dayLimit = 31
-    /// For each of its three steps; after that the answer says that it is not complete.
+    /// The time limit for each of the three steps, after which the response is marked incomplete.
     private static let patience = Duration.seconds(2)
 
     let master: MasterParts
@@ -30,7 +30,7 @@ struct AgendaRoutes: Sendable {
         let now = master.clock.now
         var table = AgendaTable(try Self.span(of: request.query, at: now))
         var view = AgendaView()
-        // This renews when jobs are due next, by which they are chosen.
+        // This refreshes the next due times, by which the jobs are selected.
         view.isComplete = await master.upcoming.order(of: tenant, after: now, until: Self.deadline)
             .isComplete
         let jobs = try await master.jobs(matching: request.query.terms, in: tenant)
@@ -58,7 +58,7 @@ struct AgendaRoutes: Sendable {
         return view
     }
 
-    /// What is still to come of the time that is asked for.
+    /// The part of the requested time range that is still in the future.
     private static func span(
         of query: AgendaQuery,
         at now: Instant
@@ -78,7 +78,7 @@ struct AgendaRoutes: Sendable {
         return max(start, now)..<max(end, now)
     }
 
-    /// Adds the usual durations and the followers, which the store is asked for.
+    /// Adds each job's usual duration and followers, read from the store.
     private func addDetails(
         to view: inout AgendaView,
         of jobs: [String: (uid: UID, hasFollowers: Bool)],

@@ -1,4 +1,4 @@
-// When many jobs start at once.
+// The route that counts starts per interval, to show when many jobs start at once.
 
 internal import API
 internal import JobIndex
@@ -11,7 +11,7 @@ internal import Vocabulary
 
 /// `GET /v1/load`.
 struct LoadRoutes: Sendable {
-    /// After that the answer says that it is not complete.
+    /// The time limit after which the response is marked incomplete.
     private static let patience = Duration.seconds(2)
 
     let master: MasterParts

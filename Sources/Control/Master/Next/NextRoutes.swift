@@ -14,11 +14,11 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `GET /v1/next`: the next instants, each with the node that is expected to go first.
+/// `GET /v1/next`: the next scheduled runs, each with the node that is expected to try first.
 struct NextRoutes: Sendable {
-    /// How long one answer may take to bring the index up to date.
+    /// How long one request may spend updating the index.
     private static let patience = Duration.seconds(3)
-    /// Jobs that one answer looks at for those that its filters want.
+    /// The most jobs that one request checks against its filters.
     private static let lookLimit = 5_000
 
     let master: MasterParts
@@ -27,14 +27,14 @@ struct NextRoutes: Sendable {
         [Route(Endpoints.upcoming, .role(.reader), next)]
     }
 
-    /// What is wanted of the jobs.
+    /// The filters and limits of a request.
     private struct Filter {
         var limit: Int
         var text: Needle
         var label: String?
         var node: NodeName?
         var until: Instant?
-        /// With how many of its instants a job comes.
+        /// The most scheduled times listed for each job.
         var perJob: Int
 
         init(_ query: UpcomingQuery) throws(Problem) {
@@ -51,13 +51,13 @@ struct NextRoutes: Sendable {
         }
     }
 
-    /// One instant of one job.
+    /// One scheduled time of one job.
     private struct Row {
         let due: Instant
         let record: ObjectRecord
         let job: Job
         let schedule: Schedule
-        /// Which of its job's instants in the answer it is.
+        /// The row's position among its job's rows in the response, from 1.
         var number = 1
     }
 
@@ -88,7 +88,7 @@ struct NextRoutes: Sendable {
         var looked = 0
         var items: [UpcomingView.Start] = []
         let members = master.gossip.members
-        /// Later instants of jobs that have been told of, the soonest last.
+        /// Later scheduled times of jobs that are already listed, with the soonest last.
         var later: [Row] = []
         var ahead = order.next()
         while items.count < filter.limit {
@@ -125,7 +125,7 @@ struct NextRoutes: Sendable {
         _ filter: Filter,
         tenant: String
     ) async throws(Problem) -> Row? {
-        // What can be told from the name alone needs no reading.
+        // Filter by name first, which needs no read.
         guard filter.text.isIn(turn.name.utf8) else { return nil }
         let key = ObjectKey(tenant: tenant, kind: .job, name: turn.name)
         guard let record = try await master.replica.object(key),
@@ -135,7 +135,7 @@ struct NextRoutes: Sendable {
         return Row(due: turn.due, record: record, job: job, schedule: schedule)
     }
 
-    /// Adds the instant after that of `row`, in its place.
+    /// Inserts the job's next scheduled time after `row` into `later`, keeping it sorted.
     private static func add(_ row: Row, to later: inout [Row]) {
         guard let due = row.job.next(after: row.due, by: row.schedule) else { return }
         let next = Row(

@@ -3,9 +3,9 @@
 internal import CronEval
 internal import Vocabulary
 
-/// Notices that another release of the time zone database was installed, and goes by it.
+/// Detects that another release of the time zone database was installed, and switches to it.
 struct ZoneManager {
-    /// How long a release has to be there: a package replaces one file after the other.
+    /// How long a release must be installed before use, since a package replaces files one by one.
     private static let patience = Duration.seconds(3)
 
     let zones: ZoneCatalog
@@ -15,7 +15,7 @@ struct ZoneManager {
         self.zones = zones
     }
 
-    /// Looks at the release that is installed, and answers whether schedules go by new rules now.
+    /// Checks the installed release, and returns whether schedules have just switched to it.
     mutating func look(found: String, at now: MonotonicInstant) -> Bool {
         guard found != zones.release, found != "unknown" else {
             installed = nil

@@ -1,4 +1,4 @@
-// Who did what.
+// The route that reads the audit log.
 
 internal import API
 internal import Documents

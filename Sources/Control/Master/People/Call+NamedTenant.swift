@@ -6,9 +6,9 @@ internal import HTTPService
 internal import MemberAPI
 
 extension Call {
-    /// The tenant that the caller has asked for; `nil` if it is only where their client stands.
+    /// The tenant that the caller named explicitly; `nil` if it is only the client's default.
     ///
-    /// Every endpoint that goes by it has ``Endpoints/onlyTenantHeader`` among its headers.
+    /// Every endpoint that uses it has ``Endpoints/onlyTenantHeader`` among its headers.
     var namedTenant: String? {
         request.header(Endpoints.onlyTenantHeader.name) == nil ? nil : request.parameter("tenant")
     }

@@ -67,7 +67,7 @@ struct TenantRoutes: Sendable {
         return DeletedView(name: request.call.tenant)
     }
 
-    /// Starts and the room for logs are counted only under a quota.
+    /// The tenant's view; starts and log space are counted only if they have a quota.
     private func view(_ name: String) async throws(Problem) -> TenantView {
         let spec = try await master.editor.tenant(name)
         var view = TenantView()

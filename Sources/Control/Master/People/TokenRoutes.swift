@@ -1,4 +1,4 @@
-// Tokens, for their admins.
+// Routes with which admins manage tokens.
 
 internal import API
 internal import Fields

@@ -1,4 +1,4 @@
-// Users, for their admins.
+// Routes with which admins manage users.
 
 internal import API
 internal import SignIn

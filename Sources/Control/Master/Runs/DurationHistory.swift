@@ -4,7 +4,7 @@ internal import API
 internal import LockLease
 internal import Vocabulary
 
-/// The durations of a job's good runs.
+/// The durations of a job's successful runs.
 struct DurationHistory {
     /// One run, or the mean of one day.
     struct Sample {
@@ -12,9 +12,9 @@ struct DurationHistory {
         let milliseconds: Int64
     }
 
-    /// Of so many of the last runs the median is what is usual.
+    /// The number of recent runs whose median is the usual duration.
     static let usualCount = 10
-    /// A trend needs so many samples on either side, and both of these differences.
+    /// A trend needs this many samples on each side, and both of the minimum differences below.
     private static let leastSamples = 5
     private static let leastPercent = 20
     private static let leastMilliseconds: Int64 = 500
@@ -24,7 +24,7 @@ struct DurationHistory {
 
     init(_ samples: [Sample]) { self.samples = samples.sorted { $0.time < $1.time } }
 
-    /// Those of `runs` that have succeeded.
+    /// Creates a history from the `runs` that succeeded.
     init(runs: [RunRecord]) {
         self.init(
             runs.compactMap { run -> Sample? in
@@ -39,9 +39,10 @@ struct DurationHistory {
         )
     }
 
-    /// The mean of each day's good runs, since a frequent job keeps only hours of them.
+    /// Creates a history of daily means of successful runs, as frequent jobs keep runs only for
+    /// hours.
     ///
-    /// A few long runs lift a mean far above the median, so no history has both days and runs.
+    /// A few long runs lift a mean far above the median, so no history mixes days and runs.
     init(days: [(day: CivilDate, totals: RunTotals)]) {
         self.init(
             days.filter { $0.totals.successes.count > 0 }.map { day, totals in
@@ -53,19 +54,19 @@ struct DurationHistory {
         )
     }
 
-    /// In milliseconds; `nil` without a good run.
+    /// The usual duration in milliseconds; `nil` if no run has succeeded.
     var usual: Int64? { samples.isEmpty ? nil : Self.median(samples.suffix(Self.usualCount)) }
 
-    /// The change that still lasts, at the one of `edits` that divides the samples best.
+    /// A lasting change in duration, attributed to the edit that best splits the samples.
     ///
-    /// A week before `now` counts as one more such place. Samples before `start` are left out.
+    /// The time a week before `now` is also tried as a split. Samples before `start` are ignored.
     func trend(
         over edits: [JobStatsView.Edit],
         from start: Instant,
         at now: Instant
     ) -> JobStatsView.Trend? {
         let samples = samples.drop { $0.time < start }
-        // Of places that divide alike the first wins: the version that the runs really had.
+        // Among equally good splits the first wins, which is the version that the runs really had.
         let places: [(version: Int64?, time: Instant)] =
             edits.reversed().map { ($0.version, $0.at) } + [
                 (nil, now.advanced(by: .seconds(-7 * 86_400)))
@@ -98,7 +99,7 @@ struct DurationHistory {
         samples.isEmpty ? 0 : samples.map(\.milliseconds).sorted()[samples.count / 2]
     }
 
-    /// The sum of their distances from their median.
+    /// The sum of the samples' distances from their median.
     private static func spread(_ samples: ArraySlice<Sample>) -> Int64 {
         let middle = median(samples)
         return samples.reduce(0) { $0 + abs($1.milliseconds - middle) }

@@ -1,4 +1,4 @@
-// A run beside the last good one.
+// The route that compares a run with the last successful one.
 
 internal import API
 internal import LockLease
@@ -10,7 +10,9 @@ internal import Vocabulary
 /// `GET /v1/runs/{id}/diff`.
 struct RunDiffRoutes: Sendable {
     private static let lineLimit = 50
-    /// So much of the end of the run's log is read; of the other, which went further, four times.
+    /// The bytes read from the end of the run's log.
+    ///
+    /// Four times as many are read for the other run, which got further.
     private static let logBytes = 256 << 10
 
     let master: MasterParts
@@ -59,9 +61,9 @@ struct RunDiffRoutes: Sendable {
         return view
     }
 
-    /// The last run that has really run and succeeded, of the same part if there is one.
+    /// The last earlier run that really ran and succeeded, from the same shard if possible.
     ///
-    /// A timer has none.
+    /// Returns `nil` for a timer's run.
     private func lastGood(before run: RunRecord) async throws(Problem) -> RunRecord? {
         guard run.cause.timer == nil else { return nil }
         var filter = RunFilter()
@@ -89,7 +91,7 @@ struct RunDiffRoutes: Sendable {
         async let after = master.logs.facts(of: new)
         let viewer = RunViewer(master: master)
         var views = try await viewer.views(of: [old, new])
-        // Where one node does not answer, all that the other run has set would look like a change.
+        // If one node does not respond, all results of the other run would look like changes.
         if let before = await before, let after = await after {
             views[0].results = before.results
             views[1].results = after.results
@@ -101,7 +103,7 @@ struct RunDiffRoutes: Sendable {
 }
 
 extension RunRecord {
-    /// By its node in a broadcast, else by its number, however many parts there were.
+    /// Whether two runs are the same shard: by node in a broadcast, and otherwise by index alone.
     fileprivate func isSamePart(as other: Self) -> Bool {
         if case .part(on: .some) = cause { return cause == other.cause }
         return key.shard.index == other.key.shard.index

@@ -25,7 +25,7 @@ enum RunDifference {
         }
     }
 
-    /// The places of those `lines` that are like none of `others`.
+    /// The indexes of the `lines` that resemble none of `others`.
     static func newLines(_ lines: [[UInt8]], beside others: [[UInt8]]) -> [Int] {
         let known = Set(others.map(outline))
         return lines.indices.filter { index in
@@ -34,12 +34,12 @@ enum RunDifference {
         }
     }
 
-    /// A line without its blanks, in which one `0` stands for each number, time or id.
+    /// Normalizes a line by removing whitespace and replacing each number, time or id with `0`.
     private static func outline(of line: [UInt8]) -> [UInt8] {
         let zero = UInt8(ascii: "0")
         var outline: [UInt8] = []
         func addNumber() {
-            // So 9, 10.5 and 06:30:00 are alike.
+            // Merge separated digits, so that 9, 10.5 and 06:30:00 compare equal.
             if outline.dropLast().last == zero, outline.last.map(".,:-/".utf8.contains) == true {
                 outline.removeLast()
             }
@@ -62,7 +62,7 @@ enum RunDifference {
         return outline
     }
 
-    /// Whether it is a word of a date, a hexadecimal number, or as long as the id of a run.
+    /// Whether `word` is part of a date, is a hexadecimal number, or has the length of a run id.
     private static func isFleeting(_ word: ArraySlice<UInt8>) -> Bool {
         guard word.contains(where: \.isDigit) else {
             return word.count <= 3 && dateWords.contains(Array(word))

@@ -1,4 +1,4 @@
-// The runs that a list or a search is about.
+// Finds the runs for a listing or a search.
 
 internal import API
 internal import JobIndex
@@ -8,11 +8,11 @@ internal import Vocabulary
 
 /// Reads the runs of a ``RunsQuery`` from its cursor on, newest first.
 struct RunFinder {
-    /// Up to so many jobs the store is asked about each, which finds runs of any age.
+    /// The most jobs that are queried one by one, which finds runs of any age.
     private static let fewJobs = 20
-    /// For more jobs, so many runs are looked at for one page.
+    /// The most runs scanned for one page when more jobs match.
     private static let lookLimit = 5_000
-    /// Of so many failures the last line is fetched.
+    /// The number of failures for which the last log line is fetched.
     private static let lastLineLimit = 50
 
     /// The job that the query names.
@@ -20,7 +20,7 @@ struct RunFinder {
     private let master: MasterParts
     private let wantsLastLines: Bool
     private var filter: RunFilter
-    /// `nil`: the query has no terms.
+    /// The jobs that match the query's terms; `nil` if it has none.
     private var matching: Set<UID>?
 
     init(_ query: RunsQuery, _ call: Call, _ master: MasterParts) async throws(Problem) {
@@ -36,7 +36,7 @@ struct RunFinder {
         matching = Set(found.map(\.uid).filter { [named = filter.job] in $0 == named ?? $0 })
     }
 
-    /// At most `limit` runs, and behind which run to go on; there may be a `next` after fewer.
+    /// Returns up to `limit` runs and the run to continue after, which even a short page may have.
     func runs(limit: Int) async throws(Problem) -> (runs: [RunRecord], next: RunID?) {
         var filter = filter
         var found: [RunRecord] = []
@@ -61,7 +61,7 @@ struct RunFinder {
         return (Array(found.prefix(limit)), found.count > limit ? found[limit - 1].id : reached)
     }
 
-    /// `runs` as the query wants them shown.
+    /// The views of `runs`, with last log lines if the query asks for them.
     func views(of runs: [RunRecord]) async throws(Problem) -> [RunView] {
         var views = try await RunViewer(master: master).views(of: runs)
         guard wantsLastLines else { return views }

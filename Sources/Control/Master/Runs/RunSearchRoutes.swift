@@ -1,4 +1,4 @@
-// A text in the logs of many runs.
+// The route that searches the logs of many runs for a string.
 
 internal import API
 internal import Documents
@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// `GET /v1/runs:search`; the nodes search the logs that they hold.
 struct RunSearchRoutes: Sendable {
-    /// After so many runs, or so much time, the asker has to go on by the cursor.
+    /// The limits on runs and time per request, after which the client must follow the cursor.
     private static let runLimit = 200
     private static let patience = Duration.seconds(2)
     private static let logsAtOnce = 8
@@ -68,7 +68,7 @@ struct RunSearchRoutes: Sendable {
     }
 }
 
-/// What a search has come to, run by run, until its page is full; pure.
+/// Accumulates search results run by run, until the page is full; pure.
 struct SearchTally {
     private let limit: Int
     private var bytes = 0
@@ -82,7 +82,7 @@ struct SearchTally {
 
     var isFull: Bool { found.count >= limit || bytes >= PageLimits.bytes / 2 }
 
-    /// `lines`: `nil` if the log could not be read; a full page leaves the run to the next.
+    /// Adds a run's hits unless the page is full; `lines` is `nil` if its log could not be read.
     mutating func add(_ run: RunRecord, _ lines: LogHitsView?) {
         guard !isFull else { return }
         searched += 1

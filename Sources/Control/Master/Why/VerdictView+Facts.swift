@@ -1,4 +1,4 @@
-// A verdict as programs see it.
+// Converts a verdict of `rota why` to its API view.
 
 internal import API
 internal import LockLease
@@ -6,7 +6,7 @@ internal import Verdicts
 internal import Vocabulary
 
 extension VerdictView {
-    /// What the `facts` come to for the job with this `uid`.
+    /// Derives the verdict from `facts` for the job with `uid`.
     init(_ facts: WhyFacts, of uid: UID) {
         self.init()
         let report = WhyReport(facts)

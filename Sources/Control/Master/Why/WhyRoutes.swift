@@ -95,7 +95,7 @@ struct WhyRoutes: Sendable {
         return VerdictView(facts, of: record.uid)
     }
 
-    /// Finds the instant that `given` stands for; without one, the newest that has a verdict.
+    /// Resolves `given` to a scheduled time; if it is `nil`, picks the newest that has a verdict.
     private func question(
         _ given: Instant?,
         about job: UID,
@@ -122,7 +122,7 @@ struct WhyRoutes: Sendable {
         return WhyQuestion(asked, at: now, along: timeline, besides: others)
     }
 
-    /// The job whose instants this one has.
+    /// The first job of the chain, whose scheduled times this job shares.
     private func first(
         of record: ObjectRecord,
         _ job: Job
@@ -198,7 +198,7 @@ struct WhyRoutes: Sendable {
         }
     }
 
-    /// The job, or what is left of a deleted one.
+    /// The job, or its tombstone if it was deleted.
     private func find(
         _ name: String,
         in tenant: String
@@ -255,7 +255,7 @@ struct WhyRoutes: Sendable {
         }
     }
 
-    /// How many records of later instants there are, at most `kept`; `nil`: more than are counted.
+    /// The number of runs after `instant`, up to `kept`; `nil` if there are too many to count.
     private func newerRuns(
         _ job: UID,
         than instant: Instant,
