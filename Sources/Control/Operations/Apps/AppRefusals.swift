@@ -1,4 +1,4 @@
-// What the code or the token of an app may not do.
+// The errors for what an app's code or token may not do.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// What the store knows of applications: their executors, and which hosts are drained.
+// The stored state of applications: their executors, and which hosts are drained.
 
 internal import Documents
 package import JobList
@@ -12,7 +12,7 @@ package struct AppRegistry: Sendable {
     package struct Executor: Sendable {
         package let app: String
         package let address: String
-        /// `nil` if it has not registered.
+        /// When the executor last registered; `nil` if it has not.
         package let seen: Instant?
         package let isDrained: Bool
         let token: String
@@ -33,7 +33,7 @@ package struct AppRegistry: Sendable {
         Set(try await ledger.values(under: Self.drainKey(tenant)).map(\.name))
     }
 
-    /// Records that an executor is there, with the `token` that it expects; `nil`: it has gone.
+    /// Registers an executor with the `token` that it expects, or removes it if `token` is `nil`.
     package func register(
         _ address: String,
         token: String?,
@@ -69,7 +69,7 @@ package struct AppRegistry: Sendable {
         (executor["seen"]?.instant ?? .epoch).duration(to: now) > term * 10
     }
 
-    /// Refuses a new executor beyond its tenant's limit, and forgets some that are long gone.
+    /// Refuses a new executor beyond its tenant's limit, and deletes some stale registrations.
     private func makeRoom(in tenant: String, at now: Instant) async throws(Problem) {
         let prefix = LedgerKind.executor.key("\(tenant) ")
         let all = try await ledger.values(under: prefix)
@@ -129,10 +129,10 @@ package struct AppRegistry: Sendable {
         }
     }
 
-    /// The numbers by which XXL-JOB's scripts name the apps of `tenant`; a number never changes.
+    /// The stable numbers by which XXL-JOB's scripts refer to the apps of `tenant`.
     ///
-    /// An app of `wanted` that has none yet gets the one that it names, or else the least free one.
-    /// `wanted` has all apps that are in use: the others are forgotten when there are too many.
+    /// A new app in `wanted` gets the number it asks for, or else the lowest free one. `wanted`
+    /// must have all apps in use, since the others are dropped when there are too many.
     package func numbers(
         of wanted: [String: Int?],
         in tenant: String
@@ -161,9 +161,9 @@ package struct AppRegistry: Sendable {
         }
     }
 
-    /// `jobs` with the executors that may run them.
+    /// Adds to `jobs` the executors that may run them.
     ///
-    /// - Throws: That the store does not tell.
+    /// - Throws: If the store cannot be read.
     package func completing(
         _ jobs: [UID: JobDefinition]
     ) async throws(Problem) -> [UID: JobDefinition] {

@@ -1,14 +1,14 @@
-// What a token that is held to one app may write into a job.
+// The job fields that a token restricted to one app may write.
 
 internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The fields that an app may change, and what each may name.
+/// The fields that an app may change, and what each may refer to.
 ///
-/// A field without one of the traits for that is refused, so a new field of jobs stays out of an
-/// app's reach until its table says otherwise. Only what an edit changes is judged: what an editor
-/// of the tenant has written into an app's job may stay, and another's job or pool in it must.
+/// A field without one of the required traits is refused, so apps cannot write a new job field
+/// until its table allows it. Only the changes in an edit are checked. What a tenant's editor wrote
+/// into an app's job may stay, and references to jobs or pools outside the app must stay.
 struct AppScope {
     /// What a field may be changed to.
     private enum Rule {
@@ -19,13 +19,13 @@ struct AppScope {
         case inOwnPool
         /// Files, and secrets of the app.
         case ownSecrets
-        /// A task for the app itself, of which these members may change.
+        /// A task for the app itself, in which only the fields in `members` may change.
         case ownTask(members: Set<String>)
     }
 
-    /// What an application's code may declare.
+    /// The rules for fields that an application's code may declare.
     private static let ofCode = rules(ofFieldsWith: [.declarableByCode])
-    /// What people's roles may write.
+    /// The rules for fields that tokens with a user's role may write.
     private static let ofPeople = rules(ofFieldsWith: [.declarableByCode, .writableInApp])
 
     private static func rules(ofFieldsWith traits: Set<Trait>) -> [String: Rule] {
@@ -49,7 +49,7 @@ struct AppScope {
     private let app: String
     private let isCode: Bool
 
-    /// `nil` for a caller who is held to no app.
+    /// Returns `nil` if the caller is not restricted to an app.
     init?(_ caller: Caller) {
         guard let app = caller.app else { return nil }
         self.app = app
@@ -67,7 +67,7 @@ struct AppScope {
     /// Whether the job `name` is the app's, by its name or because the app carries it out.
     func owns(_ name: String, _ spec: JobSpec?) -> Bool { isOwn(name) || spec?.task.app == app }
 
-    /// Refuses an edit of what is not the app's job, and a new job with a name that is another's.
+    /// Refuses an edit of anything but the app's own jobs, and a new job named outside the app.
     ///
     /// Code names its jobs after its handlers, so it may also take a name without a slash.
     func demandOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws(Problem) {
@@ -76,20 +76,20 @@ struct AppScope {
         throw Refusals.apps.notOfApp(key.kind.rawValue, key.name, app, app.lowercased())
     }
 
-    /// Refuses those of `fields` that are not in the list.
+    /// Throws if any of `fields` is not allowed in this scope.
     func demandListed(_ fields: [String], of job: String) throws(Problem) {
         guard let field = fields.filter({ rules[$0] == nil }).min() else { return }
         throw refusal(job, Refusals.apps.mayNotWrite(field))
     }
 
-    /// Refuses to make `new` of the spec `old`, if that changes anything beyond the list.
+    /// Throws if changing the spec from `old` to `new` exceeds this scope.
     ///
     /// - Parameters:
-    ///   - old: `nil` for a new job.
-    ///   - new: What it is to be.
-    ///   - job: Its name.
-    ///   - others: The jobs that `old` or `new` comes after, by name, as far as they are there.
-    /// - Throws: The first field that is refused.
+    ///   - old: The current spec; `nil` for a new job.
+    ///   - new: The requested spec.
+    ///   - job: The job's name.
+    ///   - others: The existing jobs that `old` or `new` comes after, by name.
+    /// - Throws: An error for the first field that is refused.
     func demandAllowed(
         from old: JobSpec?,
         to new: JobSpec,
@@ -123,7 +123,7 @@ struct AppScope {
                 )
             case .ownSecrets?:
                 let granted = old?.secrets.storedNames ?? []
-                // A secret that is merely called like the app is likely to be for calling it.
+                // A secret with just the app's name is probably a credential for calling the app.
                 for name in new.secrets.storedNames
                 where !granted.contains(name) && !name.hasPrefix(app.lowercased() + "/") {
                     throw refusal(job, Refusals.apps.mayNotNameSecret(name))
@@ -152,7 +152,7 @@ struct AppScope {
         return pool
     }
 
-    /// Names are in small letters, also those of an app whose own name has capitals.
+    /// Whether `name` belongs to the app; names are lower case even if the app's name is not.
     private func isOwn(_ name: String) -> Bool { TokenScope.app(app.lowercased(), reaches: name) }
 
     private static func changedMembers(from old: Value?, to new: Value) -> [String] {

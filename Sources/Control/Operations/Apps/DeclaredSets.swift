@@ -1,12 +1,12 @@
-// Which jobs the code of an app still names, where each of its processes names only its own.
+// Tracks which jobs an app's code still declares, when each process declares only its own.
 
 internal import Fields
 internal import Vocabulary
 
 /// The sets of job names that an app's processes have declared, one for each kind of process.
 ///
-/// A declaration does not say which process it is from, so a kind is known by its names. A job is
-/// dropped when no set has it any more.
+/// A declaration does not identify its process, so a kind is recognized by its set of names. A job
+/// is dropped when no set contains it any more.
 struct DeclaredSets: Equatable {
     private struct Entry: Document, Equatable {
         var names: Set<String> = []
@@ -27,45 +27,46 @@ struct DeclaredSets: Equatable {
         private static let sorted = Format.anyTexts.mapped({ Set($0) }, back: { $0.sorted() })
     }
 
-    /// Workers declare every minute; after so long, one that is silent has missed two turns.
+    /// The timeout for a silent worker, which has then missed two of its once-a-minute
+    /// declarations.
     static let patience = Duration.seconds(180)
-    /// Times are kept no closer than this, so that many processes make no more writes than one.
+    /// The resolution of stored times, so that many processes cause no more writes than one.
     private static let precision = Duration.seconds(30)
     private static let entryLimit = 32
 
     private var entries: [Entry] = []
-    /// The build that counts.
+    /// The build whose declarations are in effect.
     private var build = 0
-    /// Since when that build has declared without a break, and when it last did.
+    /// When that build's unbroken series of declarations began, and when it last declared.
     private var since = Instant.epoch
     private(set) var heard = Instant.epoch
-    /// By job; only those whose spec has lately changed within the build.
+    /// The conflicts by job, only for jobs whose spec recently changed within the build.
     private var contests: [String: SpecContest] = [:]
 
     private init() {}
 
-    /// Reads what ``value`` wrote; `nil`: nothing was declared yet.
+    /// Decodes what ``value`` encoded; `nil` means that nothing was declared yet.
     init(_ value: Value?) { self.init(lenient: value ?? .null) }
 
     var value: Value { written }
 
-    /// The jobs that some process still names.
+    /// The jobs that some process still declares.
     var names: Set<String> { Set(entries.flatMap(\.names)) }
 
-    /// Takes in those of `known` that no set has: a node of release 0.2.0 keeps no sets.
+    /// Adds the `known` jobs that are in no set, since nodes of release 0.2.0 store no sets.
     mutating func adopt(_ known: Set<String>, of build: Int, at now: Instant) {
         add(known.subtracting(names), of: build, at: now)
     }
 
-    /// Notes that a process lives which declares `names`, although its build does not count.
+    /// Records that a process which declares `names` is alive, although its build is superseded.
     mutating func hearSuperseded(_ names: Set<String>, at now: Instant) {
         guard let index = entries.firstIndex(where: { $0.names == names }) else { return }
         entries[index].seen = Self.renewed(entries[index].seen, at: now)
     }
 
-    /// Takes in a declaration of the build that counts, and forgets the sets that it has outdated.
+    /// Records a declaration from the current build, and drops the sets that it makes obsolete.
     mutating func declare(_ names: Set<String>, of build: Int, at now: Instant) {
-        // Silence says nothing of a time in which nobody was heard, as when all nodes were down.
+        // Silence means nothing while no declaration arrived at all, as when all nodes were down.
         if build != self.build || heard.duration(to: now) >= Self.patience { since = now }
         let gap = heard.duration(to: now)
         for name in contests.keys { contests[name]?.resume(after: gap, at: now) }
@@ -81,13 +82,13 @@ struct DeclaredSets: Equatable {
         }
         let since = since
         entries.removeAll { entry in
-            // An app that numbers no builds has no other sign of new code than silence.
+            // For an app without build numbers, silence is the only sign of new code.
             let isOutdated = entry.build != build || build == 0
             return isOutdated && max(since, entry.seen).duration(to: now) >= Self.patience
         }
     }
 
-    /// Returns those `present` specs that stay, although the same build now declares `specs`.
+    /// Returns the `present` specs that must stay, although the same build now declares `specs`.
     mutating func defend(
         _ present: [String: Value],
         against specs: [String: Value],
@@ -108,7 +109,7 @@ struct DeclaredSets: Equatable {
         Set(contests.filter { $1.since <= time }.keys)
     }
 
-    /// The set of another build that has most names in common with `names`, if one alone has.
+    /// The set that shares the most names with `names`, if it is unique and from another build.
     private func predecessor(of names: Set<String>) -> Int? {
         let shared = entries.map { $0.names.intersection(names).count }
         guard let most = shared.max(), most > 0, shared.count(where: { $0 == most }) == 1,
@@ -121,7 +122,7 @@ struct DeclaredSets: Equatable {
         guard !names.isEmpty else { return }
         entries.append(Entry(names: names, build: build, seen: now))
         guard entries.count > Self.entryLimit else { return }
-        // The two oldest become one, so that no job is dropped for want of room.
+        // Merge the two oldest sets, so that the limit drops no job.
         let oldest = entries.removeFirst()
         entries[0].names.formUnion(oldest.names)
         entries[0].build = max(entries[0].build, oldest.build)
@@ -136,7 +137,7 @@ struct DeclaredSets: Equatable {
 extension DeclaredSets: Document {
     static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// The fields as stored in the ledger.
     static let table = FieldTable<Self>(
         [
             Field("sets", \.entries, sets, help: "One for each kind of process."),

@@ -6,7 +6,7 @@ internal import Gossip
 internal import LockLease
 package import Vocabulary
 
-/// What a script has said of an app.
+/// The settings that an XXL-JOB script has saved for an app.
 package struct ExecutorGroup: Equatable, Sendable {
     /// The tenant's secret that executors get as their access token, if they have not registered.
     static let tokenSecret = "xxl-job-access-token"
@@ -14,7 +14,7 @@ package struct ExecutorGroup: Equatable, Sendable {
     /// The app's name as it was written.
     package var name = ""
     package var title = ""
-    /// If there are any, only these get its runs, whether or not they register.
+    /// Manually entered executors; if there are any, only they get runs, registered or not.
     package var addresses: [String] = []
 
     package init() {}
@@ -23,7 +23,7 @@ package struct ExecutorGroup: Equatable, Sendable {
 extension ExecutorGroup: Document {
     package static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// The fields as stored in the ledger.
     package static let table = FieldTable<Self>([
         Field("name", \.name, .anyText, help: "As it was written."),
         Field("title", \.title, .anyText, help: "For people."),
@@ -46,7 +46,7 @@ extension AppRegistry {
         return try await ledger.value(prefix + app).map { [app: ExecutorGroup(lenient: $0)] } ?? [:]
     }
 
-    /// Replaces the group of `app`; with `nil`, forgets it and its number.
+    /// Replaces the group of `app`; `nil` deletes the group and its number.
     package func save(
         _ group: ExecutorGroup?,
         of app: String,

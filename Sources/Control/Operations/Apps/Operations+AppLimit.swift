@@ -1,18 +1,18 @@
-// How many apps of a tenant the ledger remembers.
+// The limit on the number of apps that the ledger keeps for a tenant.
 
 internal import Documents
 internal import LockLease
 internal import Vocabulary
 
 extension Operations {
-    /// After so long without a declaration, an app that has no jobs may lose its place.
+    /// The time without a declaration after which an app that has no jobs may be evicted.
     private static let appPatience = Duration.seconds(86_400)
-    /// So many apps are read at once; each has the names of all its jobs.
+    /// The number of apps read at once, each of which holds the names of all its jobs.
     private static let appsAtOnce = 100
 
-    /// Refuses a new app beyond its tenant's limit, unless one that is gone can be forgotten.
+    /// Refuses a new app beyond its tenant's limit, unless an abandoned one can be evicted.
     ///
-    /// - Complexity: O(apps of the tenant), and at the limit O(jobs of those that are silent).
+    /// - Complexity: O(apps of the tenant), and at the limit O(jobs of the silent apps).
     func makeRoomForApp(in tenant: String) async throws(Problem) {
         let prefix = LedgerKind.workerSets.key("\(tenant) ")
         var range = LedgerRange(under: prefix)

@@ -9,13 +9,13 @@ internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// Makes the jobs of `app` what its code says, in one commit; people's changes stay.
+    /// Updates the jobs of `app` to match its code in one commit, keeping changes made by users.
     ///
-    /// Only the greatest build counts, among those that live or have declared in the last 15 s.
+    /// Only the highest build counts, among those that are alive or have declared in the last 15 s.
     /// Jobs that other processes of the app declare are left alone; see `DeclaredSets`.
-    /// `isOnlyWorker`: The app has one live worker, so nobody contests its specs.
+    /// `isOnlyWorker` means that the app has one live worker, so its specs cannot conflict.
     ///
-    /// - Throws: What is wrong with a manifest, or beyond `AppScope`; that a name is another's.
+    /// - Throws: If a manifest is invalid or exceeds `AppScope`, or a name is not the app's.
     /// - Complexity: One read of the store for each job and each `after`, and at most one commit.
     package func declare(
         _ items: [Value],
@@ -69,7 +69,7 @@ extension Operations {
     ) async throws(Problem) -> DeclarationView {
         let (app, build, specs) = (code.app, code.build, code.specs)
         let key = Self.codeKey(of: app, in: caller.tenant)
-        // Beside it, since it changes every minute, and nodes of release 0.2.0 would drop it.
+        // A separate key, since the sets change every minute and 0.2.0 nodes would drop them.
         let setsKey = LedgerKind.workerSets.key("\(caller.tenant) \(app)")
         let found = try await Ledger(store).values([key, setsKey])
         if found.isEmpty { try await makeRoomForApp(in: caller.tenant) }
@@ -112,14 +112,14 @@ extension Operations {
         } else {
             try await post(sets, over: found[setsKey], at: setsKey)
         }
-        // Only people are told: a worker stops if its declaration is refused.
+        // Report the conflict only to users, since a worker stops if its declaration is refused.
         if let job = contested.intersection(kept.keys).min() {
             note(Refusals.apps.jobContested(job), from: .declaration, for: app, in: caller.tenant)
         }
         return DeclarationView(plan.results(keeping: kept, against: specs))
     }
 
-    /// Where the ledger keeps what the code of `app` said last, by name under `jobs`.
+    /// The ledger key of the last declaration of `app`, which has the jobs by name under `jobs`.
     static func codeKey(of app: String, in tenant: String) -> String {
         LedgerKind.workerCode.key("\(tenant) \(app)")
     }
@@ -144,7 +144,7 @@ extension Operations {
         return schedule?.within(spec.rules.bounds).notes ?? []
     }
 
-    /// The checked specs by name, as the list would write them, and their warnings.
+    /// The validated specs by name, in their stored form, and their warnings.
     private func specs(
         of items: [Value],
         _ app: String,
@@ -170,7 +170,7 @@ extension Operations {
             guard item["kind"] ?? "job" == "job" else {
                 throw Refusals.apps.codeDeclaresOnlyJobs(name)
             }
-            // The commit is judged anyway; this spares "shell and worker: write one of the two".
+            // The commit is checked anyway; this avoids "shell and worker: write one of the two".
             let fields = JobSpec.table.names.filter { value[$0] != nil }
             try AppScope(caller)?.demandListed(fields, of: name)
             var spec = try await editor.spec(
@@ -181,7 +181,7 @@ extension Operations {
             // An anchor that the code does not name is chosen later, when the job is known.
             if written[CodePlan.anchorField] == nil { spec.rules.bounds.anchor = nil }
             if case .worker(var task) = spec.task {
-                // The merge has dropped its nulls.
+                // Restore the payload, whose nulls the merge has dropped.
                 task.payload = written["worker"]?["payload"] ?? .null
                 spec.task = .worker(task)
             }
@@ -196,14 +196,14 @@ extension Operations {
     }
 }
 
-/// The edits that one declaration comes to.
+/// The edits that result from one declaration.
 private struct CodePlan {
     typealias Outcome = DeclarationView.Outcome
 
     static let anchorField = ScheduleRules.name(of: \.bounds.anchor)
 
     let app: String
-    /// By job: the `spec` that code said last, and whether it has `dropped` the job since.
+    /// Each job's last declared `spec`, and whether the code has `dropped` the job since.
     var said: [String: Value]
     let moment: Instant
     var edits: [ObjectEdit] = []
@@ -222,7 +222,7 @@ private struct CodePlan {
         }
     }
 
-    /// `named`: The jobs that any process of the app still names.
+    /// Plans the edits for `specs`, sparing the `named` jobs, which some process still declares.
     mutating func make(
         _ specs: [String: Value],
         sparing named: Set<String>,
@@ -282,7 +282,7 @@ private struct CodePlan {
             let scope = AppScope(caller)
             let foreign = Set(scope?.foreignJobs(before: job.spec, among: others) ?? [])
             var present = job.spec
-            // Rota has chosen it, so it is not reported as somebody's change.
+            // Rota chose the anchor, so do not report it as a user's change.
             if said[name]?["spec"]?[Self.anchorField] == nil { present.rules.bounds.anchor = nil }
             var merge = SpecMerge(
                 former: said[name]?["spec"] ?? [:],

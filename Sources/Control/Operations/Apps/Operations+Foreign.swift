@@ -7,23 +7,23 @@ internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// By so many bytes the document that a job came as may exceed what Rota has made of it.
+    /// The most bytes by which a job's original document may exceed the spec converted from it.
     package static let unreadBytes = 64 << 10
     private static let leftOutKey = "left_out"
 
-    /// Makes or replaces a job together with its pause, in one commit.
+    /// Creates or replaces a job together with its pause, in one commit.
     ///
     /// - Parameters:
-    ///   - name: The job.
-    ///   - value: Its spec.
-    ///   - fields: Those of a present job's spec that `value` replaces; its others stay. `nil`:
-    ///     there must be no such job.
-    ///   - isPaused: Whether the client's own pause is to hold; `nil`: as it is.
-    ///   - original: The document that it came as, for ``originals(of:)``.
-    ///   - leftOut: The fields that were sent and are not obeyed, for ``clientWarnings(of:)``.
-    ///   - password: A new value of its ``URLSecret``, for the same commit.
-    ///   - caller: Who edits it.
-    /// - Returns: The job as it is then.
+    ///   - name: The job's name.
+    ///   - value: The job's spec.
+    ///   - fields: The fields of an existing spec that `value` replaces; the others stay. If `nil`,
+    ///     the job must not exist.
+    ///   - isPaused: Whether the client's own pause applies; `nil` leaves it unchanged.
+    ///   - original: The document that the client sent, for ``originals(of:)``.
+    ///   - leftOut: The fields that were sent and are ignored, for ``clientWarnings(of:)``.
+    ///   - password: A new value for the job's ``URLSecret``, written in the same commit.
+    ///   - caller: The author of the edit.
+    /// - Returns: The job after the commit.
     /// - Throws: As ``addJob(_:_:as:_:)``.
     package func adopt(
         _ name: String,
@@ -85,7 +85,7 @@ extension Operations {
         }
     }
 
-    /// The documents that jobs came as, each with the spec that was made of it.
+    /// The original document of each job, with the spec that was converted from it.
     package func originals(
         of jobs: [ObjectKey]
     ) async throws(Problem) -> [(document: Value, spec: Value)?] {
@@ -95,7 +95,7 @@ extension Operations {
         }
     }
 
-    /// Names what the client of another scheduler last sent for `job`, and is not obeyed.
+    /// Warns of the ignored fields that another scheduler's client last sent for `job`.
     package func clientWarnings(of job: ObjectKey) async throws(Problem) -> [Reason] {
         let fields = try await editor.originals(of: [job]).values.flatMap {
             $0.texts(Self.leftOutKey)
@@ -103,7 +103,7 @@ extension Operations {
         return fields.isEmpty ? [] : [Reasons.warnings.clientFieldsLeftOut(fields)]
     }
 
-    /// Deletes a job, with the document that it came as and its ``URLSecret``.
+    /// Deletes a job, with its original document and its ``URLSecret``.
     package func removeAdopted(_ job: ObjectRecord, as caller: Caller) async throws(Problem) {
         try caller.demand(.editJob)
         _ = try await Ledger.retrying { () async throws(Problem) in
@@ -116,7 +116,8 @@ extension Operations {
         }
     }
 
-    /// Has `spec` name the job's ``URLSecret`` exactly if it uses it; answers the edit of that.
+    /// Makes `spec` refer to the job's ``URLSecret`` only if it uses it; returns the secret's
+    /// edits.
     private func settle(
         _ password: String?,
         of job: String,

@@ -1,4 +1,4 @@
-// Pings, and their absence, as runs.
+// Records pings and missing pings as runs.
 
 package import CronEval
 internal import API
@@ -16,7 +16,7 @@ extension Operations {
         if try await editor.replica.object(uid: UID(digits)) == nil {
             try await editor.catchUp()
         }
-        // The store is asked, for this member's copy may not have heard of a new `uuid` yet.
+        // Check with the store, since this member's replica may not have a new `uuid` yet.
         guard let copy = try await editor.replica.object(uid: UID(digits)),
             let record = try await editor.current(copy.key), record.uid == copy.uid,
             let task = PingTask(record.body), task.uuid == nil
@@ -46,7 +46,7 @@ extension Operations {
         }
     }
 
-    /// Gives a failed run to each job whose pings have stopped; any member may.
+    /// Creates a failed run for each job whose pings have stopped; any member may call this.
     package func findSilentJobs() async throws {
         try await store.ledger(under: PingState.prefix).attemptEach { entry in
             let state = ifValid { try JSON.parse(entry.value) }
@@ -96,7 +96,7 @@ extension Operations {
 }
 
 extension LeaseStore {
-    /// What the pings of the job `uid` have come to.
+    /// Reads the ping state of the job `uid`.
     package func pingState(of uid: UID) async throws(Problem) -> PingState {
         PingState(try await Ledger(self).value(PingState.prefix + uid.text))
     }
@@ -152,7 +152,7 @@ extension Editor {
         return PingTask(record.body)?.digits == digits ? record : nil
     }
 
-    /// Keeps the index of UUIDs right, and forgets the state of what is pinged no more.
+    /// The writes that update the UUID index, and delete the state of jobs that take no more pings.
     func pingWrites(for steps: [Replacement]) async throws(Problem) -> [LedgerWrite] {
         var (writes, named) = ([LedgerWrite](), Set<String>())
         for (edit, former) in steps where edit.key.kind == .job {

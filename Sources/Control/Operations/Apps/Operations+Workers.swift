@@ -9,13 +9,13 @@ package import Vocabulary
 extension Operations {
     package var apps: AppRegistry { AppRegistry(operations: self) }
 
-    /// Pauses all jobs of `app`, or takes back that pause and no other.
+    /// Pauses all jobs of `app`, or lifts that pause while leaving other pauses in place.
     ///
-    /// It is one edit where they fit into one. After a failure, a second call does the rest.
+    /// Uses one commit if the jobs fit. After a failure, a second call does the rest.
     ///
-    /// - Returns: The names of its jobs.
-    /// - Throws: That it has none.
-    /// - Complexity: O(jobs of the tenant) for each `unpagedJobsBytes` of the app's.
+    /// - Returns: The names of the app's jobs.
+    /// - Throws: If the app has no jobs.
+    /// - Complexity: O(jobs of the tenant) for each `unpagedJobsBytes` of the app's jobs.
     package func setPaused(
         _ isPaused: Bool,
         app: String,
@@ -38,7 +38,7 @@ extension Operations {
         return names
     }
 
-    /// The same for as many further jobs as are read at once, in as few commits as hold them.
+    /// Pauses or resumes the next batch of the app's jobs, in as few commits as possible.
     private func setPaused(
         _ isPaused: Bool,
         app: String,
@@ -70,7 +70,7 @@ extension Operations {
 
     /// Drains or undrains the workers and executors on `host`, which may also name one of them.
     ///
-    /// - Throws: That it was not drained, when it is undrained.
+    /// - Throws: If asked to undrain a host that is not drained.
     package func setDrained(
         _ isDrained: Bool,
         host: String,
@@ -94,7 +94,7 @@ extension Operations {
         )
     }
 
-    /// The jobs of `tenant` that are wanted, by name, with every acknowledged edit.
+    /// The matching jobs of `tenant` in name order, reflecting every acknowledged edit.
     ///
     /// - Complexity: O(jobs of the tenant).
     package func jobs(
@@ -108,9 +108,9 @@ extension Operations {
         return found.jobs
     }
 
-    /// The jobs that are wanted by name and spec, up to the first that is beyond the limit.
+    /// The jobs whose name and spec match, up to and including the first over the size limit.
     ///
-    /// - Returns: The jobs by name, and whether they fit; if not, there may be more.
+    /// - Returns: The jobs in name order, and whether they fit; if not, there may be more.
     /// - Complexity: O(jobs of the tenant).
     package func firstJobs(
         in tenant: String,

@@ -4,13 +4,13 @@ internal import CronEval
 package import Fields
 package import Vocabulary
 
-/// What the ledger keeps of a job with a `ping` task; a job that was never pinged has none.
+/// The ledger's record for a job with a `ping` task; a job that was never pinged has none.
 ///
 /// - SeeAlso: Healthchecks, "Pinging API".
 package struct PingState: Equatable, Sendable {
     package static let prefix = LedgerKind.ping.prefix
     package static let textBytes = 10_000
-    /// An end that comes later than this after a start is taken for that of other work.
+    /// The longest time after a start ping within which an end ping is paired with it.
     private static let longestWork = Duration.seconds(3 * 86_400)
 
     package enum Signal: Equatable, Sendable {
@@ -30,26 +30,26 @@ package struct PingState: Equatable, Sendable {
     }
 
     private var ended: Instant?
-    /// When the work began that has not told of its end.
+    /// The time of the start ping that has no end ping yet.
     package private(set) var started: Instant?
-    /// The same, once the job has gone down for it: its end may yet come.
+    /// The time of that start ping once the job is marked down, since its end may still arrive.
     private var measuredFrom: Instant?
     /// The `rid` of the open start, and that of the last end with its outcome.
     private var startID = ""
     private var lastEnd = ""
     /// What was logged since the last end.
     private var text = ""
-    /// Whether the last run has failed, so that silence has nothing to add.
+    /// Whether the last run failed, in which case a missing ping is not reported.
     private var isDown = false
 
     private init() {}
 
-    /// Reads what ``value`` wrote; `nil`: the job was never pinged.
+    /// Decodes what ``value`` encoded; `nil` means that the job was never pinged.
     package init(_ value: Value?) { self.init(lenient: value ?? .null) }
 
     var value: Value { written }
 
-    /// Takes in a ping; answers the inputs of a run if it is an end, and no repetition.
+    /// Records a ping, and returns the inputs of a run if it is an end and not a duplicate.
     mutating func hear(
         _ signal: Signal,
         id: String,
@@ -109,7 +109,7 @@ package struct PingState: Equatable, Sendable {
         return next(after: last)
     }
 
-    /// Why the job has gone down by `now`.
+    /// The reason why the job is down at `now`; `nil` if no ping is overdue.
     func silence(_ task: PingTask, of job: Job, zones: ZoneCatalog, at now: Instant) -> String? {
         guard job.pause(at: now) == nil else { return nil }
         let resumed = max(job.resumedAt, job.pauseEnd(by: now) ?? .startOfTime)
@@ -126,7 +126,7 @@ package struct PingState: Equatable, Sendable {
 extension PingState: Document {
     package static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// The fields as stored in the ledger.
     package static let table = FieldTable<Self>([
         Field("ended", \.ended, .instant, help: "When the last end was heard."),
         Field("started", \.started, .instant, help: "When the open start was."),

@@ -4,16 +4,16 @@ internal import Documents
 internal import Fields
 internal import Vocabulary
 
-/// The specs that one build has lately declared for one job, by their hashes.
+/// The hashes of the specs that one build has recently declared for one job.
 ///
-/// A declaration does not say which process sends it. So a new spec counts at once, as a restart
-/// needs it. If the earlier one is then declared again, it stays until its process falls silent.
+/// A declaration does not identify its process, so a new spec applies at once, as a restart
+/// requires. If the earlier one is then declared again, it stays until its process falls silent.
 struct SpecContest: Equatable {
-    /// Workers declare every minute, so a side that is silent for this long has gone.
+    /// The silence after which a spec's process counts as gone; workers declare every minute.
     private static let silence = Duration.seconds(100)
-    /// That minute, and some time for the request.
+    /// The one-minute interval between declarations, plus some time for the request.
     private static let turn = Duration.seconds(75)
-    /// Beyond so many, as when each host has its own, a further spec does not count as new.
+    /// The most competing specs that count as new; more can occur if each host has its own.
     private static let rivalLimit = 8
 
     private var earlier = ""
@@ -34,16 +34,17 @@ struct SpecContest: Equatable {
         max(resumed, min(earlierSeen, rivalSeen)).duration(to: now) >= Self.silence
     }
 
-    /// Counts silence anew if nobody was heard for a `gap` of more than a turn, as in an outage.
+    /// Restarts the silence timeout after a `gap` with no declarations at all, as in an outage.
     ///
-    /// Only once until both sides are back, or a process that declares seldom would never win.
+    /// The gap must exceed `turn`. This happens only once until both sides are back, or a process
+    /// that declares rarely would never win.
     mutating func resume(after gap: Duration, at now: Instant) {
         guard gap > Self.turn, min(earlierSeen, rivalSeen) >= resumed else { return }
         resumed = now
         since = min(now, since.advanced(by: gap))
     }
 
-    /// Takes in a declaration of `spec`, and returns whether it may replace `present`.
+    /// Records a declaration of `spec`, and returns whether it may replace `present`.
     mutating func admit(_ spec: Value, over present: Value, at now: Instant) -> Bool {
         let hash = Self.hash(spec)
         guard hash != earlier else {
@@ -64,7 +65,7 @@ struct SpecContest: Equatable {
 extension SpecContest: Document {
     static let blank = Self()
 
-    /// As the ledger keeps it.
+    /// The fields as stored in the ledger.
     static let table = FieldTable<Self>([
         Field("earlier", \.earlier, .anyText, help: "The spec that was there first."),
         Field("rivals", \.rivals, .anyTexts, help: "Those that came later."),

@@ -1,16 +1,16 @@
-// What code says of a job, and what people have changed since.
+// Merges the spec that code declares with the changes that users have made since.
 
 internal import Vocabulary
 
 /// A three-way merge, field by field, in which people's changes win.
 struct SpecMerge: Equatable {
     private(set) var spec: Value = [:]
-    /// The fields in which the job differs from the code because somebody has changed them.
+    /// The fields in which the job differs from the code because a user has changed them.
     private(set) var kept: [String] = []
 
-    /// `former` is what code said last; all three are specs as the list writes them.
+    /// Merges three specs in stored form, where `former` is the code's previous declaration.
     ///
-    /// A difference in the `granted` jobs of `after` alone is nobody's change of that field.
+    /// A difference only in the `granted` jobs of `after` does not count as a change to that field.
     init(former: Value, next: Value, present: Value, granted: Set<String> = []) {
         func own(_ spec: Value) -> [String: Value] {
             Self.ends(in: spec["after"]).filter { !granted.contains($0.key) }
@@ -22,12 +22,12 @@ struct SpecMerge: Equatable {
         spec = merge(former, next, present, prefix: "")
     }
 
-    /// Puts back what code cannot take away: another's jobs in `after`, and another's pool.
+    /// Restores what code may not remove: the `after` jobs and the pool from outside the app.
     ///
     /// - Parameters:
-    ///   - jobs: Those jobs, with their wanted ends.
-    ///   - pool: That pool, if the job is in one.
-    ///   - priority: The job's place in it.
+    ///   - jobs: The outside jobs, with the outcomes required of them.
+    ///   - pool: The outside pool, if the job is in one.
+    ///   - priority: The job's priority in that pool.
     mutating func keepGranted(after jobs: [String: WantedEnd], pool: String?, priority: Int) {
         var granted: [String: Value] = [:]
         var after = Self.ends(in: spec["after"])
@@ -47,7 +47,7 @@ struct SpecMerge: Equatable {
         kept = Set(kept).union(granted.keys).sorted()
     }
 
-    /// The wanted ends by name, from any of the forms in which the list writes `after`.
+    /// Parses any stored form of `after` into the required outcome for each job name.
     private static func ends(in after: Value?) -> [String: Value] {
         guard let after else { return [:] }
         if let ends = after.object { return ends }

@@ -1,23 +1,24 @@
-// Who asks for an operation.
+// The identity and roles of an operation's caller.
 
 package import LockLease
 package import Vocabulary
 
-/// Somebody who has signed in, whichever way their wishes come.
+/// An authenticated user or program, independent of the interface that it uses.
 package struct Caller: Equatable, Sendable {
-    /// What the audit log says of them.
+    /// The caller's identity in the audit log.
     package var source: AuditSource
-    /// The one tenant in which they act.
+    /// The one tenant in which the caller acts.
     package let tenant: String
-    /// Their role there.
+    /// The caller's role in that tenant.
     package let role: Role
-    /// Their role for what all tenants share, if they have one.
+    /// The caller's role for resources that all tenants share, if any.
     package let clusterRole: Role?
-    /// The app to whose jobs their token is limited.
+    /// The app to whose jobs the caller's token is restricted.
     package var app: String?
-    /// When their token runs out.
+    /// When the caller's token expires.
     package var expires: Instant?
-    /// The user to whom the tokens that they make are put down: the caller, or their token's maker.
+    /// The user to whom new tokens are attributed: the caller, or the creator of the caller's
+    /// token.
     package var maker: String
 
     package init(name: String, tenant: String, role: Role, clusterRole: Role? = nil) {
@@ -28,7 +29,7 @@ package struct Caller: Equatable, Sendable {
         maker = name
     }
 
-    /// What stands as the author of their changes.
+    /// The name recorded as the author of the caller's changes.
     package var name: String { source.name }
 
     package func may(_ permission: Permission) -> Bool {
@@ -37,8 +38,8 @@ package struct Caller: Equatable, Sendable {
 
     /// Refuses a caller who may not take the runs of the app `name`.
     ///
-    /// Whoever takes a run says how it has ended, and what the jobs after it are given. So it takes
-    /// a token for that app, or somebody who could change the job anyway.
+    /// A worker reports a run's outcome and the inputs of the jobs after it. So this requires a
+    /// token for that app, or permission to edit the job anyway.
     package func demandWork(of name: String) throws(Problem) {
         let isAllowed = app.map { $0 == name && role != .reader } ?? may(.editJob)
         guard !isAllowed else { return }

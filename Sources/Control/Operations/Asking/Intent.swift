@@ -1,21 +1,21 @@
-// Whether something is to be done, or only worked out.
+// The choice between a real change and a dry run.
 
 internal import Sealing
 package import Vocabulary
 
-/// What a caller wants of a change.
+/// Whether a change is committed or only previewed.
 package enum Intent: Equatable, Sendable {
-    /// To make it. Under the same id again nothing changes, and the first outcome is answered.
+    /// Commit the change; a retry with the same id changes nothing and returns the first outcome.
     case change(RequestID)
-    /// To know what it would come to; nothing is changed.
+    /// Compute the result as a dry run, without changing anything.
     case trial
 
-    /// To make it, as no repetition of anything.
+    /// Commit the change under a new request id.
     package static var once: Self { .change(.random) }
 }
 
 extension RequestID {
-    /// The name of a request that nobody will repeat.
+    /// A random id, for a request that will not be retried.
     package static var random: Self {
         Self(Hashing.digest(SecureRandom.bytes(16)).description)
     }

@@ -1,21 +1,21 @@
-// "Only if it is still as I saw it."
+// Preconditions for optimistic concurrency control.
 
 package import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// What a caller takes for granted about the object that they want to change.
+/// A caller's precondition on the object that it wants to change.
 package enum ObjectExpectation: Equatable, Sendable {
-    /// Nothing: the change builds on whatever others make of the object meanwhile.
+    /// No precondition; the change is applied on top of any concurrent changes.
     case anything
-    /// That there is none yet.
+    /// The object must not exist.
     case absent
-    /// That there is one; the change builds on whatever others make of it meanwhile.
+    /// The object must exist; the change is applied on top of any concurrent changes.
     case present
-    /// That it is at one of these versions. There is at least one.
+    /// The object must be at one of these versions, of which there is at least one.
     case versions([Version])
 
-    /// Whether one state is meant and no other.
+    /// Whether the precondition requires a specific state of the object.
     var isBased: Bool {
         switch self {
         case .anything, .present: false
@@ -23,12 +23,12 @@ package enum ObjectExpectation: Equatable, Sendable {
         }
     }
 
-    /// What a commit is to expect where `present` is now; `nil`: the caller expects nothing.
+    /// The precondition for a commit, given the `present` record; `nil` if the caller set none.
     ///
-    /// A version that is no longer there is left for the store to refuse: it knows whether this is
-    /// the repetition of a change that it has made already.
+    /// An outdated version is left for the store to refuse, since the store can recognize a retry
+    /// of a change that it has already made.
     ///
-    /// - Throws: ``Problem/lacking(_:)`` if something is to be there and is not.
+    /// - Throws: ``Problem/lacking(_:)`` if the object must exist and does not.
     package func edit(
         of key: ObjectKey,
         on present: ObjectRecord?
@@ -45,7 +45,7 @@ package enum ObjectExpectation: Equatable, Sendable {
         }
     }
 
-    /// For what commits nothing about `present`, such as starting a run: refuses at once.
+    /// Checks the version at once, for actions that don't write `present`, such as starting a run.
     package func check(_ present: ObjectRecord) throws(Problem) {
         guard case .versions(let versions) = self, !versions.contains(present.version),
             let version = versions.first
@@ -60,7 +60,7 @@ package enum ObjectExpectation: Equatable, Sendable {
 }
 
 extension Problem {
-    /// The refusal of a change to something that was to be there, and is not.
+    /// The error for a change to an object that must exist and does not.
     package static func lacking(_ key: ObjectKey) -> Self {
         Refusals.edits.objectGone(key.kind.rawValue, key.name)
     }

@@ -1,8 +1,8 @@
-// The one table of who may have what done.
+// The single table of permissions and the roles that they require.
 
 package import Vocabulary
 
-/// What somebody has to be allowed for an operation.
+/// A permission that an operation requires.
 package enum Permission: CaseIterable, Sendable {
     case pauseJob
     case resumeJob
@@ -11,10 +11,10 @@ package enum Permission: CaseIterable, Sendable {
     case cancelStarts
     case killRun
     case retryRun
-    /// Saying that a step was done by hand.
+    /// Marking a step as done by hand.
     case markRun
     case approveRun
-    /// Setting, cancelling and retrying them.
+    /// Setting, cancelling and retrying timers.
     case changeTimers
     case sendMessage
     case silenceIncidents
@@ -29,11 +29,11 @@ package enum Permission: CaseIterable, Sendable {
     case governTenants
     case manageUsers
     case manageTokens
-    /// Users and tokens whose rights go beyond one tenant.
+    /// Managing users and tokens whose rights go beyond one tenant.
     case governAccess
     case readAudit
 
-    /// The least role that has it; whatever lets people in by their role asks here.
+    /// The lowest role that has the permission; all role checks use this.
     package var role: Role {
         switch self {
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
@@ -47,7 +47,7 @@ package enum Permission: CaseIterable, Sendable {
         }
     }
 
-    /// Whether it touches what all tenants share, so that only a role for the cluster counts.
+    /// Whether the permission covers resources shared by all tenants, and so needs a cluster role.
     package var isOfCluster: Bool {
         switch self {
         case .drainNode, .backUpCluster, .restoreCluster, .governTenants, .governAccess: true

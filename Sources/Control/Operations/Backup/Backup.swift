@@ -1,4 +1,4 @@
-// Reads all that the store keeps, a page at a time, while the cluster goes on.
+// Reads the whole store for a backup, a page at a time, while the cluster keeps running.
 
 package import LockLease
 internal import Manifests
@@ -13,16 +13,16 @@ extension Operations {
     }
 }
 
-/// The store's part of a backup; it holds nothing between pages, so any master reads the next.
+/// Reads the store's part of a backup; it is stateless, so any master can serve the next page.
 ///
-/// Read the objects first, then the skips, then the runs. Then every instant up to a job's saved
-/// cursor has its verdict in the backup, whatever runs meanwhile.
+/// Read the objects first, then the skips, then the runs. The backup then has a run or a skip for
+/// every scheduled time up to a job's saved cursor, whatever runs meanwhile.
 package struct Backup: Sendable {
     /// Where a page of skips begins.
     package struct SkipPlace: Equatable, Sendable {
-        /// The last object that has been looked at; `nil`: none.
+        /// The last object examined; `nil` at the start.
         package let job: ObjectKey?
-        /// That job has more skips, from here on.
+        /// The time from which that job has more skips to read.
         package let from: Instant?
 
         package init(job: ObjectKey?, from: Instant? = nil) {
@@ -34,17 +34,19 @@ package struct Backup: Sendable {
     private static let objectLimit = 200
     private static let entryLimit = 500
     private static let skipLimit = 1_000
-    /// A page is restored in one commit, which holds each body twice; etcd takes 1.5 MiB.
+    /// The page size; a page is restored in one commit with each body twice, and etcd allows 1.5
+    /// MiB.
     static let pageBytes = 256 << 10
-    /// Each job's skips are a call of their own, and a client does not wait for ever.
+    /// The time limit for a page of skips, which takes one store call per job while the client
+    /// waits.
     private static let timeLimit = Duration.seconds(3)
     private static let endOfTime = Instant(unixSeconds: 253_402_300_799)
 
     let operations: Operations
 
-    /// Names a new backup.
+    /// Starts a backup and returns its identity.
     ///
-    /// - Throws: That a restore is not finished: the backup would look whole and be a part.
+    /// - Throws: If a restore is unfinished, since the backup would be partial but look complete.
     package func begin() async throws(Problem) -> BackupMark {
         if let unfinished = try await operations.unfinishedRestore() {
             throw .unfinished(unfinished.mark)
@@ -59,9 +61,9 @@ package struct Backup: Sendable {
         )
     }
 
-    /// The objects behind `key`, and the key to go on behind; `nil`: there are no more.
+    /// The objects after `key`, and the key to continue after, which is `nil` at the end.
     ///
-    /// `start`: The head of the list when the backup began.
+    /// `start` is the job list's revision when the backup began.
     package func objects(
         after key: ObjectKey?,
         since start: Revision
@@ -98,14 +100,14 @@ package struct Backup: Sendable {
         }
     }
 
-    /// What was edited during the backup may name something new, whose page has gone by.
+    /// The new objects that `records` edited during the backup refer to, and whose page has passed.
     private func newReferents(
         of records: [ObjectRecord],
         since start: Revision
     ) async throws(StoreError) -> [ObjectRecord] {
         var keys: Set<ObjectKey> = []
         for record in records where record.revision > start {
-            // A job would need its cursor, and in turn all that it names.
+            // Leave out jobs, which would need their cursors and their own references too.
             let named = Reference.all(in: record.body, of: record.key).filter { $0.kind != .job }
             keys.formUnion(named.map { $0.key(in: record.key.tenant) }.filter { $0 < record.key })
         }
@@ -117,9 +119,9 @@ package struct Backup: Sendable {
         return referents
     }
 
-    /// The skips from `place` on, and where to go on; `nil`: there are no more.
+    /// The skips from `place` on, and the place to continue at, which is `nil` at the end.
     ///
-    /// An instant that waits for its start counts as skipped.
+    /// A scheduled run that still waits to start counts as skipped.
     package func skips(
         at place: SkipPlace
     ) async throws(Problem) -> (skips: [RunEvent], next: SkipPlace?) {
@@ -160,7 +162,7 @@ package struct Backup: Sendable {
     /// Entries for the new cluster's ledger that name what this backup leaves out.
     package func omissions() async throws(Problem) -> [LedgerEntry] {
         let waiting = try await operations.ask { store async throws(StoreError) in
-            // The store bounds the first answer, so that one backlog could fill it.
+            // The store limits the first result, so a single backlog could fill it.
             try await (store.waitingTriggers(in: nil, limit: .max) + store.dueTriggers(perJob: 1))
                 .map(\.name)
         }
@@ -186,9 +188,9 @@ package struct Backup: Sendable {
         }
     }
 
-    /// A page of timers behind `last`, in any state; an empty one is the end.
+    /// A page of timers after `last`, in any state; an empty page is the end.
     ///
-    /// Those that are over keep a repeated request from starting anything.
+    /// Finished timers are included because they keep a retried request from starting anything.
     package func timers(after last: TimerID?) async throws(Problem) -> [TimerRecord] {
         var page: [TimerRecord] = []
         var budget = ByteBudget(Self.pageBytes)
@@ -207,7 +209,7 @@ package struct Backup: Sendable {
         }
     }
 
-    /// A page of the ledger behind `key`; an empty one is the end.
+    /// A page of the ledger after `key`; an empty page is the end.
     package func ledger(after key: String) async throws(Problem) -> [LedgerEntry] {
         var page: [LedgerEntry] = []
         var budget = ByteBudget(Self.pageBytes)
@@ -231,10 +233,10 @@ package struct Backup: Sendable {
         return page
     }
 
-    /// The stretches of the ledger that a backup has, and how many entries are read at once.
+    /// The ledger ranges that a backup includes, each with the number of entries to read at once.
     ///
-    /// A store bounds a read in entries only. Messages, under `local/`, are in no backup, and
-    /// former versions of jobs may have megabytes each.
+    /// A store limits a read only by the number of entries. Messages, under `local/`, are never
+    /// backed up, and old job versions may have megabytes each.
     private static var ledgerParts: [(range: LedgerRange, count: Int)] {
         let local = LedgerRange(under: "local/")
         var first = LedgerRange(under: "")

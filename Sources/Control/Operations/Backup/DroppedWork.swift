@@ -1,4 +1,4 @@
-// What a restore has not carried over; it is listed until somebody acknowledges it.
+// The work that a restore has dropped, which is listed until it is acknowledged.
 
 package import Fields
 package import Messages
@@ -18,7 +18,7 @@ package struct DroppedWork: Document {
         }
     }
 
-    /// So many jobs are named.
+    /// The most job names shown.
     private static let nameLimit = 10
 
     package static let blank = Self()
@@ -41,13 +41,13 @@ package struct DroppedWork: Document {
         .init(.restore, "dropped-work", in: tenant)
     }
 
-    /// What the acknowledgement of `topic` removes.
+    /// The ledger removals to perform when `topic` is acknowledged.
     static func removals(for topic: Incident.Topic) -> [LedgerWrite] {
         guard topic == Self.topic(in: topic.tenant) else { return [] }
         return Kind.allCases.map { .remove($0.key(in: topic.tenant)) }
     }
 
-    /// The entries that add `jobs` to those that `ledger` names; adding them again changes nothing.
+    /// The entries that add `jobs` to those already recorded in `ledger`; idempotent.
     static func entries(
         _ kind: Kind,
         of jobs: [ObjectKey],
@@ -84,7 +84,7 @@ package struct DroppedWork: Document {
 }
 
 extension Operations {
-    /// By tenant, what restores have dropped and nobody has acknowledged; none while one lasts.
+    /// Each tenant's unacknowledged losses from restores; empty while a restore is under way.
     package func droppedWork() async throws(Problem) -> [String: Reason] {
         let all = try await Ledger(store).values(under: LedgerKind.droppedWork.prefix).compactMap {
             DroppedWork(whole: $0.value)

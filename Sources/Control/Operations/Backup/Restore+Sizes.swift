@@ -1,15 +1,15 @@
-// What of a backup is more than this cluster's store takes at once.
+// Finds the items of a backup that exceed the request size limit of this cluster's store.
 
 package import LockLease
 package import Vocabulary
 
 extension Restore {
-    /// An object or an entry of the ledger, by its size.
+    /// The name and size of an object or a ledger entry.
     package struct Piece: Equatable, Sendable {
-        /// As in `job load of tenant shop`.
+        /// A description such as `job load of tenant shop`.
         package let name: String
         package let bytes: Int
-        /// The least that the store is sent for it: a commit holds each body twice.
+        /// The smallest store request that can hold the item; a commit holds each body twice.
         fileprivate let requestBytes: Int
 
         init(_ object: SavedObject) {
@@ -26,16 +26,16 @@ extension Restore {
         }
     }
 
-    /// What to do about a piece that is too large.
+    /// The advice for an item that is too large.
     ///
-    /// Only etcd refuses any. A page has at most 4 MiB, so twice that takes every backup.
+    /// Only etcd refuses any. A page has at most 4 MiB, so a limit of twice that fits every backup.
     package static let sizeHint = Refusals.restores.pageTooLargeForStore.declaration.hint.text
 
-    /// Those of a page's `objects` and `entries` that the store refuses for their size.
+    /// Returns the `objects` and `entries` of a page that are too large for the store.
     ///
     /// Nothing is restored.
     ///
-    /// - Throws: That the cluster is not empty, and no restore is under way.
+    /// - Throws: If the cluster is not empty and no restore is under way.
     package func oversized(
         _ objects: [SavedObject],
         _ entries: [LedgerEntry]
@@ -53,7 +53,7 @@ extension Restore {
 }
 
 extension Ledger {
-    /// etcd does not tell its limit, so as many bytes are written and removed.
+    /// Tests a request size by writing and removing `bytes`, since etcd does not report its limit.
     func takesRequest(ofBytes bytes: Int) async throws(Problem) -> Bool {
         let key = LedgerKind.sizeProbe.prefix
         do throws(Problem) {
@@ -68,8 +68,7 @@ extension Ledger {
 }
 
 extension Problem {
-    /// This failure to restore a page of `pieces`; if it is for their size, with the largest's
-    /// name.
+    /// Adds the name of the largest of `pieces` to this error, if the error is about size.
     func naming(largestOf pieces: [Restore.Piece]) -> Self {
         guard kind == .tooLarge, let largest = pieces.max(by: { $0.bytes < $1.bytes }) else {
             return self
