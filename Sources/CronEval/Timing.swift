@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// What a schedule's text says, before any rule is applied to it.
+/// A parsed schedule, before any rule is applied to it.
 enum Timing: Equatable, Sendable {
     case fields(FieldPattern)
     case every(Grid)
@@ -10,7 +10,7 @@ enum Timing: Equatable, Sendable {
 }
 
 extension Timing {
-    /// The same with an interval or a cycle that is counted from `start`.
+    /// Returns the timing with its interval or cycle counted from `start`.
     func anchored(at start: Instant, in zone: TimeZoneRules) -> Self {
         switch self {
         case .every(let grid): return .every(Grid(periodInMilliseconds: grid.period, anchor: start))
@@ -23,7 +23,7 @@ extension Timing {
     }
 }
 
-/// Its fires. Instants may be any; before the epoch and after the end of 2199 there are none.
+/// Fire time searches, which accept any instant but find nothing before 1970 or after 2199.
 extension Timing {
     func next(after instant: Instant, by clock: WallClock) -> Instant? {
         switch self {
@@ -50,7 +50,7 @@ extension Timing {
     }
 }
 
-/// Its fires on the days that a calendar allows.
+/// Fire time searches restricted to the days that a calendar allows.
 extension Timing {
     func next(
         after instant: Instant,
@@ -115,7 +115,7 @@ extension CalendarRule {
         return WallTimes(times: pattern.times, dates: dates)
     }
 
-    /// Where a single fire goes: there, at the same time on another day, or nowhere.
+    /// Applies the calendar to one fire time, which is kept, moved to another day, or dropped.
     fileprivate func place(of instant: Instant, in zone: TimeZoneRules) -> Instant? {
         let wall = instant.unixSeconds + Int64(zone.offsetInSeconds(at: instant))
         let day = wall.floorDivided(by: 86_400)
@@ -130,7 +130,7 @@ extension CalendarRule {
     }
 }
 
-/// From instants to whole seconds, and back.
+/// Adapters from `Instant` to the searches in whole seconds.
 extension WallTimes {
     fileprivate func next(after instant: Instant, by clock: WallClock) -> Instant? {
         let second = min(max(instant.unixSeconds, -1), Self.lastSecond) + 1
@@ -139,7 +139,7 @@ extension WallTimes {
 
     fileprivate func previous(before instant: Instant, by clock: WallClock) -> Instant? {
         let bounded = min(max(instant, .epoch), Instant(unixSeconds: Self.lastSecond))
-        // The last whole second before the instant, be it whole itself or not.
+        // The last whole second strictly before the instant.
         let second = (bounded.unixMilliseconds - 1).floorDivided(by: 1_000)
         return lastFire(atOrBefore: second, by: clock).map { Instant(unixSeconds: $0) }
     }
@@ -150,7 +150,7 @@ extension WallTimes {
         return fireCount(in: seconds, by: clock)
     }
 
-    /// 2200-01-03T00:00:00Z: later than the end of 2199 on any wall.
+    /// 2200-01-03T00:00:00Z, which is after the end of 2199 in every time zone.
     private static var lastSecond: Int64 { (DayBounds.last + 3) * 86_400 }
 }
 

@@ -1,4 +1,4 @@
-// Days that a schedule selects and a calendar allows, or moves.
+// A schedule's days after a calendar has filtered or shifted them.
 
 internal import Vocabulary
 
@@ -6,12 +6,12 @@ internal import Vocabulary
 struct RuledDates: Equatable, Sendable {
     let pattern: DatePattern
     let allowed: DaySet
-    /// Where days that are not allowed go; `nil`: they are left out.
+    /// Where disallowed days move to; `nil` drops them.
     let shift: CalendarShift?
 }
 
-// A day selected by the pattern belongs to the run of days that ends (or begins, for a shift to
-// the previous) with the allowed day it moves to. So a search needs two or three others.
+// A selected day belongs to the run of days that ends at the allowed day it moves to (or begins
+// there, when shifting to the previous day). So each search takes two or three simpler searches.
 extension RuledDates: DateSource {
     func first(atOrAfter day: Int64) -> Int64? {
         switch shift {
@@ -35,7 +35,7 @@ extension RuledDates: DateSource {
             return lastCommon(atOrBefore: day)
         case .next:
             guard let open = allowed.last(atOrBefore: day) else { return nil }
-            // Days before all others may come along with their month; none is moved from there.
+            // A month's mask can include days before `DayBounds.first`; those are not shifted.
             return pattern.last(atOrBefore: open).flatMap { selected in
                 selected < DayBounds.first ? nil : allowed.first(atOrAfter: selected)
             }

@@ -1,4 +1,4 @@
-// What only few schedules ask of dates.
+// Rarely used date features of cron expressions.
 
 /// Years, days counted from a month's end, nearest weekdays, and weekdays of a certain week.
 ///
@@ -17,10 +17,10 @@ final class SpecialDates: Sendable {
     let lastWeek: UInt8
     let cycle: DayCycle?
 
-    /// All years, and nothing else.
+    /// The neutral value: all years, and no special dates.
     static let none = SpecialDates()
 
-    /// The same seven bits in all five lanes, by multiplication.
+    /// The multiplier that copies seven bits into all five lanes.
     static var everyLane: UInt64 { 1 | 1 << 7 | 1 << 14 | 1 << 21 | 1 << 28 }
     private static var allWeeks: UInt64 { 0x7F * everyLane }
 
@@ -54,9 +54,10 @@ final class SpecialDates: Sendable {
         )
     }
 
-    /// The days of a month of `length` days that begins with weekday `first`, at 1 to 31.
+    /// The selected dates, at bits 1 to 31, of a month of `length` days beginning on weekday
+    /// `first`.
     ///
-    /// Bits below 1 and above the length are days that the month does not have.
+    /// Bits below 1 and above `length` stand for days that the month does not have.
     func dates(first: Int, length: Int) -> UInt32 {
         var mask = fromLast >> UInt32(31 - length)
         if nearest | nearestFromLast != 0 {
@@ -77,9 +78,10 @@ final class SpecialDates: Sendable {
         }
     }
 
-    /// The days of such a month that the day of week selects.
+    /// The days that the day-of-week field selects in a month of `length` days beginning on
+    /// `first`.
     func weekdays(first: Int, length: Int) -> UInt32 {
-        // Each lane is turned so that its bit 0 is the weekday on which the month begins.
+        // Rotate each lane so that its bit 0 is the weekday on which the month begins.
         let turn = UInt64(first)
         let low = (1 << (7 - turn) - 1) * Self.everyLane
         let high = Self.allWeeks ^ low

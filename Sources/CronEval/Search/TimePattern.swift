@@ -2,7 +2,7 @@
 
 /// The second, minute and hour fields: a set of times of day, the same on every day.
 ///
-/// Times are counted in seconds from midnight on the wall, 0 to 86,399.
+/// Times are wall-clock seconds from midnight, 0 to 86,399.
 struct TimePattern: Equatable, Sendable {
     let seconds: UInt64
     let minutes: UInt64

@@ -1,15 +1,16 @@
-// The clock on a schedule's wall: where it hangs and what its owner makes of its changes.
+// A schedule's time zone and its policy for clock changes.
 
 internal import Vocabulary
 
-/// A zone, and what a schedule does with wall times that it skips or repeats.
+/// A time zone, with the policy for wall times that a clock change skips or repeats.
 struct WallClock: Equatable, Sendable {
     let zone: TimeZoneRules
     /// Whether skipped wall times fire after the gap.
     private let makesUp: Bool
     let overlap: ClockChangePolicy.Overlap
 
-    /// Whether it fires by the real clock: nothing in what is skipped, twice in what is repeated.
+    /// Whether the schedule follows the real clock: skipped times never fire, repeated ones fire
+    /// twice.
     var followsChanges: Bool { !makesUp && overlap == .both }
 
     init(_ zone: TimeZoneRules, _ policy: ClockChangePolicy, for timing: Timing) {
@@ -17,7 +18,7 @@ struct WallClock: Equatable, Sendable {
         self.init(zone, policy, isInterval: isInterval)
     }
 
-    /// What `policy` leaves open follows from the schedule's text.
+    /// Creates a clock, using `isInterval` to choose defaults where `policy` is unset.
     @inline(__always)
     init(_ zone: consuming TimeZoneRules, _ policy: ClockChangePolicy, isInterval: Bool) {
         self.zone = zone
@@ -25,12 +26,12 @@ struct WallClock: Equatable, Sendable {
         overlap = policy.overlap ?? (isInterval ? .both : .first)
     }
 
-    /// Whether what was skipped when `segment` began is made up for.
+    /// Whether the wall times skipped at the start of `segment` fire after the gap.
     func catchesUp(_ segment: TimeZoneRules.Segment) -> Bool {
         makesUp && segment.beginsWithGap
     }
 
-    /// When the segment's own wall times begin to count.
+    /// The UTC second from which the segment's wall times can fire.
     func start(of segment: TimeZoneRules.Segment) -> Int64 {
         switch overlap {
         case .first: segment.newSince
@@ -38,7 +39,7 @@ struct WallClock: Equatable, Sendable {
         }
     }
 
-    /// When they no longer do.
+    /// The UTC second from which the segment's wall times can no longer fire.
     func end(of segment: TimeZoneRules.Segment) -> Int64 {
         switch overlap {
         case .last: segment.lastUntil

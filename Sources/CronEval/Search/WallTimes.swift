@@ -1,8 +1,8 @@
 // Wall times that a schedule selects: some times of day on some days.
 
-/// A set of wall times; knows nothing of time zones.
+/// A set of wall times, independent of any time zone.
 ///
-/// A wall time is counted in seconds from 1970-01-01T00:00:00 on the same wall.
+/// A wall time is counted in seconds from 1970-01-01T00:00:00 on the same local clock.
 struct WallTimes<Dates: DateSource>: Sendable {
     let times: TimePattern
     let dates: Dates
@@ -27,7 +27,7 @@ struct WallTimes<Dates: DateSource>: Sendable {
         return found * 86_400 + ((found == day ? today : nil) ?? times.last)
     }
 
-    /// How many selected wall times lie in `walls`, without a look at each.
+    /// Counts the selected wall times in `walls` without enumerating them.
     func count(in walls: Range<Int64>) -> Int {
         guard !walls.isEmpty else { return 0 }
         let (first, start) = Self.split(walls.lowerBound)
@@ -40,7 +40,7 @@ struct WallTimes<Dates: DateSource>: Sendable {
 
     /// The day and the second of the day.
     private static func split(_ wall: Int64) -> (day: Int64, second: Int) {
-        // Unsigned division by a constant is cheaper; walls reach two days before the epoch.
+        // Unsigned division by a constant is cheaper; wall times reach two days before the epoch.
         let shifted = UInt64(truncatingIfNeeded: max(wall, -2 * 86_400) + 2 * 86_400)
         return (Int64(shifted / 86_400) - 2, Int(shifted % 86_400))
     }

@@ -1,4 +1,4 @@
-// A set of years, small enough to live inside a schedule.
+// A set of years, compact enough to be stored inline.
 
 /// A subset of the years 1969 to 2199.
 ///

@@ -1,18 +1,18 @@
-// What a change of the clocks does to a schedule.
+// Describes how a clock change affects a schedule.
 
 internal import Vocabulary
 
-/// One clock change that a schedule meets: it has wall times that are skipped or repeated.
+/// A clock change that skips or repeats some of a schedule's wall times.
 struct ClockChangeEffect {
     enum Outcome: Equatable {
-        /// It fires in the first minute after the gap.
+        /// The skipped time fires in the first minute after the gap.
         case madeUp
         case skipped
         case repeated(ClockChangePolicy.Overlap)
     }
 
     let zoneName: String
-    /// What the wall shows when clocks change, and what right after.
+    /// The wall times immediately before and after the change.
     let wallBefore: Int64
     let wallAfter: Int64
     /// The first of the schedule's wall times that is skipped or repeated, and how many are.
@@ -47,10 +47,10 @@ struct ClockChangeEffect {
 }
 
 extension Schedule {
-    /// The clock changes in `instants` that this schedule meets.
+    /// The clock changes in `instants` that affect this schedule.
     ///
-    /// What goes on through every hour by the real clock meets none. Changes of more than three
-    /// hours are corrections of the calendar and are passed over.
+    /// A schedule that fires in every hour and follows the real clock is unaffected. Changes of
+    /// more than three hours count as calendar corrections and are ignored.
     func clockChanges(in instants: Range<Instant>) -> [ClockChangeEffect] {
         guard alternatives.isEmpty else {
             return alternatives.flatMap { $0.clockChanges(in: instants) }

@@ -1,19 +1,19 @@
-// All there is to say about a schedule, for whoever is about to rely on it.
+// The full human-readable explanation of a schedule.
 
 package import Vocabulary
 
-/// A schedule in plain words, and what may surprise.
+/// A plain-language description of a schedule, with notes on possible surprises.
 package struct Explanation: Equatable, Sendable {
-    /// When it fires, where, and what calendars and jitter do to it.
+    /// Describes the fire times, the time zone, and the effect of calendars and jitter.
     package let sentence: String
-    /// What its author may not have meant, and each clock change of the coming year that it meets.
+    /// Possible mistakes, and each clock change in the coming year that affects the schedule.
     package let notes: [String]
 }
 
 extension Schedule {
-    /// What this schedule does, told at `now`.
+    /// Explains the schedule as of `now`.
     ///
-    /// - Complexity: Like a few dozen searches; it is for people.
+    /// - Complexity: About as much as a few dozen searches; it is meant for display.
     package func explanation(at now: Instant, in language: Language = .english) -> Explanation {
         let phrases = language.phrases
         return Explanation(
@@ -23,7 +23,7 @@ extension Schedule {
         )
     }
 
-    /// Whether its explanation would have notes; this takes less time than writing it.
+    /// Whether the explanation would have notes, which is cheaper to check than building it.
     package func hasNotes(at now: Instant) -> Bool {
         !notes.isEmpty || !comingClockChanges(at: now).isEmpty
     }

@@ -1,4 +1,4 @@
-// The languages in which schedules are put into words.
+// The languages of schedule descriptions.
 
 /// A language, by its code in ISO 639-1.
 package enum Language: String, CaseIterable, Sendable {

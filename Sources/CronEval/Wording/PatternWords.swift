@@ -1,6 +1,6 @@
-// What an expression means, in words.
+// Describes a cron expression in plain language.
 
-/// The words for one pattern.
+/// Builds the description of one pattern.
 struct PatternWords {
     let pattern: FieldPattern
     let phrases: Phrases
@@ -81,7 +81,7 @@ struct PatternWords {
     private var days: DayPattern { pattern.dates.days }
     private var special: SpecialDates { pattern.dates.special ?? .none }
 
-    /// Empty for every day.
+    /// The description of the selected days, or empty if every day is selected.
     private var dayWords: String {
         if days.isEveryDay { return "" }
         if days.needsBoth {
@@ -92,7 +92,7 @@ struct PatternWords {
         return Phrases.fill(phrases.eitherDay, dates, weekdays)
     }
 
-    /// Whether the day's words end with the month.
+    /// Whether the description of the days already names the months.
     private var monthsAreNamed: Bool {
         days.needsBoth && days.selectsEveryWeekday && !days.selectsEveryDate && !months.isEmpty
     }
@@ -140,7 +140,7 @@ struct PatternWords {
         return isPlain ? words : Phrases.fill(phrases.ofMonths, words, phrases.theMonth)
     }
 
-    /// Empty for every month.
+    /// The list of selected months, or empty if every month is selected.
     private var months: String {
         let places = Self.places(UInt64(pattern.dates.months))
         guard places.count < 12 else { return "" }
@@ -172,7 +172,7 @@ struct PatternWords {
         )
     }
 
-    /// Three and more consecutive values as `first to last`.
+    /// Collapses three or more consecutive values to `first to last`.
     private func runs(_ values: [(value: Int, name: String)]) -> [String] {
         var parts: [String] = []
         var start = 0

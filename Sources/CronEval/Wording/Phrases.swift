@@ -1,8 +1,8 @@
-// Everything that is said about schedules, in one place and one language.
+// The phrase table for describing schedules in one language.
 
-/// The words for schedules; `{0}` and `{1}` stand for what is filled in.
+/// Templates for describing schedules, with placeholders such as `{0}` and `{1}`.
 ///
-/// Another language is another value of this type.
+/// Each language is a value of this type.
 struct Phrases: Sendable {
     static let english = Self()
 
@@ -27,7 +27,7 @@ struct Phrases: Sendable {
     var minute = Unit(one: "minute", many: "minutes")
     var second = Unit(one: "second", many: "seconds")
     var millisecond = Unit(one: "millisecond", many: "milliseconds")
-    /// A day by the clock may have 23 hours or 25; this one has 24.
+    /// The phrase for 24 elapsed hours, as opposed to a calendar day, which may have 23 or 25.
     var elapsedDay = "24 hours"
     var every = "every {0}"
     var counted = "{0} {1}"
@@ -35,7 +35,7 @@ struct Phrases: Sendable {
     var through = "{0} to {1}"
     var separator = ", "
     var last = "{0} and {1}"
-    /// Between the schedules of a list; `nil` if they are listed like anything else.
+    /// The separator between the schedules of a list, or `nil` to use ordinary list punctuation.
     var scheduleSeparator: String?
 
     // MARK: Times of day
@@ -84,15 +84,15 @@ struct Phrases: Sendable {
     var repeatedBoth = "{0}: {1} comes twice, and it runs both times"
     var andMore = "{0} and {1} more"
 
-    /// Something that can be counted.
+    /// The singular and plural names of a unit.
     struct Unit: Sendable {
         let one: String
         let many: String
-        /// As in the number of a minute, if that is another word than in a length of time.
+        /// The word for a position, as in "minute 5", if it differs from the word for a duration.
         var place: String?
     }
 
-    /// `{0} more times`, and so on.
+    /// Substitutes `parts` for the placeholders in a template such as `{0} more times`.
     static func fill(_ template: String, _ parts: String...) -> String {
         var text = ""
         var rest = template[...]
@@ -107,12 +107,12 @@ struct Phrases: Sendable {
         return text + rest
     }
 
-    /// `minute`, `5 minutes`.
+    /// A number with its unit, as in `1 minute` or `5 minutes`.
     func count(_ count: Int64, _ unit: Unit) -> String {
         Self.fill(counted, "\(count)", count == 1 ? unit.one : unit.many)
     }
 
-    /// One sentence of `parts`, the smallest unit first.
+    /// Joins `parts`, given smallest unit first, in the language's order.
     func sentence(_ parts: [String]) -> String {
         (putsLargestFirst ? parts.reversed() : parts).joined(separator: " ")
     }

@@ -1,9 +1,9 @@
-// The classic slips of cron: valid schedules that seldom mean what their authors think.
+// Classic cron mistakes: valid schedules that rarely mean what their authors think.
 
 package import Vocabulary
 
 extension Schedule {
-    /// Its ``warnings``, and what else its author may not have meant; each is said once.
+    /// The schedule's ``warnings`` and other likely mistakes, without duplicates.
     package var notes: [Reason] {
         let bounds = restriction?.bounds ?? ScheduleBounds()
         let slips = (alternatives.isEmpty ? [self] : alternatives).flatMap {
@@ -30,7 +30,7 @@ extension Schedule {
     private func slips(of pattern: FieldPattern) -> [Reason] {
         let (words, times, days) = (Reasons.schedules, pattern.times, pattern.dates.days)
         var found: [Reason] = []
-        // A range of hours, as in `* 9-17`, is usually meant.
+        // A range of hours, as in `* 9-17`, is usually intentional.
         if times.seconds.nonzeroBitCount == 60, times.minutes & times.minutes << 1 == 0 {
             found.append(words.everySecond())
         } else if times.seconds == 1, times.minutes.nonzeroBitCount == 60,
@@ -43,7 +43,7 @@ extension Schedule {
         return found + unevenSteps
     }
 
-    /// A step begins again with each minute, hour, day, month or year.
+    /// Warnings for steps that fire unevenly by restarting each minute, hour, day, month or year.
     private var unevenSteps: [Reason] {
         let texts = text.split(whereSeparator: \.isWhitespace).drop { $0.contains("=") }.prefix {
             $0 != "every"

@@ -3,13 +3,13 @@
 internal import Vocabulary
 
 extension Schedule {
-    /// When it fires, in words: `every 5 minutes`, `at 03:00 every day`.
+    /// A description of the fire times, such as `every 5 minutes` or `at 03:00 every day`.
     ///
-    /// Made from what the text means, not from how it is written. Neither the zone nor what a
-    /// calendar, jitter or clock changes make of it is mentioned: that is ``explanation(at:)``.
+    /// It is derived from the schedule's meaning, not its spelling. For the zone and the effects of
+    /// calendars, jitter and clock changes, see ``explanation(at:)``.
     package var words: String { words(in: .english) }
 
-    /// The same in another language, and with the `cooldown` of its job.
+    /// Describes the fire times in `language`, including the job's `cooldown` if given.
     package func words(in language: Language, cooldown: Duration? = nil) -> String {
         let phrases = language.phrases
         let text = addingBounds(to: words(by: phrases), by: phrases)

@@ -1,8 +1,8 @@
-// Wall times as people read them.
+// Formats wall times for display.
 
 internal import Vocabulary
 
-/// Dates and times of day, from seconds since 1970 on the wall.
+/// Formats dates and times of day from wall-clock seconds since 1970.
 enum WallText {
     /// `2027-03-28`.
     static func date(_ wall: Int64) -> String {

@@ -1,10 +1,10 @@
-// The rule at the end of a time zone file that says what happens ever after.
+// The footer rule of a time zone file, which covers all times after its last transition.
 
 /// A POSIX TZ string such as `EST5EDT,M3.2.0,M11.1.0`.
 ///
 /// - SeeAlso: POSIX.1-2024, base definitions 8.3; RFC 9636, section 3.3.1, for hours to ±167.
 struct PosixZoneRule: Equatable, Sendable {
-    /// When in a year clocks change.
+    /// The day and time of a yearly clock change.
     private struct Turn: Equatable {
         enum Day: Equatable {
             /// 1 to 365; 29 February is never counted.
@@ -16,7 +16,7 @@ struct PosixZoneRule: Equatable, Sendable {
         }
 
         var day: Day
-        /// Seconds since midnight on the wall before the change.
+        /// Seconds since midnight, in the local time before the change.
         var time: Int64
 
         /// The wall time of the change, in seconds since 1970.
@@ -87,7 +87,7 @@ struct PosixZoneRule: Equatable, Sendable {
             let ordered = summer.0 < winter.0 ? [summer, winter] : [winter, summer]
             for change in ordered where change.0 > time {
                 if let last = changes.last, change.0 <= last.time {
-                    // Summer time all year round ends and begins in the same second.
+                    // Year-round summer time ends and restarts in the same second.
                     changes.removeLast()
                     guard change.0 > changes.last?.time ?? time else { continue }
                 }

@@ -1,12 +1,12 @@
 // Reads compiled time zone files: TZif, RFC 9636, versions 1 to 4.
 
-/// Why bytes are no usable time zone file.
+/// The reason why a time zone file is unusable.
 package enum ZoneFileError: Error, Hashable, Sendable {
     case notTZif
     case truncated
     /// A count, index, time or offset that RFC 9636 does not allow.
     case outOfBounds
-    /// It counts leap seconds, which instants do not.
+    /// The file counts leap seconds, which `Instant` does not.
     case leapSeconds
     /// The rule for the far future, a POSIX TZ string, cannot be read.
     case footer
@@ -23,7 +23,7 @@ extension TimeZoneRules {
         var file = ZoneFile(bytes: bytes)
         let version = try file.readHeader()
         if version >= UInt8(ascii: "2") {
-            // The first block is there for readers of 32-bit times; the second has it all.
+            // The first block is only for 32-bit readers; the second has the complete data.
             try file.skipBlock(timeSize: 4)
             _ = try file.readHeader()
             try file.readBlock(timeSize: 8)
@@ -90,12 +90,12 @@ private struct ZoneFile {
         position += size
     }
 
-    /// 142 million years: in milliseconds it still is a number of 64 bits.
+    /// 142 million years, which still fits in 64 bits as milliseconds.
     private static let endOfTime: Int64 = 1 << 52
 
     mutating func readBlock(timeSize: Int) throws(ZoneFileError) {
         let start = position
-        // This also proves that all that is read below lies inside the file.
+        // This also checks that all the reads below are within the file.
         try skipBlock(timeSize: timeSize)
         let end = position
         guard counts.leapSeconds == 0 else { throw .leapSeconds }

@@ -1,4 +1,4 @@
-// What clocks on the wall of one place show: its offsets from UTC and when they change.
+// A time zone's offsets from UTC, and its transitions.
 
 package import Vocabulary
 
@@ -16,7 +16,7 @@ package struct TimeZoneRules: Sendable {
         let offset: Int64
         /// How far clocks were put forward at `start`; negative for back, 0 at the beginning.
         let shift: Int64
-        /// How far they are put forward at `end`.
+        /// How far clocks are put forward at `end`.
         let nextShift: Int64
 
         /// Whether clocks went forward at `start` by little enough to catch up what was skipped.
@@ -24,10 +24,10 @@ package struct TimeZoneRules: Sendable {
         /// - SeeAlso: `cron(8)`: changes of more than three hours are corrections of the clock.
         var beginsWithGap: Bool { shift > 0 && shift <= Self.threshold }
 
-        /// When the wall first shows a time that it had not shown before.
+        /// The UTC second from which wall times no longer repeat those of the previous segment.
         var newSince: Int64 { shift < 0 && shift >= -Self.threshold ? start - shift : start }
 
-        /// Until when the wall shows a time that it will not show again.
+        /// The UTC second from which wall times will be repeated by the next segment.
         var lastUntil: Int64 {
             nextShift < 0 && nextShift >= -Self.threshold ? end + nextShift : end
         }
@@ -38,7 +38,7 @@ package struct TimeZoneRules: Sendable {
     /// Held by reference so that ten thousand schedules of a zone share it.
     private final class Table: Sendable {
         let segments: [Segment]
-        /// For every 2^24 seconds since 1970, the segment in which they begin.
+        /// For each bucket of 2^24 seconds since 1970, the segment that contains its start.
         let index: [UInt16]
 
         init(segments: [Segment]) {
@@ -51,13 +51,13 @@ package struct TimeZoneRules: Sendable {
         }
     }
 
-    /// Beyond any instant that counts.
+    /// Sentinels outside the range of all relevant instants.
     static let farPast: Int64 = -1 << 60
     static let farFuture: Int64 = 1 << 60
-    /// The bucket of 2242.
+    /// The last index bucket, which reaches the year 2242.
     private static let lastBucket: Int64 = 511
 
-    /// `nil` for universal time, which needs none; so its schedules are not even counted.
+    /// The transition table, or `nil` for UTC, whose schedules thereby avoid reference counting.
     private let table: Table?
 
     /// Universal time, for which no file is needed.
@@ -140,9 +140,9 @@ package struct TimeZoneRules: Sendable {
         return place
     }
 
-    /// The UTC second at which the wall first shows `wall`.
+    /// The UTC second at which the local time `wall` first occurs.
     ///
-    /// A time that was skipped is moved by the fewest whole minutes that lead to one that exists.
+    /// A skipped time is moved forward by the fewest whole minutes that reach an existing time.
     func second(ofWall wall: Int64) -> Int64 {
         guard let table else { return wall }
         let segments = table.segments

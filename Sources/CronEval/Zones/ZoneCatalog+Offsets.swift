@@ -1,4 +1,4 @@
-// How far a wall clock is from UTC.
+// UTC offsets and local-time conversion by zone name.
 
 package import Vocabulary
 
@@ -8,11 +8,13 @@ extension ZoneCatalog {
         rules(named: zone)?.offsetInSeconds(at: instant)
     }
 
-    /// When clocks in `zone` first show what those in UTC show at `civil`, or later: where clocks
-    /// are set forward across it, the first instant behind the gap.
+    /// The first instant at which the local time in `zone` reaches `civil`, read as a UTC clock
+    /// time.
+    ///
+    /// If a clock change skips that time, this is the first instant after the gap.
     package func firstInstant(showing civil: Instant, in zone: String) -> Instant {
         guard let rules = rules(named: zone) else { return civil }
-        // No zone is a day off; the one that left out a day has gone from one side to the other.
+        // No zone is a full day from UTC; the one that skipped a day crossed the date line.
         var start = civil.advanced(by: .seconds(-2 * 86_400))
         while true {
             let offset = Duration.seconds(rules.offsetInSeconds(at: start))

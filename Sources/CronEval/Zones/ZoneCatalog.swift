@@ -1,4 +1,4 @@
-// Time zones by name, each read once.
+// A cache of time zones by name.
 
 internal import Synchronization
 internal import Vocabulary
@@ -8,30 +8,32 @@ package final class ZoneCatalog: Sendable {
     private struct State {
         var release: String
         var known: [String: TimeZoneRules] = [:]
-        /// Names that could be a zone's and are not there.
+        /// Well-formed zone names that were not found.
         var missing: Set<String> = []
     }
 
-    /// So many missing names are remembered.
+    /// The maximum number of missing names to remember.
     private static let missingLimit = 16
 
     private let load: @Sendable (String) -> [UInt8]?
     private let state: Mutex<State>
 
-    /// The release of the database that its answers are of, such as `2025b`: two machines with
-    /// different ones may disagree about when a schedule fires.
+    /// The time zone database release in use, such as `2025b`.
+    ///
+    /// Two machines with different releases may disagree about when a schedule fires.
     package var release: String { state.withLock(\.release) }
 
-    /// Zones that were asked for and that the database lacks, by name; those that have come since
-    /// are found when they are asked for again.
+    /// The sorted names of requested zones that the database lacks.
+    ///
+    /// A zone that has been installed since is found on its next lookup.
     package var missing: [String] { state.withLock { $0.missing.sorted() } }
 
-    /// Reads every zone anew from here on; schedules that were made before keep the old rules.
+    /// Clears the cache so that zones are reloaded; existing schedules keep their old rules.
     package func renew(to release: String) {
         state.withLock { $0 = State(release: release) }
     }
 
-    /// Names that the database's folder holds but that mean a machine's choice or nothing at all.
+    /// Names in the database directory that are machine-specific or meaningless.
     private static let refused: Set = ["Factory", "Local", "localtime", "posixrules"]
 
     /// - Parameters:
@@ -45,12 +47,12 @@ package final class ZoneCatalog: Sendable {
         self.load = load
     }
 
-    /// The rules of the zone that the database calls `name`, or `nil`.
+    /// The rules of the zone `name`, or `nil` if there is none.
     ///
-    /// Links count, case matters. Not accepted are offsets, POSIX TZ strings, paths, and names that
-    /// depend on the machine, such as `localtime`. `UTC` needs no file.
+    /// Links are accepted, and names are case-sensitive. Offsets, POSIX TZ strings, paths, and
+    /// machine-specific names such as `localtime` are rejected. `UTC` needs no file.
     ///
-    /// - Complexity: O(1) but for the first use of a name, which reads a file.
+    /// - Complexity: O(1), except that the first use of a name reads a file.
     @inline(__always)
     package func rules(named name: String) -> TimeZoneRules? {
         name == "UTC" ? .utc : readRules(named: name)
@@ -68,7 +70,7 @@ package final class ZoneCatalog: Sendable {
         }
         return state.withLock { state in
             state.missing.remove(name)
-            // Whoever came first is kept, so that all schedules share one table.
+            // The first loader wins, so that all schedules share one table.
             if let first = state.known[name] { return first }
             state.known[name] = rules
             return rules

@@ -1,4 +1,4 @@
-// The way into the endpoints that speak other schedulers' protocols.
+// The entry point for the endpoints that implement other schedulers' protocols.
 
 package import HTTPService
 internal import LockLease
@@ -14,11 +14,11 @@ package struct CompatAPI: Sendable {
     private let endpoints: [CompatName: any Endpoint]
 
     /// - Parameters:
-    ///   - settings: Which endpoints are switched on, and the member's name.
-    ///   - services: Its store, list and gossip.
-    ///   - operations: What the endpoints ask.
-    ///   - client: For calls to other members.
-    ///   - admit: Refuses a caller who asks too often.
+    ///   - settings: The enabled endpoints, and the member's name.
+    ///   - services: The member's store, replica and gossip.
+    ///   - operations: The operations that the endpoints call.
+    ///   - client: The client for calls to other members.
+    ///   - admit: Applies the rate limit to a call.
     package init(
         _ settings: MemberSettings,
         _ services: MemberServices,
@@ -45,7 +45,8 @@ package struct CompatAPI: Sendable {
         (self.member, endpoints) = (member, all.filter { settings.compat.contains($0.key) })
     }
 
-    /// `nil` if the request is for none of these endpoints, be it on or off.
+    /// Handles `request`, or returns `nil` if it is not for a compatibility endpoint, enabled or
+    /// not.
     package func answer(_ request: HTTPRequest, _ open: OpenAnswer) async -> HTTPResponse? {
         guard request.path.hasPrefix("/compat/") || request.path.hasPrefix("/ping/") else {
             return nil
@@ -72,7 +73,7 @@ package struct CompatAPI: Sendable {
         } catch { return endpoint.refusal(error) }
     }
 
-    /// Gives a failed run to each job whose pings have stopped, until it is cancelled.
+    /// Records a failed run for each job whose pings have stopped; loops until cancelled.
     package func watchPings(under monitor: ActivityMonitor) async {
         guard endpoints[.ping] != nil else { return }
         await monitor.loop("pings", every: .seconds(1)) {

@@ -1,4 +1,4 @@
-// What the endpoints of other schedulers' protocols refuse.
+// Error messages of the compatibility endpoints.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Refusals {
     package static let compat = CompatRefusals()
 }
 
-/// Most of these are answered in the form of that protocol, without their code.
+/// Compatibility errors, mostly returned in the other protocol's format and without their code.
 package final class CompatRefusals: Catalogue {
     package let noSuchEndpoint = Refusal<String>(
         "no-such-endpoint",

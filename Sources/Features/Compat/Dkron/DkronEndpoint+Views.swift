@@ -1,4 +1,4 @@
-// Jobs, runs and members, as Dkron shows its own.
+// Renders jobs, runs and members in Dkron's format.
 
 internal import API
 internal import CronEval
@@ -26,9 +26,9 @@ extension DkronEndpoint {
         .json(.array(items), headers: [("X-Total-Count", "\(total ?? items.count)")])
     }
 
-    /// Each field comes back as it was sent, unless somebody has changed it in Rota since.
+    /// Renders jobs with each field as the client sent it, unless it was since changed in Rota.
     ///
-    /// `isWanted`: Asked of a job's settings, before its runs are read.
+    /// `isWanted` filters on a job's settings, before its runs are read.
     func views(
         _ entries: [Entry],
         where isWanted: (Value) -> Bool = { _ in true }
@@ -74,7 +74,7 @@ extension DkronEndpoint {
         return views
     }
 
-    /// By the names that they were sent with.
+    /// The job's downstream jobs, under the names that the client sent.
     private func children(of job: Job, in tenant: String) async throws(Problem) -> Value {
         let keys = job.links.followers.keys.sorted().map {
             ObjectKey(tenant: tenant, kind: .job, name: $0)
@@ -84,7 +84,7 @@ extension DkronEndpoint {
         return .array(zip(keys, originals).map { $1?.document["name"] ?? .string($0.name) })
     }
 
-    /// Each with the end of its output: `limit` bytes, and 64 KiB at most.
+    /// Renders runs, each with the last `limit` bytes of its output, at most 64 KiB.
     func executions(_ runs: [RunRecord], of name: String, limit: Int) async -> [Value] {
         let gossip = member.services.gossip
         let logs = LogOrigin(
@@ -129,7 +129,8 @@ extension DkronEndpoint {
 }
 
 extension Job {
-    /// Clients post back what they have read, so a pause with an end must not show as `disabled`:
-    /// it would come back as one without an end.
+    /// Whether Dkron clients see the job as `disabled`.
+    ///
+    /// A pause with an end does not count: clients post back what they read, making it indefinite.
     var isDisabledForDkron: Bool { pause != nil && pause?.until == nil }
 }
