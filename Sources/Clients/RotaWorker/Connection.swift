@@ -13,12 +13,12 @@ public struct Connection: Sendable {
     private let authorityFile: String?
     private let client = HTTPClient()
 
-    /// What is left out comes from the environment.
+    /// Creates a connection, taking omitted arguments from the environment.
     ///
     /// - Parameters:
-    ///   - url: A node, or several with commas between: `ROTA_URL`.
-    ///   - token: `ROTA_TOKEN`, or what the file `ROTA_TOKEN_FILE` holds at each request.
-    ///   - authorityFile: The cluster's certificate authority: `ROTA_AUTHORITY_FILE`.
+    ///   - url: Node URLs, separated by commas; `ROTA_URL` by default.
+    ///   - token: By default `ROTA_TOKEN`, or the file `ROTA_TOKEN_FILE`, reread for each request.
+    ///   - authorityFile: The cluster's certificate authority; `ROTA_AUTHORITY_FILE` by default.
     public init(url: String? = nil, token: String? = nil, authorityFile: String? = nil) {
         let environment = ProcessInfo.processInfo.environment
         urls = (url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471").split(separator: ",").map
@@ -33,7 +33,7 @@ public struct Connection: Sendable {
 
     var token: String { givenToken ?? tokenFile?.read().token ?? "" }
 
-    /// What a node has said instead of an answer.
+    /// An error response from a node.
     struct Refusal: Error, CustomStringConvertible {
         let status: Int
         let description: String

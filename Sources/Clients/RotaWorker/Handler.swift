@@ -1,15 +1,15 @@
-// Functions by name, and when they are due.
+// Named handler functions, and the jobs declared for them.
 
 internal import Foundation
 
-/// How a handler is written inside a ``Worker``.
+/// A shorthand for declaring a handler inside a ``Worker``.
 public typealias On = Handler
 
 /// A function that jobs call by its name; a kill or a timeout cancels its task.
 ///
-/// One that returns has succeeded, so one that stops half way must throw.
+/// Returning counts as success, so a handler that stops before it has finished must throw.
 public struct Handler: Sendable {
-    /// What a job writes as `worker.handler`.
+    /// The name that a job gives in `worker.handler`.
     public let name: String
     let body: @Sendable (Run) async throws -> Void
     var jobs: [@Sendable () throws -> JSON] = []
@@ -35,16 +35,16 @@ public struct Handler: Sendable {
         }
     }
 
-    /// Declares a job for this handler; whatever operators change in it stays.
+    /// Declares a scheduled job for this handler; operators' changes to the job are preserved.
     ///
     /// - Parameters:
-    ///   - schedule: Cron text, `@every 5m`, or `@at TIME`.
-    ///   - zone: An IANA name; UTC by default.
-    ///   - payload: At most 64 KiB as JSON.
-    ///   - job: Its name, if not the handler's.
-    ///   - retries: How often a failure is tried again.
-    ///   - timeout: After how long a run is cancelled.
-    /// - Returns: The handler with one more job.
+    ///   - schedule: A cron expression, `@every 5m`, or `@at TIME`.
+    ///   - zone: An IANA time zone name; UTC by default.
+    ///   - payload: The handler's input, at most 64 KiB as JSON.
+    ///   - job: The job's name; the handler's name by default.
+    ///   - retries: The number of times a failed run is retried.
+    ///   - timeout: The time after which a run is cancelled.
+    /// - Returns: The handler with the job added.
     public func due(
         _ schedule: String,
         zone: String? = nil,
@@ -71,14 +71,13 @@ public struct Handler: Sendable {
         return declaring(name, ["after": after], payload, retries: retries, timeout: timeout)
     }
 
-    /// Declares a job of this handler's name that ``Timers`` start; its payload is the timer's.
+    /// Declares a job, named after this handler, that ``Timers`` start with each timer's payload.
     ///
     /// - Parameters:
-    ///   - keep: For how long the key of a timer that is over starts nothing more; a day by
-    ///     default.
-    ///   - retries: How often a failure is tried again.
-    ///   - timeout: After how long a run is cancelled.
-    /// - Returns: The handler with one more job.
+    ///   - keep: How long a finished timer's key is kept to suppress duplicates; a day by default.
+    ///   - retries: The number of times a failed run is retried.
+    ///   - timeout: The time after which a run is cancelled.
+    /// - Returns: The handler with the job added.
     public func byTimers(
         keep: Duration? = nil,
         retries: Int? = nil,
@@ -110,53 +109,53 @@ public struct Handler: Sendable {
     }
 }
 
-/// Collects handlers, also from `if` and `for`.
+/// A result builder that collects handlers, with support for `if` and `for`.
 @resultBuilder
 public enum HandlerBuilder {
     /// One handler.
     public static func buildExpression(_ handler: Handler) -> [Handler] { [handler] }
-    /// A list that was made elsewhere.
+    /// An existing array of handlers.
     public static func buildExpression(_ handlers: [Handler]) -> [Handler] { handlers }
     /// All statements of a block.
     public static func buildBlock(_ parts: [Handler]...) -> [Handler] { buildArray(parts) }
-    /// All rounds of a `for`.
+    /// All iterations of a `for` loop.
     public static func buildArray(_ parts: [[Handler]]) -> [Handler] { parts.flatMap(\.self) }
     /// An `if` without `else`.
     public static func buildOptional(_ part: [Handler]?) -> [Handler] { part ?? [] }
-    /// The branch of an `if`.
+    /// The first branch of an `if` with an `else`.
     public static func buildEither(first part: [Handler]) -> [Handler] { part }
-    /// The branch of its `else`.
+    /// The `else` branch of an `if`.
     public static func buildEither(second part: [Handler]) -> [Handler] { part }
 }
 
-/// Thrown by a handler that has nothing to do; it is no failure.
+/// Thrown by a handler that has nothing to do; the run does not count as failed.
 public struct Skip: Error, Equatable {
-    /// Shown with the run; 1,000 bytes are kept.
+    /// The reason shown with the run, truncated to 1,000 bytes.
     public let reason: String
 
     /// Ends the run as `skipped`.
     public init(_ reason: String = "") { self.reason = reason }
 }
 
-/// Thrown by a handler that chooses when it is tried again; any other error fails a run too.
+/// Thrown by a handler to fail its run and control the retry; other errors also fail the run.
 public struct Failed: Error, Equatable {
-    /// When the next attempt comes, if the job's `retries` leave one.
+    /// When to start the next attempt, if the job's `retries` allow another.
     public struct Retry: Equatable, Sendable {
         let milliseconds: Int
 
         /// No attempt follows, whatever the job allows.
         public static let never = Self(milliseconds: -1)
-        /// The same as ``after(_:)``, in whole seconds.
+        /// Retries after `count` seconds, like ``after(_:)``.
         public static func seconds(_ count: Int) -> Self { .after(.seconds(count)) }
-        /// At most a week.
+        /// Retries after `delay`, which is limited to a week.
         public static func after(_ delay: Duration) -> Self {
             Self(milliseconds: delay.milliseconds)
         }
     }
 
-    /// Shown with the run; 1,000 bytes are kept.
+    /// The reason shown with the run, truncated to 1,000 bytes.
     public let reason: String
-    /// `nil`: by the job's backoff.
+    /// When to retry, or `nil` to use the job's backoff.
     public let retry: Retry?
 
     /// Ends the run as `failed`.

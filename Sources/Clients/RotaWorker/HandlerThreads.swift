@@ -1,4 +1,4 @@
-// Where handlers run.
+// The executor on which handlers run.
 
 internal import Dispatch
 
@@ -9,7 +9,7 @@ internal import Dispatch
 final class HandlerThreads: TaskExecutor {
     private let signals: [Int32]
 
-    /// `signals`: Only those that the worker catches; any other might end the process.
+    /// Creates the executor; pass only `signals` that the worker catches, as others could kill it.
     init(unblocking signals: [Int32]) { self.signals = signals }
 
     func enqueue(_ job: consuming ExecutorJob) {

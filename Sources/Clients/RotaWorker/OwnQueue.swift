@@ -1,8 +1,8 @@
-// A thread that handlers cannot hold up.
+// A dedicated executor that handlers cannot block.
 
 internal import Dispatch
 
-/// Runs an actor beside the shared threads of Swift's tasks, which busy handlers may all occupy.
+/// Runs an actor outside Swift's shared thread pool, which busy handlers may exhaust.
 final class OwnQueue: SerialExecutor, TaskExecutor {
     private let queue = DispatchQueue(label: "rota.worker")
 

@@ -1,9 +1,9 @@
-// What a handler knows of its run, and how it tells of it.
+// A handler's view of its run: metadata, logging, progress and results.
 
 public import Foundation
 internal import Synchronization
 
-/// One attempt at one instant of a job; any thread may use it.
+/// One attempt at one scheduled time of a job; safe to use from any thread.
 public final class Run: Sendable {
     /// Writes to the run's log, which `rota run logs` shows.
     public struct Logger: Sendable {
@@ -11,14 +11,14 @@ public final class Run: Sendable {
 
         /// Adds `text` as it is.
         public func info(_ text: String) { run.log(text) }
-        /// Adds `text` behind `warning: `.
+        /// Logs `text` with the prefix `warning: `.
         public func warning(_ text: String) { run.log("warning: " + text) }
-        /// Adds `text` behind `error: `; it does not fail the run.
+        /// Logs `text` with the prefix `error: `, without failing the run.
         public func error(_ text: String) { run.log("error: " + text) }
     }
 
     private struct State {
-        /// What no node has confirmed yet, and how much came before it.
+        /// The log bytes that no node has acknowledged yet, and their offset in the log.
         var pending: [UInt8] = []
         var offset = 0
         var isDropping = false
@@ -27,7 +27,7 @@ public final class Run: Sendable {
 
     private static let backlogBytes = 4 << 20
 
-    /// That of the handler whose task this is.
+    /// The run whose handler is executing in the current task.
     static let current = TaskLocal<Run?>(wrappedValue: nil)
 
     let offer: Offer
@@ -35,43 +35,45 @@ public final class Run: Sendable {
 
     init(_ offer: Offer) { self.offer = offer }
 
-    /// As `rota run show` takes it.
+    /// The run's id, as accepted by `rota run show`.
     public var id: String { offer.run }
     /// The job's name.
     public var job: String { offer.job }
-    /// When it was due.
+    /// The run's scheduled time.
     public var instant: Date { JSON.date(offer.instant) ?? .distantPast }
-    /// When it was due in the job's zone, without jitter, as in `2026-12-02T02:00:00+08:00`.
+    /// The scheduled time in the job's zone, without jitter, as in `2026-12-02T02:00:00+08:00`.
     ///
-    /// Nodes before 0.4.0 send neither this nor ``timeZone`` and ``payloadText``.
+    /// Nodes before 0.4.0 do not send this, ``timeZone`` or ``payloadText``.
     public var localTime: String? { offer.localTime }
-    /// The name of that zone.
+    /// The name of the job's time zone.
     public var timeZone: String? { offer.timeZone }
-    /// The payload as text, if there is one; that of a timer is as it was sent.
+    /// The payload as a string, if there is one; a timer's payload is exactly as it was sent.
     public var payloadText: String? { offer.payloadText }
-    /// From 1.
+    /// The attempt number, starting at 1.
     public var attempt: Int { offer.attempt }
-    /// Which part of how many it is, from 1.
+    /// The run's shard index, starting at 1, and the total number of shards.
     public var shard: (index: Int, count: Int) {
         let numbers = offer.shard.split(separator: "/").compactMap { Int($0) }
         return (numbers.first ?? 1, numbers.last ?? 1)
     }
-    /// Grows with each attempt of the job; store it with an effect, and refuse lower ones.
+    /// The fencing token, which increases with each attempt of the job.
+    ///
+    /// Store it with each side effect, and reject writes with a lower token.
     public var fence: Int64 { offer.fence }
-    /// The same for all attempts at this instant and part: an idempotency key.
+    /// An idempotency key shared by all attempts at this scheduled time and shard.
     public var key: String { offer.key }
-    /// The key of the timer that has started it, if one has.
+    /// The key of the timer that started the run, if any.
     public var timer: String? { offer.timer }
-    /// Its W3C trace context; `nil` in a test, and from a node before 0.3.0.
+    /// The run's W3C trace context; `nil` in a test, or if the node is older than 0.3.0.
     public var traceparent: String? { offer.traceparent }
-    /// For code that wants levels; ``log(_:)`` does the same without.
+    /// A logger with levels, which writes to the same log as ``log(_:)``.
     public var logger: Logger { Logger(run: self) }
-    /// What was logged and not sent yet; after ``Worker/test(_:_:)`` that is everything.
+    /// The log output that has not been sent yet, which is all of it after ``Worker/test(_:_:)``.
     public var output: String { state.withLock { String(decoding: $0.pending, as: UTF8.self) } }
-    /// What ``set(_:_:)`` was given.
+    /// The results recorded by ``set(_:_:)``.
     public var results: [String: String] { state.withLock { $0.results } }
 
-    /// Tells how far it is, from 0 to 100.
+    /// Reports the run's progress as a percentage from 0 to 100.
     public func progress(_ percent: Int, _ text: String = "") {
         append("::progress \(min(100, max(0, percent))) \(Self.oneLine(text))")
     }
@@ -85,9 +87,9 @@ public final class Run: Sendable {
         }
     }
 
-    /// Adds a line to the log; it never waits, and drops lines while 4 MiB are unsent.
+    /// Adds a line to the log without blocking, and drops lines while 4 MiB are unsent.
     ///
-    /// A line that begins with `::` gets a blank before it, so that logged data sets no result.
+    /// A line that begins with `::` is prefixed with a space, so logged data cannot set a result.
     public func log(_ line: String) {
         var bytes: [UInt8] = []
         for part in line.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -111,7 +113,7 @@ public final class Run: Sendable {
         }
     }
 
-    /// At most `limit` bytes of what is to be sent, in whole characters.
+    /// Returns at most `limit` bytes of unsent log output, ending on a character boundary.
     func unsent(limit: Int) -> (offset: Int, text: String, isAll: Bool) {
         state.withLock {
             var end = min(limit, $0.pending.count)

@@ -1,17 +1,18 @@
-// The signals that stop a worker, heard without changing what its child processes inherit.
+// Catches the signals that stop a worker, without affecting its child processes.
 
 internal import Foundation
 internal import Synchronization
 
-/// Listens for some signals until ``end()``.
+/// Listens for the given signals until ``end()``.
 ///
-/// A signal source of Dispatch wants its signal ignored, and programs that a handler starts would
-/// inherit that. A function that catches the signal is not inherited.
+/// A Dispatch signal source requires its signal to be ignored, and programs that a handler starts
+/// would inherit that disposition. A signal handler is not inherited.
 final class StopSignals: Sendable {
-    /// One signal, for all workers of the process.
+    /// The state of one signal, shared by all workers in the process.
     private final class Slot: Sendable {
         let arrivals = Atomic(0)
-        /// How many workers listen, and what the signal did before the first of them.
+        /// The number of listening workers, and the signal's action before the first one
+        /// registered.
         let use = Mutex((listeners: 0, former: sigaction()))
     }
 
@@ -20,7 +21,7 @@ final class StopSignals: Sendable {
     private let numbers: [Int32]
     private let ended = DispatchSemaphore(value: 0)
 
-    /// Calls `onSignal` from a thread of its own within 50 ms after any of `numbers` has come.
+    /// Calls `onSignal` on a dedicated thread within 50 ms of receiving any signal in `numbers`.
     init(_ numbers: [Int32], onSignal: @escaping @Sendable () -> Void) {
         let numbers = numbers.filter { Self.slots.indices.contains(Int($0)) }
         self.numbers = numbers
@@ -28,7 +29,7 @@ final class StopSignals: Sendable {
         let before = Self.arrivals(of: numbers)
         for number in numbers { Self.catchSignal(number) }
         Thread.detachNewThread { [ended] in
-            // Every other thread may block them, as those of Swift's tasks do.
+            // All other threads may block these signals, as Swift's task threads do.
             Self.unblocking(numbers) {
                 var known = before
                 while ended.wait(timeout: .now() + .milliseconds(50)) == .timedOut {
@@ -39,7 +40,7 @@ final class StopSignals: Sendable {
         }
     }
 
-    /// Stops listening; the last listener of a signal puts back what it did before.
+    /// Stops listening; the last listener for a signal restores its previous action.
     func end() {
         ended.signal()
         for number in numbers {
@@ -50,7 +51,7 @@ final class StopSignals: Sendable {
         }
     }
 
-    /// Does `work` while this thread does not block `numbers`.
+    /// Runs `work` with the signals `numbers` unblocked on this thread.
     static func unblocking(_ numbers: [Int32], _ work: () -> Void) {
         var wanted = sigset_t()
         var former = sigset_t()
@@ -71,7 +72,7 @@ final class StopSignals: Sendable {
             guard use.listeners == 1 else { return }
             var action = sigaction()
             action.sa_flags = SA_RESTART
-            // Only counting is safe in here; signal-safety(7).
+            // A signal handler can safely do no more than count; see signal-safety(7).
             unsafe action.__sigaction_handler.sa_handler = { number in
                 StopSignals.slots[Int(number)].arrivals.wrappingAdd(1, ordering: .relaxed)
             }

@@ -2,41 +2,42 @@
 
 public import Foundation
 
-/// The timers of one job; any task may use it.
+/// A client for the timers of one job; safe to use from any task.
 ///
-/// A call goes to each node in turn until one answers, and repeating it does no harm.
+/// Each call tries the nodes in turn until one responds, and is safe to repeat.
 public struct Timers: Sendable {
-    /// Over 31 years, and less than every Unix time since 2001.
+    /// A delay this long (over 31 years) is probably a Unix time: all since 2001 are larger.
     private static let dateLikeDelay = Duration.seconds(1_000_000_000)
 
     private let job: String
     private let connection: Connection
     private var traceparent: String?
 
-    /// `job` is the name that `rota job list` shows; a worker's token reaches its app's jobs.
+    /// Creates a client for `job`, named as in `rota job list`; a worker's token covers its app's
+    /// jobs.
     public init(of job: String, connection: Connection = Connection()) {
         self.job = job
         self.connection = connection
     }
 
-    /// The same, but the spans of its timers link to `traceparent`.
+    /// Returns a copy whose timers' spans link to `traceparent`.
     ///
-    /// Inside a handler they link to its run without this.
+    /// Inside a handler, they link to the handler's run by default.
     public func linked(to traceparent: String) -> Self {
         var timers = self
         timers.traceparent = traceparent
         return timers
     }
 
-    /// Has the job start `delay` from now.
+    /// Sets a timer that starts the job `delay` from now.
     ///
     /// - Parameters:
     ///   - key: The application's name for the timer, of at most 200 bytes.
-    ///   - delay: By the store's clock.
-    ///   - payload: What the handler gets, through JSON.
-    ///   - replacing: Whether it takes the place of a timer with this key.
-    /// - Returns: `false` if the key was there already, or was cancelled, and stays as it is.
-    /// - Throws: ``WorkerError`` if it is refused, or if no node answers.
+    ///   - delay: The time to wait, measured by the store's clock.
+    ///   - payload: The handler's input, encoded as JSON.
+    ///   - replacing: Whether to replace an existing timer with this key.
+    /// - Returns: `false` if the key already existed or was cancelled, and nothing was changed.
+    /// - Throws: ``WorkerError`` if the request is rejected, or if no node responds.
     @discardableResult
     public func set(
         _ key: String,
@@ -55,7 +56,7 @@ public struct Timers: Sendable {
         )
     }
 
-    /// The same for a `time`; one that is past is due now.
+    /// Like the overload with a delay, but starts the job at `time`, or now if that has passed.
     @discardableResult
     public func set(
         _ key: String,
@@ -67,9 +68,9 @@ public struct Timers: Sendable {
         return try await set(key, ["at": .text(text)], payload, replacing: replacing)
     }
 
-    /// Answers `true` if the timer will never start, and `false` if it has started already.
+    /// Cancels a timer; returns `true` if it will never start, or `false` if it already has.
     ///
-    /// - Throws: ``WorkerError`` if it is refused, or if no node answers.
+    /// - Throws: ``WorkerError`` if the request is rejected, or if no node responds.
     public func cancel(_ key: String) async throws -> Bool {
         try await send(["key": .text(key), "op": .text("cancel")]) == "cancelled"
     }

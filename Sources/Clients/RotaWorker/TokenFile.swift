@@ -10,7 +10,7 @@ final class TokenFile: Sendable {
 
     init(path: String) { self.path = path }
 
-    /// Reads the file; while it is missing or empty, the token is the last one that it had.
+    /// Reads the token, falling back to the last one read while the file is missing or empty.
     func read() -> (token: String, fault: String?) {
         latest.withLock { latest in
             do {

@@ -27,7 +27,8 @@ struct Offer: Decodable {
         case timeZone = "time_zone"
     }
 
-    /// From the text, which has every digit, unless that is no JSON or has half a character.
+    /// Decodes `payloadText`, which keeps every digit, or falls back to `payload` if that string is
+    /// invalid JSON or has an incomplete character.
     func decodedPayload<Wanted: Decodable>() throws -> Wanted {
         do { return try JSON.decode(Data((payloadText ?? "").utf8)) } catch {
             return try (payload ?? .null).decoded()
@@ -35,13 +36,13 @@ struct Offer: Decodable {
     }
 }
 
-/// Any document; a payload stays one until its handler's type is known.
+/// An arbitrary JSON value, which holds a payload until its handler's type is known.
 enum JSON: Codable, Equatable {
     case null
     case bool(Bool)
     case integer(Int)
     case number(Double)
-    /// One that a `Double` would round.
+    /// A number that a `Double` would round.
     case decimal(Decimal)
     case text(String)
     case array([JSON])
@@ -117,7 +118,7 @@ enum JSON: Codable, Equatable {
 
     var text: String? { if case .text(let text) = self { text } else { nil } }
 
-    /// Of a number of milliseconds.
+    /// The value as a duration, if it is an integer number of milliseconds.
     var duration: Duration? {
         if case .integer(let count) = self { .milliseconds(count) } else { nil }
     }

@@ -2,19 +2,20 @@
 
 internal import Foundation
 
-/// Speaks `docs/reference/worker-protocol.md`; each change, and a tick every 100 ms, leads to one
-/// ``step()``.
+/// Implements `docs/reference/worker-protocol.md`, calling ``step()`` after each change and every
+/// 100 ms.
 actor WorkLoop {
     private struct Open {
         let run: Run
         var leaseEnd: ContinuousClock.Instant
-        /// `nil` until a node has said `go`.
+        /// The handler's task, or `nil` until a node responds with `go`.
         var task: Task<Void, Never>?
-        /// Its last state, with what belongs to that.
+        /// The run's final state and related report fields, once it has ended.
         var end: [String: JSON]?
-        /// When a cancelled handler has had its grace.
+        /// The end of a cancelled handler's grace period.
         var graceEnd: ContinuousClock.Instant?
-        /// It is not ours any more, and only takes a slot until its handler returns.
+        /// Whether this worker no longer owns the run, which keeps its slot until the handler
+        /// returns.
         var isDisowned = false
     }
 
@@ -33,7 +34,7 @@ actor WorkLoop {
     private var notBefore: [Request: ContinuousClock.Instant] = [:]
     private var accepted: Set<Request> = []
     private var hasNews = false
-    /// Apart, so that refused polls never take reports from a node that renews their leases.
+    /// Separate node indexes, so failed polls never divert reports from a node that renews leases.
     private var pollNode = 0
     private var reportNode = 0
     private var complaint = ""
@@ -110,7 +111,7 @@ actor WorkLoop {
             if accepted.contains(.report) { begin(.declaration) }
             return
         }
-        // That node does not hear of the leave.
+        // Only the report node is notified that we are leaving, so cancel a poll to another node.
         if pollNode != reportNode { underWay[.poll]?.cancel() }
         let isDone = open.isEmpty && (underWay.isEmpty || leftAt + .seconds(2) < .now)
         if isDone || leftAt + grace + .seconds(5) < .now { waiter.take()?.resume() }
@@ -175,7 +176,7 @@ actor WorkLoop {
                 if warnings.insert(line).inserted { write(line) }
             }
         }
-        // Again and again: after a rollback this build is the greatest once more.
+        // Declare periodically: after a rollback, this build is the highest one again.
         return .seconds(60)
     }
 
@@ -196,13 +197,13 @@ actor WorkLoop {
         for offer in offers where open[offer.run] == nil {
             (open[offer.run], hasNews) = (Open(run: Run(offer), leaseEnd: .now), true)
         }
-        // A node that stops answers at once.
+        // A stopping node responds immediately, so pause to avoid a busy loop.
         return offers.isEmpty && .now < sentAt + .seconds(1) ? .milliseconds(300) : .zero
     }
 
     private func report(_ url: String) async throws -> Duration {
         var (items, sent) = ([JSON](), [String: (bytes: Int, isAll: Bool)]())
-        // JSON may take six bytes for one.
+        // Leave room for JSON escaping, which can turn one byte into six.
         var room = 120_000
         for (id, entry) in open.shuffled() where !entry.isDisowned {
             let (offset, text, isAll) = entry.run.unsent(limit: max(0, room))
@@ -272,7 +273,7 @@ actor WorkLoop {
         step()
     }
 
-    /// Runs the handler, and answers what is reported of its end.
+    /// Runs the handler, and returns the report fields for its outcome.
     static func end(of run: Run, in worker: Worker) async -> [String: JSON] {
         func end(_ state: String, _ why: String = "", retry: Failed.Retry? = nil) -> [String: JSON]
         {
@@ -284,14 +285,14 @@ actor WorkLoop {
         }
         do {
             try await worker.perform(run)
-            // Also after a cancellation: it may have done all its work, which must not be repeated.
+            // Report success even after cancellation: completed work must not be repeated.
             return end("succeeded")
         } catch let skip as Skip { return end("skipped", skip.reason) } catch let failed as Failed {
             return end("failed", failed.reason, retry: failed.retry)
         } catch { return end(Task.isCancelled ? "cancelled" : "failed", "\(error)") }
     }
 
-    /// The same words are said once.
+    /// Logs `text` unless it repeats the previous message.
     private func say(_ text: String) {
         let gist = String(text.suffix(30))
         guard exchange(&complaint, with: gist) != gist else { return }

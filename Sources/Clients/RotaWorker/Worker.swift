@@ -1,4 +1,4 @@
-// An application as a worker of Rota.
+// The entry point for running an application as a Rota worker.
 
 internal import Foundation
 
@@ -16,13 +16,13 @@ public struct Worker: Sendable {
     let slots: Int
     let handlers: [String: Handler]
 
-    /// Traps if two handlers have one name, or if there are no slots.
+    /// Creates a worker, trapping on duplicate handler names or `slots` outside 1 to 1,000.
     ///
     /// - Parameters:
-    ///   - app: The application, as jobs and its token name it.
-    ///   - build: Grows with each release; the greatest living build declares the jobs.
-    ///   - slots: How many handlers run at once.
-    ///   - handlers: What it can do.
+    ///   - app: The application's name, as used in its jobs and its token.
+    ///   - build: A number that grows with each release; the highest live build declares the jobs.
+    ///   - slots: The maximum number of handlers that run at once.
+    ///   - handlers: The handlers that the worker provides.
     public init(
         _ app: String,
         build: Int = 0,
@@ -36,13 +36,13 @@ public struct Worker: Sendable {
         }
     }
 
-    /// Works until the task is cancelled or one of `signals` comes; it waits for absent nodes.
+    /// Runs until the task is cancelled or one of `signals` arrives, retrying unavailable nodes.
     ///
     /// - Parameters:
-    ///   - connection: Where the nodes are; by default as the environment says.
-    ///   - grace: How long handlers may then go on. After it they are cancelled, and get 5 s more.
-    ///   - signals: TERM and INT by default; give none if the application handles them.
-    /// - Throws: ``WorkerError`` if a node refuses the token, or the first declaration of jobs.
+    ///   - connection: The nodes to connect to; taken from the environment by default.
+    ///   - grace: How long handlers may run on shutdown. They are then cancelled, and get 5 s more.
+    ///   - signals: TERM and INT by default; pass none if the application handles them.
+    /// - Throws: ``WorkerError`` if a node rejects the token or the first declaration of jobs.
     public func run(
         at connection: Connection = Connection(),
         grace: Duration = .seconds(20),
@@ -52,7 +52,7 @@ public struct Worker: Sendable {
         let loop = try WorkLoop(self, connection, grace: grace, threads: threads)
         let listener = StopSignals(signals) { loop.leave() }
         defer { listener.end() }
-        // In a task of its own: the last reports are sent after the cancellation.
+        // Use a separate task, so that the final reports can be sent after cancellation.
         try await withTaskCancellationHandler {
             try await Task { try await loop.run() }.value
         } onCancel: {
@@ -60,10 +60,11 @@ public struct Worker: Sendable {
         }
     }
 
-    /// Runs one handler here and now, without a node; the payload goes through JSON as it would.
+    /// Runs one handler locally without a node, passing the payload through JSON as a real run
+    /// does.
     ///
     /// - Returns: The run, with its ``Run/output`` and ``Run/results``.
-    /// - Throws: What the handler throws; ``WorkerError`` if there is none of that name.
+    /// - Throws: The handler's error, or ``WorkerError`` if no handler has that name.
     @discardableResult
     public func test(
         _ handler: String,
@@ -103,7 +104,7 @@ public struct Worker: Sendable {
     }
 }
 
-/// Why a worker cannot work, and what to do.
+/// An error from the worker library, with advice on how to fix it.
 public struct WorkerError: Error, Equatable, CustomStringConvertible {
     /// One sentence for the person who starts the worker.
     public let description: String

@@ -1,21 +1,21 @@
-// Named clusters: where their masters are, how they are recognised, and how to sign in.
+// Named cluster contexts: master URLs, certificate authority and credentials.
 
 internal import Documents
 package import Vocabulary
 
-/// One cluster as its user knows it.
+/// A user's connection settings for one cluster.
 package struct ClusterContext: Equatable, Sendable {
     private enum Key: String {
         case urls, tenant, token, authority
         case tokenFile = "token_file"
     }
 
-    /// Masters in the order they are asked.
+    /// The master URLs, in the order in which they are tried.
     package var urls: [String]
     package var tenant: String?
     package var token: String?
     package var tokenFile: String?
-    /// The authorities that its masters are trusted by, in PEM; `nil`: the system's.
+    /// The PEM certificate authorities that verify the masters, or `nil` to use the system's.
     package var authority: String?
 
     package init(
@@ -39,7 +39,7 @@ package struct ClusterContext: Equatable, Sendable {
         authority = fields[.authority]?.string
     }
 
-    /// As the file has it, with the token.
+    /// The context as stored in the file, including the token.
     package var value: Value {
         let fields: KeyedMapping<Key> = [
             .urls: .of(urls), .tenant: tenant.map(Value.string), .token: token.map(Value.string),
@@ -58,7 +58,7 @@ package struct ContextFile: Equatable, Sendable {
 
     package init() {}
 
-    /// Reads ``bytes``, also if somebody has fixed them by hand; `nil` if they are something else.
+    /// Parses the format of ``bytes``, tolerating manual edits; returns `nil` if it is invalid.
     package init?(_ bytes: [UInt8]) {
         guard let value = ifValid({ try JSON.parse(Array(SavedText.read(bytes).utf8)) }) else {
             return nil
@@ -77,7 +77,7 @@ package struct ContextFile: Equatable, Sendable {
         return bytes.last == 0x0A ? bytes : bytes + [0x0A]
     }
 
-    /// Adds `context` as the current one, and answers its name: `name`, or `name-2` and so on.
+    /// Adds `context` as the current one, and returns its name: `name`, or `name-2` and so on.
     package mutating func add(_ context: ClusterContext, like name: String) -> String {
         var free = name
         for number in 2... {

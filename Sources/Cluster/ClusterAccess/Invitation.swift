@@ -1,27 +1,27 @@
-// One word that says where a cluster is, how it is recognised, and that its bearer may join.
+// Invitations: a cluster's address, its fingerprint and permission to join, in one string.
 
 internal import Sealing
 package import Vocabulary
 
-/// `rota://HOST:PORT/FINGERPRINT/TICKET`.
+/// An invitation to a cluster, written as `rota://HOST:PORT/FINGERPRINT/TICKET`.
 package struct Invitation: Equatable, Sendable {
     private static let scheme = "rota://"
 
-    /// Of a master, `host:port`.
+    /// A master's address, as `host:port`.
     package let address: String
-    /// `nil` for a command line, which only learns whom to trust.
+    /// The permission to join; `nil` for a CLI client, which needs only the authority to trust.
     package let ticket: Ticket?
     /// 128 bits of the hash of the authority's PEM.
     private let fingerprint: String
 
-    /// `authority`: The text that `GET /v1/cluster/authority` answers.
+    /// Creates an invitation; `authority` is the response body of `GET /v1/cluster/authority`.
     package init(address: String, authority: String, ticket: Ticket?) {
         self.address = address
         self.ticket = ticket
         fingerprint = Hashing.digest(Array(authority.utf8)).description
     }
 
-    /// Reads ``text``, by itself or within the line that `rota cluster invite` prints.
+    /// Parses ``text``, by itself or within the line that `rota cluster invite` prints.
     package init(_ line: String) throws(InvitationError) {
         let word = line.split { $0.isWhitespace || $0 == "'" }.first { $0.hasPrefix(Self.scheme) }
         let parts = (word ?? "").dropFirst(Self.scheme.count).split(separator: "/").map(String.init)
@@ -33,20 +33,20 @@ package struct Invitation: Equatable, Sendable {
         ticket = parts.count == 3 ? try Ticket(parts[2]) : nil
     }
 
-    /// With a ticket, this is as secret as the cluster's key until it has run out.
+    /// The invitation string; with an unexpired ticket, it is as sensitive as the cluster's key.
     package var text: String {
         "\(Self.scheme)\(address)/\(fingerprint)" + (ticket.map { "/" + $0.text } ?? "")
     }
     package var url: String { "https://" + address }
 
-    /// The authority to trust, if `answer`, which anybody may have sent, is the one named here.
+    /// Verifies the untrusted `answer` against the fingerprint, and returns it as the authority.
     package func authority(in answer: [UInt8]) throws(InvitationError) -> String {
         guard Hashing.digest(answer).description == fingerprint else { throw .otherServer(address) }
         return String(decoding: answer, as: UTF8.self)
     }
 }
 
-/// Why an invitation does not hold.
+/// The reason an invitation is invalid.
 package enum InvitationError: Error, Equatable, Sendable, CustomStringConvertible {
     case unreadable
     case otherServer(String)

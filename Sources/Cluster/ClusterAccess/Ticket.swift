@@ -3,16 +3,16 @@
 package import Sealing
 package import Vocabulary
 
-/// A role and an end, signed with the cluster's key: any master can check it, and none stores it.
+/// A role and an expiry time, signed with the cluster's key so that masters need not store it.
 package struct Ticket: Equatable, Sendable {
-    /// What the bearer may become.
+    /// The role in which the bearer may join.
     package enum Role: String, Sendable {
         case node
         case master
     }
 
     package let role: Role
-    /// The first second in which it holds no more.
+    /// The first second at which the ticket is no longer valid.
     package let end: Instant
     private let signature: String
 
@@ -26,7 +26,7 @@ package struct Ticket: Equatable, Sendable {
         signature = Hashing.digest(Array(signed.base64.utf8)).description
     }
 
-    /// Reads ``text``; whether it holds is for ``check(key:at:)`` to say.
+    /// Parses ``text`` without verifying it; use ``check(key:at:)`` for that.
     package init(_ text: String) throws(InvitationError) {
         let parts = text.split(separator: ".").map(String.init)
         guard parts.count == 3, let role = Role(rawValue: parts[0]), let seconds = UInt32(parts[1]),
@@ -39,7 +39,7 @@ package struct Ticket: Equatable, Sendable {
 
     package var text: String { "\(role.rawValue).\(end.unixSeconds).\(signature)" }
 
-    /// Throws unless it was signed with `key` and has not run out.
+    /// Throws unless the ticket was signed with `key` and has not expired.
     package func check(key: SecretKey, at now: Instant) throws(InvitationError) {
         let right = Ticket(for: role, until: end, key: key).signature
         guard Hashing.areEqual(Array(signature.utf8), Array(right.utf8)) else { throw .notOurs }

@@ -7,13 +7,13 @@ package struct UserFolders: Sendable {
     package let configuration: String
     package let state: String
 
-    /// The folders that the variables of `environment` name.
+    /// Resolves the folders from the variables in `environment`.
     ///
-    /// `home`: The user's home folder by the host's list of users; it counts without `HOME`.
+    /// `home` is the home folder from the host's user database, used if `HOME` is not set.
     package init(_ environment: [String: String], home: @autoclosure () -> String) {
         let home = environment["HOME"].flatMap { $0.isEmpty ? nil : $0 } ?? home()
         func base(_ variable: String, _ standard: String) -> String {
-            // A relative path in the variable is to be ignored, says the specification.
+            // The specification requires a relative path in the variable to be ignored.
             if let set = environment[variable], set.hasPrefix("/") { return "\(set)/rota" }
             return "\(home)/\(standard)/rota"
         }

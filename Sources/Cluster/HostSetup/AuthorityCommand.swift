@@ -1,4 +1,4 @@
-// `rota-master authority generate`: an authority for a cluster that is there already.
+// `rota-master authority generate`: creates a certificate authority for an existing cluster.
 
 internal import Certificates
 package import CommandTable
@@ -47,7 +47,7 @@ package enum AuthorityCommand {
         return 0
     }
 
-    /// Under a name of its own: clients that trust several authorities look them up by name.
+    /// Creates an authority with a unique name, since clients look up authorities by name.
     static func makeAuthority() throws -> Authority {
         try Authority(
             named: "Rota authority \(String(SecureRandom.seed(), radix: 16))",

@@ -1,4 +1,4 @@
-// The table of everything `rota` can be asked to do.
+// The command table of `rota`.
 
 package import CommandTable
 internal import Manifests
@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// The commands of `rota`.
 package enum RotaTable {
-    /// What `--output` takes besides, where a command draws a graph.
+    /// The extra `--output` formats for commands that draw a graph.
     package static let pictureFormats = ["text", "dot", "svg"]
 
     package static let table = CommandTable(
@@ -55,7 +55,7 @@ package enum RotaTable {
         "on-node": ["node", "host"],
     ]
 
-    /// In the order of help.
+    /// All commands, in help order.
     private static var commands: [Command] {
         let objects = ObjectNoun.all.map { $0.verbs.map(\.command) }
         let parts =

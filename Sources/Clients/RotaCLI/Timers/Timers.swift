@@ -143,7 +143,7 @@ enum Timers {
         return .done
     }
 
-    /// Says how many timers would be lost with `job`, if any.
+    /// Warns of the number of unsettled timers that deleting `job` would discard, if any.
     static func warnOfDeleting(_ job: String, _ session: Session) async throws(Failure) {
         let question = Endpoints.timers(job, query: TimersQuery()).adding(PageQuery(limit: 1))
         let counts = try await session.api.get(question).more.counts
@@ -160,7 +160,7 @@ enum Timers {
         try await change(.retry, choosingBy: retried, session)
     }
 
-    /// Checked here, since a key of dots would lead to another route.
+    /// Returns a timer's path, validating `key` first: a key of dots would reach another route.
     private static func path(_ key: String, of job: String) throws(Failure) -> TimerPath {
         guard TimerKey(checking: key) != nil else {
             throw .usage(
@@ -211,8 +211,7 @@ enum Timers {
         return .done
     }
 
-    /// Goes through the timers in a state page by page, but not on to those that get there
-    /// meanwhile.
+    /// Applies `operation` page by page to the timers in a state, up to their initial count.
     private static func change(
         _ operation: TimerItem.Operation,
         all word: String,

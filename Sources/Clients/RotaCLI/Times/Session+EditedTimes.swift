@@ -9,9 +9,10 @@ extension Session {
     private static let zoneField = JobSpec.name(of: \.timeZone)
     private static let singleStart = "@at "
 
-    /// The `patch` of a job's `spec`, with dates in place of words such as `monday`.
+    /// Returns `patch` with words such as `monday` replaced by dates.
     ///
-    /// As in `job add`, they are read in the job's zone if it names one, and else in the reader's.
+    /// As in `job add`, they are interpreted in the job's zone if it has one, or else in the
+    /// user's.
     func resolvingTimes(in patch: Value, of spec: Value?) -> Value {
         let zone = (patch[Self.zoneField] ?? spec?[Self.zoneField])?.string
         var resolved: [String: Value] = [:]

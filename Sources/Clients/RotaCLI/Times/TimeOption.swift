@@ -4,11 +4,11 @@ package import CommandTable
 internal import CronEval
 internal import Vocabulary
 
-/// An option whose value a ``TimeReader`` reads.
+/// An option whose value is parsed by ``TimeReader``.
 package struct TimeOption: Sendable {
-    /// The kind of names that completion offers for it.
+    /// The name kind that shell completion uses for times.
     static let word = "time"
-    /// What all of them have, and no other option.
+    /// The value source that distinguishes time options from all others.
     package static let source = ValueSource.names(of: word)
 
     let option: Option
@@ -27,10 +27,10 @@ package struct TimeOption: Sendable {
 struct TermOptions: Sendable {
     let length: Option
     let end: TimeOption
-    /// `--from`, where it may begin later.
+    /// The `--from` option, if the period may begin in the future.
     let start: TimeOption?
 
-    /// `standard`: The length without either, for help.
+    /// Creates the options; `standard` is the default duration, shown in help.
     init(standard: String? = nil, isPlannable: Bool = false) {
         start =
             isPlannable ? TimeOption("from", looking: .forward, "Begin later, as in 22:00") : nil
@@ -44,9 +44,9 @@ struct TermOptions: Sendable {
 }
 
 extension Session {
-    /// The time that `option` gives; `nil` if it is left out.
+    /// Parses the time given for `option`, or returns `nil` if it was omitted.
     ///
-    /// `zone`: Another one than the reader's. `start`: The beginning of the range that it ends.
+    /// `zone` overrides the user's zone. If the option ends a range, `start` is the range's start.
     func time(
         _ option: TimeOption,
         in zone: String? = nil,
@@ -71,7 +71,7 @@ extension Session {
         invocation.text(option).map { day($0, in: invocation.text(SpecDocument.zoneOption)) }
     }
 
-    /// The same of a `text`; `zone` is another one than the reader's.
+    /// Replaces a word such as `monday` with its date; `zone` overrides the user's zone.
     func day(_ text: String, in zone: String?) -> String {
         let reader = TimeReader(now: times.now, zone: zone ?? times.zone, zones: zones)
         guard ScheduleBounds.Bound(text) == nil,
@@ -81,7 +81,7 @@ extension Session {
         return reader.instant(date, looking: .forward) == instant ? date : instant.description
     }
 
-    /// Names the zone that `--tz Tokyo` stands for.
+    /// Rejects a bare city name such as `--tz Tokyo`, and suggests the full zone name.
     func refuseCityAsZone() throws(Failure) {
         guard let city = invocation.text(SpecDocument.zoneOption), zones.rules(named: city) == nil
         else { return }
@@ -95,7 +95,7 @@ extension Session {
         throw Failure(.failed, "No time zone is called \(city.quoted)", next: "--tz \(zone)")
     }
 
-    /// Where a schedule is given, `--zone` is easily taken for its zone.
+    /// Warns about `--zone` without `--tz`, since it is easily mistaken for the schedule's zone.
     func warnOfDisplayZone() {
         guard let zone = invocation.text(GlobalOption.zone),
             !invocation.has(SpecDocument.zoneOption)
@@ -105,7 +105,7 @@ extension Session {
         )
     }
 
-    /// This machine's setting of its zone, if times go by UTC because it names none.
+    /// This machine's zone setting, if it is not a zone name and times therefore fall back to UTC.
     private var unreadZone: String? {
         guard !invocation.has(GlobalOption.utc), !invocation.has(GlobalOption.zone),
             case .nameless(let setting) = MachineZone(of: world, zones)
@@ -113,9 +113,9 @@ extension Session {
         return setting
     }
 
-    /// When a `term` is to begin; `nil` if that is now.
+    /// Returns the start of `term`, or `nil` if it starts now.
     ///
-    /// - Throws: Also for a time that is over.
+    /// - Throws: If the time is invalid or in the past.
     func start(of term: TermOptions) throws(Failure) -> Instant? {
         guard let option = term.start, let text = invocation.text(option.option),
             let start = try time(option), start != times.now
@@ -126,9 +126,9 @@ extension Session {
         return start
     }
 
-    /// When a `term` is to end that begins at `start` or now; `nil` if neither option is given.
+    /// Returns the end of `term`, counted from `start` or now; `nil` if neither option is given.
     ///
-    /// - Throws: Also for an end that is over by then.
+    /// - Throws: If the time is invalid or not after the start.
     func end(of term: TermOptions, from start: Instant? = nil) throws(Failure) -> Instant? {
         guard let length = invocation.duration(term.length) else {
             guard let text = invocation.text(term.end.option),

@@ -1,20 +1,20 @@
-// Times as people type them.
+// Parses the times that users type.
 
 package import CronEval
 package import Vocabulary
 
-/// Reads every time that a command takes; pure.
+/// The parser for all time arguments of commands; pure.
 package struct TimeReader: Sendable {
     /// Which way a time of day or a duration is counted.
     package enum Direction: Sendable { case back, forward }
 
-    /// For whoever has typed none.
+    /// Examples of valid times, for error messages.
     package static let advice = "a time such as 9am, 17:30, monday, 2h or 2026-11-21T03:00:00Z"
-    /// The days that have a word, by their distance from today.
+    /// The relative day names, with their offsets from today.
     static let days: KeyValuePairs<String, Int64> = ["yesterday": -1, "today": 0, "tomorrow": 1]
     static let present = "now"
 
-    /// From that of 1970-01-01 on.
+    /// The weekday names, starting with the weekday of 1970-01-01.
     private static let weekdays = [
         "thursday", "friday", "saturday", "sunday", "monday", "tuesday", "wednesday",
     ]
@@ -24,19 +24,18 @@ package struct TimeReader: Sendable {
     private let zone: String
     private let zones: ZoneCatalog
 
-    /// `zone`: That of whatever is written without an offset.
+    /// Creates a parser that interprets times without an offset in `zone`.
     package init(now: Instant, zone: String, zones: ZoneCatalog) {
         self.now = now
         self.zone = zone
         self.zones = zones
     }
 
-    /// The instant that `text` means; `nil` if it is no time.
+    /// Parses `text` as a point in time, returning `nil` if it is invalid.
     ///
-    /// A day alone is its beginning. A time of day or a weekday is the nearest one in `direction`,
-    /// or the
-    /// first one after `start` if there is that. A time that clocks skip is the end of the gap; of
-    /// one that they repeat, a day has the first.
+    /// A date alone means the start of that day. A time of day or a weekday means the nearest one
+    /// in `direction`, or the first after `start` if that is given. A time that a clock change
+    /// skips means the end of the gap; a repeated time on a given date means its first occurrence.
     package func instant(
         _ text: String,
         looking direction: Direction,
@@ -60,7 +59,7 @@ package struct TimeReader: Sendable {
         return dated(words)
     }
 
-    /// Whether the time in `text` is another one in another zone.
+    /// Whether the meaning of `text` depends on the time zone.
     package static func goesByZone(_ text: String) -> Bool {
         let words = words(in: text)
         let hasOffset = words.dropFirst().joined().contains(/:[0-9.]+[z+-]/)
@@ -68,13 +67,13 @@ package struct TimeReader: Sendable {
         return !hasOffset && !isDistance && words != [present]
     }
 
-    /// The date that clocks show at `instant`.
+    /// Returns the local date at `instant`.
     package func date(at instant: Instant) -> CivilDate {
         let offset = Int64(zones.offset(at: instant, in: zone) ?? 0)
         return CivilDate(daysSinceEpoch: (instant.unixSeconds + offset).floorDivided(by: 86_400))
     }
 
-    /// In small letters; the `T` behind a date and the `at` behind a day only divide.
+    /// Splits `text` into lowercase words, treating `at` and the `T` after a date as separators.
     private static func words(in text: String) -> [String] {
         let words = inTwentyFourHours(text.lowercased()).split(whereSeparator: \.isWhitespace)
             .filter { $0 != "at" }
@@ -93,7 +92,7 @@ package struct TimeReader: Sendable {
             }
     }
 
-    /// `2h`, `in 2h` or `2h ago`; never before 1970.
+    /// Parses `2h`, `in 2h` or `2h ago`; the result is never before 1970.
     private func distant(_ words: [String], looking direction: Direction) -> Instant? {
         var words = words[...]
         var direction = direction
@@ -111,7 +110,7 @@ package struct TimeReader: Sendable {
         return max(.epoch, now.advanced(by: direction == .forward ? distance : .zero - distance))
     }
 
-    /// A day, perhaps with a time of day, and that perhaps with an offset as `rota` prints it.
+    /// Parses a day with an optional time of day and UTC offset, as `rota` prints them.
     private func dated(_ words: [String]) -> Instant? {
         guard let midnight = words.first.flatMap(midnight) else { return nil }
         let rest = words.dropFirst().joined(separator: " ")
@@ -125,7 +124,7 @@ package struct TimeReader: Sendable {
         return Instant(rfc3339: "\(civil.description.dropLast())\(offset)")
     }
 
-    /// When a day begins on the clocks of UTC.
+    /// Returns midnight UTC of the date that `word` names.
     private func midnight(of word: String) -> Instant? {
         guard let distance = Self.days.first(where: { $0.key == word })?.value else {
             return Instant(rfc3339: word + "T00:00:00Z")
@@ -133,7 +132,7 @@ package struct TimeReader: Sendable {
         return Instant(unixSeconds: (date(at: now).daysSinceEpoch + distance) * 86_400)
     }
 
-    /// `6:00`, `06:00` or `06:00:30`, since midnight.
+    /// Parses `6:00`, `06:00` or `06:00:30` as a duration since midnight.
     private static func timeOfDay(_ word: String) -> Duration? {
         let hasShortHour = word.dropFirst().hasPrefix(":")
         let clock = (hasShortHour ? "0" : "") + word
@@ -141,7 +140,8 @@ package struct TimeReader: Sendable {
         return Instant(rfc3339: "1970-01-01T\(whole)Z").map(Instant.epoch.duration)
     }
 
-    /// The first instant after `origin` at which clocks show `time`, or the last one up to it.
+    /// Returns the first occurrence of the local `time` after `origin`, or the last at or before
+    /// it.
     private func nearest(
         _ time: Duration,
         on weekday: Int?,
@@ -159,7 +159,7 @@ package struct TimeReader: Sendable {
         }
     }
 
-    /// Both instants, where clocks show `civil` twice.
+    /// Returns the instants with the local time `civil`: two if a clock change repeats it.
     private func instants(showing civil: Instant) -> [Instant] {
         let first = zones.firstInstant(showing: civil, in: zone)
         let later = zones.offset(at: first.advanced(by: Self.day), in: zone) ?? 0

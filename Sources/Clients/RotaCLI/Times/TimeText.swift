@@ -1,20 +1,20 @@
-// Times as people read them: how long from now, and absolute with their offset.
+// Formats times for display, as relative times or as absolute times with an offset.
 
 package import CronEval
 package import Vocabulary
 
-/// Writes instants for people, in one zone.
+/// Formats times for display in one time zone.
 package struct TimeText: Sendable {
-    /// One of the ways in which it writes an instant.
+    /// A function that formats a point in time.
     package typealias Writing = @Sendable (Instant) -> String
 
-    /// Who reads them.
+    /// The style in which times are shown.
     package enum Form: Sendable {
-        /// Somebody at a terminal.
+        /// Relative times, for a terminal.
         case relative
-        /// Somebody who may read them later, from a file or a pipe.
+        /// Absolute times, for a file or pipe that may be read later.
         case whole
-        /// Whoever has asked for RFC 3339 everywhere.
+        /// RFC 3339 everywhere, at the user's request.
         case iso
     }
 
@@ -23,10 +23,10 @@ package struct TimeText: Sendable {
     package let catalog: ZoneCatalog
     package let form: Form
 
-    /// Whether short forms such as `in 5m` are wanted; scripts get whole times.
+    /// Whether to use short forms such as `in 5m`; scripts get absolute times.
     package var isRelative: Bool { form == .relative }
 
-    /// `in 5m`, `12s ago`; whole where relative times are off.
+    /// Returns a relative time such as `in 5m` or `12s ago`, or RFC 3339 if those are disabled.
     package func near(_ instant: Instant?) -> String {
         guard let instant else { return "-" }
         guard isRelative else { return iso(instant) }
@@ -64,25 +64,25 @@ package struct TimeText: Sendable {
         return "\(name) \(absolute(instant))"
     }
 
-    /// For the page of one thing: `Fri 2026-11-20 20:09 +08:00 (in 5m)`, to the second.
+    /// The format for detail views, to the second: `Fri 2026-11-20 20:09 +08:00 (in 5m)`.
     package func inFull(_ instant: Instant) -> String {
         guard form != .iso else { return iso(instant) }
         let whole = withWeekday(Instant(unixSeconds: instant.unixSeconds))
         return isRelative ? "\(whole) (\(near(instant)))" : whole
     }
 
-    /// A `text` of which nothing is known, in full if it is an instant.
+    /// Formats `text` in full if it is an RFC 3339 timestamp, and otherwise returns it unchanged.
     package func fact(_ text: String) -> String { Instant(rfc3339: text).map(inFull) ?? text }
 
-    /// A master's `sentence` with its instants on the reader's clocks.
+    /// Returns a master's `sentence` with its timestamps converted to the user's zone.
     package func localized(_ sentence: String) -> String {
         sentence.replacing(/(@at )?[0-9]{4}-[0-9-]{5}T[0-9:.]{8,12}Z/) { match in
-            // Behind `@at` it is the text of a schedule.
+            // A timestamp after `@at` is part of a schedule, and stays unchanged.
             Instant(rfc3339: String(match.0)).map(iso) ?? String(match.0)
         }
     }
 
-    /// The `words` of a schedule in `other`, with that zone unless its clocks are the reader's.
+    /// Appends the zone `other` to a schedule's description, unless it matches the user's zone.
     package func schedule(_ words: String, in other: String?) -> String {
         guard let other, !other.isEmpty, other != zone else { return words }
         // Two names may stand for one zone, as UTC and Etc/UTC do.
@@ -121,7 +121,7 @@ package struct TimeText: Sendable {
         instant.advanced(by: .seconds(offset))
     }
 
-    /// `+08:00`, and `Z` for none.
+    /// Formats a UTC offset as in `+08:00`, or as `Z` if it is zero.
     private static func text(ofOffset offset: Int) -> String {
         guard offset != 0 else { return "Z" }
         let minutes = abs(offset) / 60
