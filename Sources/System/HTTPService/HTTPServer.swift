@@ -1,25 +1,25 @@
-// An HTTP/1.1 server by libmicrohttpd: one thread for all connections, handlers in tasks.
+// An HTTP/1.1 server built on libmicrohttpd: one thread for all connections, handlers in tasks.
 
 internal import CMicroHTTPD
 internal import Glibc
 internal import Synchronization
 
-/// A server that answers until ``stop()``.
+/// An HTTP server that runs until ``stop()``.
 ///
-/// While a handler works or a feed is quiet, the connection takes no thread and no processor time.
-/// With a ``CertificateSource`` it speaks HTTPS only, and without one plain HTTP.
+/// A connection uses no thread or CPU time while its handler runs or its feed is idle. With a
+/// ``CertificateSource`` the server speaks only HTTPS, and without one plain HTTP.
 @safe
 package final class HTTPServer: Sendable {
-    /// The port it listens on, also when the settings say 0.
+    /// The port actually listened on, even when the settings specify 0.
     package let port: Int
 
     private let service: Service
     private let daemon: Mutex<Daemon?>
 
-    /// Listens at once; requests may come before this returns.
+    /// Starts listening at once, so requests may arrive before this returns.
     ///
-    /// `handler` runs in a task of its own for each request, many at a time. An answer whose header
-    /// holds a control character is replaced by a 500.
+    /// `handler` runs concurrently, in one task per request. A response with a control character in
+    /// a header is replaced by a 500.
     package init(
         settings: HTTPServerSettings,
         certificates: (any CertificateSource)? = nil,
@@ -45,10 +45,10 @@ package final class HTTPServer: Sendable {
         stop()
     }
 
-    /// Takes no new connection, ends every feed, and waits for requests being answered.
+    /// Stops accepting connections, ends every feed, and waits for requests in progress.
     ///
-    /// Blocks for at most the settings' grace, then cuts off what is left. Call it from a thread
-    /// that may block, so that handlers have one to finish on; again, it does nothing.
+    /// Blocks for at most `stopGrace`, then cuts off what is left. Call it from a thread that may
+    /// block, so that handlers still have a thread to finish on. Later calls do nothing.
     package func stop() {
         guard let daemon = daemon.withLock({ $0.take() }) else { return }
         daemon.quiesce()

@@ -1,4 +1,4 @@
-// Where a server listens and how much it takes from strangers.
+// A server's listening address and its limits on clients.
 
 internal import Glibc
 
@@ -6,19 +6,20 @@ internal import Glibc
 package struct HTTPServerSettings: Equatable, Sendable {
     /// A numeric address or a host name; `::` and `0.0.0.0` mean every address of their kind.
     package var address = "127.0.0.1"
-    /// 0 takes any free port.
+    /// The port to listen on, or 0 for any free port.
     package var port = 0
-    /// The most bytes of a request's body; a longer one is answered 413.
+    /// The maximum size of a request body in bytes; a larger one gets a 413.
     package var maximumBody = 4 << 20
-    /// The most bytes of a request's line and headers; longer ones are answered 431.
+    /// The maximum size of the request line and headers in bytes; larger ones get a 431.
     package var maximumHeader = 32 << 10
-    /// The most connections at a time: 4,096, or three quarters of `ulimit -n` if that is less.
+    /// The connection limit: 4,096, or three quarters of `ulimit -n` if that is less.
     ///
-    /// Near it the idle ones are closed; if none is, newcomers wait in the kernel's queue.
+    /// Near the limit, idle connections are closed. If none is idle, new ones wait in the kernel's
+    /// queue.
     package var maximumConnections = min(4_096, max(16, sysconf(Int32(_SC_OPEN_MAX)) / 4 * 3))
-    /// After how long without a byte a connection is closed; a request being answered is not idle.
+    /// How long an idle connection stays open; one whose request is being handled is not idle.
     package var idleTimeout = Duration.seconds(60)
-    /// How long ``HTTPServer/stop()`` waits for requests being answered.
+    /// How long ``HTTPServer/stop()`` waits for requests in progress.
     package var stopGrace = Duration.seconds(2)
 
     package init(address: String = "127.0.0.1", port: Int = 0) {

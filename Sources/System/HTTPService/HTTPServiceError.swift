@@ -1,11 +1,11 @@
 // Why a server cannot start.
 
-/// A server that cannot listen.
+/// The reason that a server cannot listen.
 package enum HTTPServiceError: Error, Equatable, Sendable {
     case portTaken(address: String, port: Int)
     case portNotAllowed(address: String, port: Int)
     case unknownAddress(String)
-    /// The address is of another machine.
+    /// The address does not belong to this machine.
     case foreignAddress(String)
     case cannotListen(address: String, port: Int, reason: String)
     case settings([String])

@@ -1,4 +1,4 @@
-// The listening socket, opened here so that a failure has its reason.
+// The listening socket, opened outside libmicrohttpd so that a failure's cause can be reported.
 
 internal import Glibc
 
@@ -60,7 +60,7 @@ struct Listener {
     }
 }
 
-/// A socket address as people write it.
+/// Converts a socket address to a numeric host string and a port.
 enum SocketAddress {
     static func read(
         _ address: UnsafePointer<sockaddr>,

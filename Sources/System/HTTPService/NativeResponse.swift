@@ -9,7 +9,7 @@ internal import CMicroHTTPD
 struct NativeResponse: ~Copyable {
     let pointer: OpaquePointer
 
-    /// How much is asked of a feed at a time.
+    /// The number of bytes requested from a feed at a time.
     private static let blockSize = 16 << 10
 
     init?(bytes: [UInt8]) {
@@ -25,7 +25,7 @@ struct NativeResponse: ~Copyable {
         unsafe pointer = made
     }
 
-    /// `feed` must live until the request is completed.
+    /// Creates a streamed response; `feed` must stay alive until the request is completed.
     init?(feed: Feed) {
         let made = unsafe MHD_create_response_from_callback(
             .max,
@@ -45,10 +45,10 @@ struct NativeResponse: ~Copyable {
         unsafe pointer = made
     }
 
-    /// What HEAD answers about a body whose length nobody knows before it was sent.
+    /// Creates the response to a HEAD request for a body of unknown length.
     ///
-    /// The connection ends with it: the daemon would send the end of a chunked body all the same,
-    /// and the client take that for the next answer.
+    /// It closes the connection. Otherwise the daemon would still send the final chunk marker,
+    /// which the client would take for the next response.
     init?(ofUnknownLength: Void) {
         let made = unsafe MHD_create_response_from_callback(
             .max,
@@ -74,7 +74,8 @@ struct NativeResponse: ~Copyable {
 }
 
 extension Feed.Reading {
-    /// What the daemon's callback answers; the macros are casts, which Swift does not import.
+    /// The return value for the daemon's callback, as literals because Swift cannot import the
+    /// macros.
     fileprivate var code: Int {
         switch self {
         case .bytes(let count): count

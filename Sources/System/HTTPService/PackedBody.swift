@@ -1,16 +1,16 @@
-// Long texts go packed to whoever can unpack them.
+// Gzip compression of long text responses for clients that accept it.
 
 internal import CZlib
 
 extension HTTPResponse {
-    /// Shorter ones fit into a packet or two as they are.
+    /// The smallest body to compress; shorter ones already fit in a packet or two.
     private static let leastBytes = 1_400
-    /// What zlib counts in.
+    /// The size limit for compression, which keeps lengths within zlib's integer type.
     private static let mostBytes = 1 << 30
 
-    /// This response as `request` may have it: with `gzip` if its client takes that.
+    /// Returns this response, compressed with `gzip` if `request` accepts that.
     ///
-    /// Streams stay as they are: what is followed live must not wait for a full block.
+    /// Streams are not compressed, since live output must not wait for a full block.
     func packed(for request: HTTPRequest) -> Self {
         guard case .bytes(let bytes) = body,
             (Self.leastBytes..<Self.mostBytes).contains(bytes.count),
@@ -21,7 +21,7 @@ extension HTTPResponse {
         guard Self.takesGzip(request), let packed = Self.gzip(bytes) else { return answer }
         answer.body = .bytes(packed)
         answer.headers.append((name: "Content-Encoding", value: "gzip"))
-        // Other bytes, so no strong tag any more (RFC 9110, 8.8.1).
+        // The bytes have changed, so the ETag can only be weak (RFC 9110, 8.8.1).
         answer.headers = answer.headers.map { name, value in
             name == "ETag" && !value.hasPrefix("W/") ? (name, "W/\(value)") : (name, value)
         }
@@ -44,7 +44,7 @@ extension HTTPResponse {
         }
     }
 
-    /// `nil` if that would not make it shorter.
+    /// Compresses `bytes`, or returns `nil` if the result would not be shorter.
     private static func gzip(_ bytes: [UInt8]) -> [UInt8]? {
         let packed = unsafe [UInt8](unsafeUninitializedCapacity: bytes.count) { room, count in
             unsafe bytes.withUnsafeBytes { text in

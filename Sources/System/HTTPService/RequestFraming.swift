@@ -1,8 +1,9 @@
-// Whether everybody on the way reads the same request out of the same bytes.
+// Rejects requests with ambiguous framing.
 
-/// Looks for headers that two programs in a row could understand differently.
+/// Detects headers that a proxy and a server could interpret differently.
 enum RequestFraming {
-    /// What is wrong with a request's beginning, and what to send instead; `nil` if nothing is.
+    /// Describes what is wrong with the headers and what to send instead, or returns `nil` if
+    /// valid.
     ///
     /// - SeeAlso: RFC 9112, sections 3.2, 6.1 and 6.3; RFC 9110, section 8.6.
     static func validationError(

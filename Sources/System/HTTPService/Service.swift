@@ -1,4 +1,4 @@
-// What all requests of one server share.
+// The state that all requests of one server share.
 
 internal import Dispatch
 internal import Synchronization
@@ -53,9 +53,9 @@ final class Service: Sendable {
         if isKnown { underWay.leave() }
     }
 
-    /// Ends every feed and waits for the rest, at most the settings' grace.
+    /// Ends every feed, and waits at most `stopGrace` for the other requests.
     ///
-    /// Afterwards no connection is suspended and none will be.
+    /// Afterwards no connection is suspended, and none will be.
     func close() {
         stopping.store(true, ordering: .releasing)
         for exchange in state.withLock({ Array($0.exchanges.values) }) { exchange.wind() }
@@ -69,7 +69,7 @@ final class Service: Sendable {
 }
 
 extension Duration {
-    /// Rounded down.
+    /// The duration in milliseconds, rounded down.
     var wholeMilliseconds: Int {
         Int(components.seconds) * 1_000 + Int(components.attoseconds / 1_000_000_000_000_000)
     }

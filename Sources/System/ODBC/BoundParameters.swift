@@ -1,8 +1,8 @@
-// The values of a statement, where a driver may read them until the statement is over.
+// A statement's parameter values, in memory that the driver may read until the statement ends.
 
 internal import CODBC
 
-/// Values at addresses that stay; freed when the object is destroyed.
+/// Parameter values at stable addresses, freed when the object is destroyed.
 @safe
 final class BoundParameters {
     private let units: UnsafeMutableBufferPointer<SQLWCHAR>
@@ -33,7 +33,7 @@ final class BoundParameters {
         unsafe lengths.deallocate()
     }
 
-    /// Binds the value at `index`, which counts from 0; answers ODBC's code.
+    /// Binds the value at the zero-based `index`, and returns ODBC's result code.
     func bind(_ index: Int, to statement: SQLHSTMT) -> SQLRETURN {
         guard let base = unsafe units.baseAddress, let length = unsafe lengths.baseAddress else {
             return SQLRETURN(SQL_ERROR)

@@ -1,9 +1,9 @@
-// Ends a statement from another thread.
+// Cancelling a statement from another thread.
 
 internal import CODBC
 internal import Synchronization
 
-/// What may be handed to other threads of a statement: the power to end it.
+/// A thread-safe handle that can only cancel its statement.
 package final class Canceller: Sendable {
     // Guarded by the canceller's lock, which outlasts every use of the handle by this class.
     @safe private struct Handle: @unchecked Sendable {
@@ -17,12 +17,12 @@ package final class Canceller: Sendable {
         handle = unsafe Mutex(Handle(pointer: statement))
     }
 
-    /// Whether the statement's end was ever asked for.
+    /// Whether cancellation was ever requested.
     var wasUsed: Bool { isUsed.load(ordering: .acquiring) }
 
-    /// Asks the driver to end what the statement is doing; harmless if that is nothing.
+    /// Asks the driver to cancel the statement, which is harmless if it is idle.
     ///
-    /// Blocks while the driver tells the database, which may take as long as a connection does.
+    /// Blocks while the driver contacts the database, which may take as long as connecting.
     package func cancel() {
         handle.withLock { handle in
             guard let handle else { return }
@@ -31,7 +31,7 @@ package final class Canceller: Sendable {
         }
     }
 
-    /// The statement goes; waits for a cancel that is under way.
+    /// Detaches from a statement that is about to be freed, waiting for any cancel in progress.
     func retire() {
         handle.withLock { $0 = nil }
     }

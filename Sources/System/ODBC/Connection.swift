@@ -4,22 +4,22 @@ internal import CODBC
 
 /// One connection to one database, closed when the object is destroyed.
 ///
-/// Every call blocks its thread for as long as the driver likes; ``Canceller`` ends a statement
-/// from elsewhere. Not `Sendable`: confine it to the thread that opened it. Nothing is committed
-/// that ``commit()`` was not called for, unless ``commitEachStatement()`` was.
+/// Any call may block in the driver indefinitely; ``Canceller`` cancels a statement from another
+/// thread. Not `Sendable`: confine it to the thread that opened it. Nothing is committed without
+/// ``commit()``, unless ``commitEachStatement()`` was called.
 @safe
 package final class Connection {
     private let environment: SQLHENV
     private let handle: SQLHDBC
     private let secret: String?
-    /// The driver takes bytes, and what the driver manager would make of wide texts for it loses
-    /// characters: it is given UTF-8 as it is.
+    /// Whether to pass UTF-8 directly, because the driver takes bytes and the driver manager's
+    /// conversion from UTF-16 would lose characters.
     private let isNarrow: Bool
 
-    /// Connects, with a transaction that begins with the first statement.
+    /// Connects with autocommit off, so the first statement begins a transaction.
     ///
-    /// A driver must be installed for `address`. It may try for `patience`, of which some drivers
-    /// take no notice.
+    /// A driver must be installed for `address`. `patience` is the login timeout, which some
+    /// drivers ignore.
     package init(to address: ConnectionText, within patience: Duration) throws(ODBCError) {
         let work = "connecting"
         guard let environment = unsafe Self.allocate(.environment, under: nil) else {
@@ -58,7 +58,7 @@ package final class Connection {
         try setAutocommit(SQL_AUTOCOMMIT_OFF)
     }
 
-    /// Whether a text does not come back from the driver as it went there.
+    /// Whether non-ASCII text is altered by a round trip through the driver.
     private static func losesCharacters(_ handle: SQLHDBC) -> Bool {
         let probe = "SELECT '\u{2602}'"
         var text = probe.wide
@@ -87,14 +87,14 @@ package final class Connection {
         unsafe Self.free(environment, .environment)
     }
 
-    /// From now on each statement takes effect by itself, for those that can run no other way.
+    /// Turns on autocommit, for statements that cannot run inside a transaction.
     package func commitEachStatement() throws(ODBCError) {
         try setAutocommit(SQL_AUTOCOMMIT_ON)
     }
 
-    /// Makes everything since the last end of a transaction take effect, or throws.
+    /// Commits the current transaction.
     ///
-    /// Where the error ``ODBCError/isConnectionLost``, nobody knows which of the two happened.
+    /// If it throws an error with ``ODBCError/isConnectionLost``, the outcome is unknown.
     package func commit() throws(ODBCError) {
         try end(SQL_COMMIT, "committing")
     }
@@ -103,8 +103,8 @@ package final class Connection {
         try end(SQL_ROLLBACK, "rolling back")
     }
 
-    /// Whether a rollback also takes back `CREATE`, `ALTER` and their kin; elsewhere these commit
-    /// what the transaction has done before them.
+    /// Whether a rollback also undoes DDL such as `CREATE` and `ALTER`; if not, DDL commits the
+    /// transaction's earlier work.
     ///
     /// - SeeAlso: ODBC 3.8, `SQLGetInfo`, `SQL_TXN_CAPABLE`.
     package var undoesDefinitions: Bool {
@@ -119,7 +119,7 @@ package final class Connection {
         return codbc_succeeded(code) != 0 && Int32(answer) == SQL_TC_ALL
     }
 
-    /// A statement to run on this connection; it keeps the connection open while it is there.
+    /// Creates a statement, which keeps this connection open for as long as it exists.
     package func statement() throws(ODBCError) -> Statement {
         guard let made = unsafe Self.allocate(.statement, under: handle) else {
             throw diagnostics.error("preparing a statement")

@@ -1,4 +1,4 @@
-// Where a database is, as ODBC's connection strings say it.
+// ODBC connection strings.
 
 /// A connection string and the password that completes it; its description has no password.
 package struct ConnectionText: Equatable, Sendable, CustomStringConvertible {
@@ -6,14 +6,14 @@ package struct ConnectionText: Equatable, Sendable, CustomStringConvertible {
     let password: String?
 
     /// - Parameters:
-    ///   - text: `KEY=VALUE;…`, or a data source's name alone.
-    ///   - password: Added as `PWD`; `nil`: none is asked for.
+    ///   - text: `KEY=VALUE;…`, or just a data source name.
+    ///   - password: The password to add as `PWD`, or `nil` if none is needed.
     package init(_ text: String, password: String? = nil) {
         description = text.contains("=") ? text : "DSN=\(text)"
         self.password = password
     }
 
-    /// What the driver manager is given.
+    /// The full connection string for the driver manager, including the password.
     ///
     /// - SeeAlso: ODBC Programmer's Reference, `SQLDriverConnect`, on braces.
     var whole: String {

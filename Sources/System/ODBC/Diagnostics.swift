@@ -1,4 +1,4 @@
-// The records in which ODBC says what went wrong.
+// Reading ODBC diagnostic records.
 
 internal import CODBC
 
@@ -18,13 +18,13 @@ struct Diagnostics {
     let handle: SQLHANDLE?
     let kind: HandleKind
     let isNarrow: Bool
-    /// A text that no message may show.
+    /// A string to redact from every message.
     let secret: String?
 
-    /// What the last call left on the handle, as an error of `work`.
+    /// Converts the last call's diagnostics to an error about `work`.
     ///
-    /// `wasCancelled`: Its end was asked for. The driver manager drops what is left there whenever
-    /// that is asked again, so that then silence has a reason, too.
+    /// With `wasCancelled`, missing diagnostics are reported as a cancellation, because the driver
+    /// manager discards them whenever cancellation is requested again.
     func error(_ work: String, wasCancelled: Bool = false) -> ODBCError {
         let records = read()
         guard !records.isEmpty else {
@@ -36,7 +36,7 @@ struct Diagnostics {
         return ODBCError(work: work, records: records)
     }
 
-    /// At most eight records.
+    /// Reads up to eight diagnostic records.
     func read() -> [ODBCError.Record] {
         var records: [ODBCError.Record] = []
         for number in 1...Self.recordLimit {
@@ -92,7 +92,7 @@ struct Diagnostics {
             &length
         )
         guard codbc_succeeded(code) != 0 else { return nil }
-        // A message that was cut has its whole length here.
+        // For a truncated message, `length` is still the full length.
         let units = message.prefix(min(max(0, Int(length)), Self.messageLimit - 1))
         return ODBCError.Record(
             state: String(wide: state.prefix { $0 != 0 }),
@@ -101,7 +101,7 @@ struct Diagnostics {
         )
     }
 
-    /// The words without the components' names in front, `[unixODBC][Driver]`, and on one line.
+    /// Returns a message on one line, without `secret` and prefixes such as `[unixODBC][Driver]`.
     static func plain(_ text: String, without secret: String?) -> String {
         var rest = text[...]
         while rest.first == "[", let end = rest.firstIndex(of: "]") {

@@ -1,16 +1,16 @@
-// What a database, its driver or the driver manager refused, as a value.
+// Errors from a database, its driver or the driver manager.
 
 /// Why a call through ODBC failed.
 package struct ODBCError: Error, Equatable, Sendable {
     /// One diagnostic record, in the order in which ODBC ranks them.
     package struct Record: Equatable, Sendable {
-        /// Five characters, of which the first two are the class.
+        /// The five-character SQLSTATE, whose first two characters are the class.
         ///
         /// - SeeAlso: ODBC Programmer's Reference, appendix A.
         package let state: String
-        /// The database's own number.
+        /// The database's native error code.
         package let native: Int32
-        /// The driver's words on one line, without the passwords that were given.
+        /// The driver's message on one line, with passwords redacted.
         package let message: String
 
         package init(state: String, native: Int32, message: String) {
@@ -22,7 +22,7 @@ package struct ODBCError: Error, Equatable, Sendable {
 
     /// What was being done: a statement without its values, or connecting.
     package let work: String
-    /// Never empty; the first is the cause.
+    /// The diagnostic records, never empty; the first is the cause.
     package let records: [Record]
 
     package init(work: String, records: [Record]) {
@@ -30,13 +30,13 @@ package struct ODBCError: Error, Equatable, Sendable {
         self.records = records
     }
 
-    /// The cause's five characters.
+    /// The SQLSTATE of the first record.
     package var state: String { records.first?.state ?? "HY000" }
 
-    /// Whether somebody asked for the statement's end: ours, or an administrator.
+    /// Whether the statement was cancelled, by this process or by an administrator.
     package var isCancelled: Bool { ["HY008", "57014"].contains(state) }
 
-    /// Whether the connection is gone, so that what was under way may have been done.
+    /// Whether the connection was lost, so the work in progress may or may not have been applied.
     package var isConnectionLost: Bool { state.hasPrefix("08") || state.hasPrefix("57P") }
 }
 
@@ -48,7 +48,7 @@ extension ODBCError: CustomStringConvertible {
 }
 
 extension ODBCError {
-    /// A failure that no driver has words for.
+    /// Creates an error for which the driver supplied no diagnostics.
     init(work: String, state: String, _ message: String) {
         self.init(
             work: work,

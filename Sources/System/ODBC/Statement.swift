@@ -1,8 +1,8 @@
-// A thin, owning wrapper over one ODBC statement: running it, and reading what it answers.
+// A thin, owning wrapper over one ODBC statement: running it, and reading its results.
 
 internal import CODBC
 
-/// A column of an answer.
+/// A column of a result set.
 package struct Column: Equatable, Sendable {
     package let name: String
     /// Whether its values are bytes rather than text.
@@ -12,22 +12,22 @@ package struct Column: Equatable, Sendable {
 /// One value of a row.
 package enum Cell: Equatable, Sendable {
     case null
-    /// `isCut`: there is more than was asked for.
+    /// A text value; `isCut` means that it was truncated.
     case text(String, isCut: Bool)
     case bytes([UInt8], isCut: Bool)
 }
 
-/// One statement with its answers, freed when the object is destroyed.
+/// One statement with its results, freed when the object is destroyed.
 ///
-/// Values come as text, however the database keeps them, and rows one at a time: a row never takes
-/// more memory here than ``rowLimit``, whatever the driver does for itself.
+/// Values are returned as text whatever their stored type, except binary ones. Rows are read one at
+/// a time and use at most ``rowLimit`` of memory here, apart from the driver's own buffers.
 @safe
 package final class Statement {
-    /// The most units of UTF-16, or bytes, of one value.
+    /// The maximum length of one value, in UTF-16 units or bytes.
     package static let valueLimit = 65_536
-    /// The most of one row, all values together.
+    /// The maximum total size of one row's values.
     package static let rowLimit = 1 << 20
-    /// The most of one value that is fetched at a time.
+    /// The maximum number of units of a value to fetch in one call.
     private static let pieceLimit = 4_096
 
     private let handle: SQLHSTMT
@@ -53,9 +53,9 @@ package final class Statement {
         unsafe SQLFreeHandle(HandleKind.statement.rawValue, handle)
     }
 
-    /// Runs `sql`, with a text or NULL for each `?` in it; then the first answer can be read.
+    /// Runs `sql` with a string or NULL for each `?`, after which the first result can be read.
     ///
-    /// After `limit` the driver ends it, where the driver can.
+    /// `limit` is the query timeout, if the driver supports one.
     package func run(
         _ sql: String,
         _ values: [String?] = [],
@@ -78,17 +78,17 @@ package final class Statement {
         try describe()
     }
 
-    /// The columns of the present answer; none if it has no rows, such as an update's.
+    /// The columns of the current result; empty if it is not a result set, as for an update.
     package var header: [Column] { columns }
 
-    /// How many rows the present answer's statement has changed; `nil` if nobody says.
+    /// The number of rows affected, for the current result; `nil` if the driver does not report it.
     package var changedRows: Int? {
         var count: SQLLEN = -1
         let code = unsafe SQLRowCount(handle, &count)
         return codbc_succeeded(code) != 0 && count >= 0 ? Int(count) : nil
     }
 
-    /// Goes to the next row of the present answer, if there is one.
+    /// Moves to the next row of the current result, and returns whether there is one.
     package func advance() throws(ODBCError) -> Bool {
         guard !columns.isEmpty else { return false }
         let code = unsafe SQLFetch(handle)
@@ -97,7 +97,7 @@ package final class Statement {
         return true
     }
 
-    /// The values of the row that ``advance()`` went to; to be asked for once a row.
+    /// Reads the values of the current row; call it only once after each ``advance()``.
     package func cells() throws(ODBCError) -> [Cell] {
         var left = Self.rowLimit
         var cells: [Cell] = []
@@ -119,7 +119,7 @@ package final class Statement {
         return cells
     }
 
-    /// Goes to the next answer, where the statement has several.
+    /// Moves to the statement's next result, and returns whether there is one.
     package func nextAnswer() throws(ODBCError) -> Bool {
         let code = unsafe SQLMoreResults(handle)
         if code == SQLRETURN(SQL_NO_DATA) { return false }
@@ -197,9 +197,9 @@ package final class Statement {
         return Column(name: name, isBinary: isBinary)
     }
 
-    /// One value in pieces, at most `limit` units of it; `nil` for NULL.
+    /// Reads up to `limit` units of one value in chunks, with `nil` for NULL.
     ///
-    /// Each piece has `end` units at its end that are not the value's.
+    /// Each chunk ends with `end` terminator units that are not part of the value.
     private func pieces<Unit: FixedWidthInteger>(
         _ column: SQLUSMALLINT,
         _ type: Int32,

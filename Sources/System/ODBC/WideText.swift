@@ -1,9 +1,9 @@
-// UTF-16, in which ODBC speaks to every driver without loss.
+// Converting strings to and from the encodings that ODBC uses, mainly lossless UTF-16.
 
 internal import CODBC
 
 extension String {
-    /// The text as ODBC takes it, ended by a NUL.
+    /// The string as NUL-terminated UTF-16.
     var wide: [SQLWCHAR] { Array(utf16) + [0] }
 
     /// The text in UTF-8, for drivers that take bytes.
@@ -13,7 +13,7 @@ extension String {
         self.init(decoding: Array(units), as: UTF16.self)
     }
 
-    /// Enough of a statement to know it by.
+    /// The first 60 characters of a statement on one line, to identify it in messages.
     var startOfStatement: String {
         let line = split { $0 == " " || $0.isNewline || $0 == "\t" }.joined(separator: " ")
         return line.count > 60 ? line.prefix(60) + "…" : line

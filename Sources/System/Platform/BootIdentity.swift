@@ -1,6 +1,6 @@
 // Which boot of the machine this is.
 
-/// The kernel's name for this boot; another one means that every older process is gone.
+/// The kernel's boot id; if it has changed, every earlier process is gone.
 package enum BootIdentity {
     /// `/proc/sys/kernel/random/boot_id`, or empty where it cannot be read.
     package static var current: String {

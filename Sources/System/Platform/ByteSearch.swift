@@ -3,7 +3,7 @@
 internal import Glibc
 
 extension [UInt8] {
-    /// The first place of `byte` within `range`; some ten bytes a nanosecond.
+    /// The first index of `byte` within `range`, searched at about ten bytes per nanosecond.
     package func firstIndex(of byte: UInt8, in range: Range<Int>) -> Int? {
         precondition(range.lowerBound >= 0 && range.upperBound <= count, "\(range) of \(count)")
         return unsafe withUnsafeBytes { bytes in
@@ -14,7 +14,7 @@ extension [UInt8] {
         }
     }
 
-    /// The last place of `byte` within `range`, looked for from its end, byte by byte.
+    /// The last index of `byte` within `range`, searched backward byte by byte.
     package func lastIndex(of byte: UInt8, in range: Range<Int>) -> Int? {
         precondition(range.lowerBound >= 0 && range.upperBound <= count, "\(range) of \(count)")
         return unsafe withUnsafeBytes { bytes in

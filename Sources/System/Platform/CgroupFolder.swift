@@ -1,29 +1,30 @@
-// A cgroup (version 2) of a run's own: nobody leaves it, and it is ended as a whole.
+// A run's own cgroup (version 2), which its processes do not leave and which is killed as a whole.
 
 internal import CLinux
 internal import Glibc
 internal import Vocabulary
 
-/// One group, a folder of the kernel's; every process in it and below it belongs to the run.
+/// One cgroup directory; every process in it or its descendants belongs to the run.
 ///
 /// - SeeAlso: <https://docs.kernel.org/admin-guide/cgroup-v2.html>
 package struct CgroupFolder: Equatable, Sendable {
     package let path: String
 
-    /// A group that is there, or is to be made by ``CgroupRoot/makeFolder(named:limits:)``.
+    /// Refers to a cgroup that exists, or that ``CgroupRoot/makeFolder(named:limits:)`` will
+    /// create.
     package init(path: String) {
         self.path = path
     }
 
-    /// What it is called among those beside it.
+    /// The last component of the cgroup's path.
     package var name: String {
         String(path[path.index(after: path.lastIndex(of: "/") ?? path.startIndex)...])
     }
 
-    /// Whether a process in it, or in a group below, has not ended.
+    /// Whether the cgroup or a descendant has a live process.
     ///
-    /// A group that is there and cannot be read, for want of descriptors say, counts as populated:
-    /// it proves nobody's end. One that is gone was empty, or could not have been removed.
+    /// An unreadable cgroup, as when descriptors run out, counts as populated because nothing
+    /// proves otherwise. A missing one counts as empty, since only an empty cgroup can be removed.
     package var isPopulated: Bool {
         if let count = Self.number(of: "populated", in: path + "/cgroup.events") {
             return count != 0
@@ -31,24 +32,25 @@ package struct CgroupFolder: Equatable, Sendable {
         return unsafe access(path, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR)
     }
 
-    /// How many processes of it the kernel has ended because the group's memory was used up.
+    /// The number of the cgroup's processes that the OOM killer has killed.
     package var memoryKills: Int {
         Self.number(of: "oom_kill", in: path + "/memory.events") ?? 0
     }
 
-    /// Sends KILL to all processes at once, those included that are being started.
+    /// Sends KILL to all processes at once, including those being forked.
     package func kill() {
-        // Linux 5.14. Before that each by itself; the caller asks again until nobody is left.
+        // `cgroup.kill` needs Linux 5.14. Otherwise signal each process; the caller repeats until
+        // none is left.
         guard ifSuccessful({ try Self.write("1", to: path + "/cgroup.kill") }) == nil else {
             return
         }
         ProcessTree.signal(.kill, members)
     }
 
-    /// The processes in it and in the groups below.
+    /// The processes in the cgroup and its descendants.
     package var members: [ProcessEntry] { processIDs.compactMap(ProcessTable.entry(of:)) }
 
-    /// Moves a process into it; one that has ended is no failure.
+    /// Moves a process into the cgroup; it is not an error if the process has exited.
     package func adopt(_ processID: Int32) throws(SystemError) {
         do throws(SystemError) {
             try Self.write("\(processID)", to: path + "/cgroup.procs")
@@ -57,7 +59,7 @@ package struct CgroupFolder: Equatable, Sendable {
         }
     }
 
-    /// The members of it and of the groups below.
+    /// The ids of the processes in the cgroup and its descendants.
     package var processIDs: [Int32] {
         folders.flatMap { folder in
             let bytes = FileStore.kernelFile(folder + "/cgroup.procs") ?? []
@@ -67,14 +69,14 @@ package struct CgroupFolder: Equatable, Sendable {
         }
     }
 
-    /// Removes it with the groups below; one that is not empty stays.
+    /// Removes the cgroup and its descendants, except those that are not empty.
     package func remove() {
-        // Hardly any has groups below it, and looking for them lists fifty files.
+        // Try this first: child cgroups are rare, and looking for them lists fifty files.
         guard unsafe rmdir(path) != 0 else { return }
         for folder in folders.reversed() { unsafe rmdir(folder) }
     }
 
-    /// It and all groups below it, each before those below it; a thousand at most.
+    /// The paths of the cgroup and its descendants, parents first; the search stops at a thousand.
     private var folders: [String] {
         var all = [path]
         var index = 0
@@ -86,7 +88,7 @@ package struct CgroupFolder: Equatable, Sendable {
         return all
     }
 
-    /// The number behind `key` in a file of lines such as `populated 1`.
+    /// The number after `key` in a file of lines such as `populated 1`.
     static func number(of key: String, in path: String) -> Int? {
         guard let bytes = FileStore.kernelFile(path, limit: 65_536) else { return nil }
         for line in String(decoding: bytes, as: UTF8.self).split(separator: "\n") {
@@ -96,7 +98,7 @@ package struct CgroupFolder: Equatable, Sendable {
         return nil
     }
 
-    /// Writes to a file that is there.
+    /// Writes to an existing file.
     static func write(_ text: String, to path: String) throws(SystemError) {
         let descriptor = unsafe clinux_open(path, O_WRONLY, 0)
         guard descriptor >= 0 else { throw .last(while: "open \(path)") }

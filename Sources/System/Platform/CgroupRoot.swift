@@ -1,16 +1,16 @@
-// Where this process may make cgroups, if it may.
+// The cgroup under which this process may create cgroups, if any.
 
 internal import CLinux
 internal import Glibc
 package import Vocabulary
 
-/// A group of this process's own below which each run gets one.
+/// A cgroup owned by this process, under which each run gets its own.
 package struct CgroupRoot: Equatable, Sendable {
-    /// Who else is in the group that this process was started in.
+    /// Whether other processes share the cgroup that this process was started in.
     package enum Company: Sendable {
-        /// Other programs may be, or may come; the kernel allows no limits below such a group.
+        /// Other programs may share it now or later, so the kernel allows no limits below it.
         case shared
-        /// Nobody is: this process moves into a group below, so that runs can have limits.
+        /// This process is alone in it, and moves into a child cgroup so that runs can have limits.
         case alone
     }
 
@@ -19,17 +19,17 @@ package struct CgroupRoot: Equatable, Sendable {
     private let own: String
     /// The group that this process is in now.
     private let home: String
-    /// Whether the kernel counts memory and processes for groups below.
+    /// Whether child cgroups have the memory controller; `hasProcesses` is the same for pids.
     package let hasMemory: Bool
     package let hasProcesses: Bool
 
-    /// Finds out whether groups can be made, by making one.
+    /// Creates the parent cgroup for runs, and tests it by creating a child.
     ///
-    /// Under systemd only where the unit says `Delegate=yes`: elsewhere the tree is systemd's.
+    /// Under systemd this needs `Delegate=yes` in the unit, since systemd otherwise owns the tree.
     ///
-    /// `name`: What the group for runs is called below this process's own.
+    /// `name` is the name of the new cgroup under this process's own.
     ///
-    /// - Throws: ``SystemError`` saying what is missing; runs go without groups then.
+    /// - Throws: ``SystemError`` saying what is missing, in which case runs get no cgroups.
     package init(named name: String, _ company: Company = .shared) throws(SystemError) {
         let mounts = try FileStore.read("/proc/self/mountinfo", limit: 4 << 20)
         let groups = try FileStore.read("/proc/self/cgroup", limit: 1 << 20)
@@ -55,7 +55,7 @@ package struct CgroupRoot: Equatable, Sendable {
         try Self.startSomething(in: trial)
     }
 
-    /// Moves this process into a group below `own`, and answers that group.
+    /// Moves this process into a child cgroup of `own`, and returns that cgroup's path.
     private static func vacate(_ own: String) throws(SystemError) -> String {
         let home = own + "/runner"
         try FileStore.makeFolder(home, mode: 0o755)
@@ -72,14 +72,14 @@ package struct CgroupRoot: Equatable, Sendable {
         }
     }
 
-    /// Whether runs have left processes behind that go on beside this one.
+    /// Whether processes left behind by runs are still running in this process's cgroup.
     package var hasLeftovers: Bool { CgroupFolder(path: home).processIDs.count > 1 }
 
-    /// Makes the group for runs, with the controllers that it can have.
+    /// Creates the parent cgroup for runs, and enables the available controllers.
     ///
-    /// Below a group that has processes itself none may be turned on, unless that is the root: the
-    /// kernel refuses some, and with others makes the groups below groups of threads, which no
-    /// process can be put into.
+    /// No controller may be enabled below a non-root cgroup that has processes of its own. The
+    /// kernel refuses some, and others make the subtree threaded, so that no process can be placed
+    /// in it.
     ///
     /// - SeeAlso: <https://docs.kernel.org/admin-guide/cgroup-v2.html>, "Threads" and "No Internal
     ///   Process Constraint".
@@ -98,7 +98,7 @@ package struct CgroupRoot: Equatable, Sendable {
         return String(decoding: bytes, as: UTF8.self).hasPrefix("domain invalid")
     }
 
-    /// A group that no process can be started in is none, whoever may write to its files.
+    /// Checks that a process can be started in `group`, which write access alone does not prove.
     private static func startSomething(in group: CgroupFolder) throws(SystemError) {
         var command = ChildCommand(program: "/bin/true")
         command.cgroup = group
@@ -108,14 +108,15 @@ package struct CgroupRoot: Equatable, Sendable {
             var status: Int32 = 0
             while unsafe waitpid(child.processID, &status, 0) < 0, errno == EINTR {}
         } catch {
-            // Other reasons say nothing of groups.
+            // Other spawn errors say nothing about cgroups.
             if case .cgroupRefused(_, let cause) = error { throw cause }
         }
     }
 
-    /// As ``init(named:_:)``, with a name that no other process has that uses another `folder`.
+    /// Like ``init(named:_:)``, but with a name that is unique to `folder`.
     ///
-    /// So everything in it is of a former life of whoever uses the folder now.
+    /// Anything already in the cgroup therefore comes from a previous process that used the same
+    /// folder.
     package init(
         named name: String,
         of folder: String,
@@ -125,17 +126,17 @@ package struct CgroupRoot: Equatable, Sendable {
         try self.init(named: "\(name)-\(String(ProcessMark(path).number, radix: 36))", company)
     }
 
-    /// Removes it, unless a run is left in it.
+    /// Removes the parent cgroup for runs, unless a run is left in it.
     package func remove() {
         unsafe rmdir(path)
     }
 
-    /// Makes the group of a run, with the limits that groups know; one that is there is taken.
+    /// Creates or reuses a run's cgroup, and sets the limits that cgroups can enforce.
     ///
-    /// The group for all runs is made again if it is gone: when a unit's main process has ended,
-    /// systemd removes the empty groups below the unit's, also while the runner lives on.
+    /// The parent cgroup is recreated if it is gone: when a unit's main process exits, systemd
+    /// removes the unit's empty child cgroups, even while the runner is still alive.
     ///
-    /// - Throws: ``SystemError`` naming the file that could not be made or written.
+    /// - Throws: ``SystemError`` naming the file that could not be created or written.
     package func makeFolder(
         named name: String,
         limits: TaskLimits = TaskLimits()
@@ -151,9 +152,9 @@ package struct CgroupRoot: Equatable, Sendable {
         do throws(SystemError) {
             if hasMemory, let memory = limits.memory {
                 try CgroupFolder.write("\(memory)", to: folder.path + "/memory.max")
-                // Half a task is no task.
+                // When memory runs out, kill the whole task, since a partly killed one is useless.
                 try CgroupFolder.write("1", to: folder.path + "/memory.oom.group")
-                // Absent where there is no swap.
+                // This file is missing on hosts without swap.
                 bestEffort { try CgroupFolder.write("0", to: folder.path + "/memory.swap.max") }
             }
             if hasProcesses, let processes = limits.processes {
@@ -166,10 +167,10 @@ package struct CgroupRoot: Equatable, Sendable {
         return folder
     }
 
-    /// Has everything in `folder` go on in this process's own group, without limits, and removes
-    /// it.
+    /// Moves the processes in `folder` to this process's cgroup, free of limits, and removes
+    /// `folder`.
     package func letGo(_ folder: CgroupFolder) {
-        // Who is being started meanwhile is met by the next turn.
+        // Processes forked meanwhile are caught by the next iteration.
         for _ in 0..<100 {
             let members = folder.processIDs
             guard !members.isEmpty else { break }
@@ -180,7 +181,7 @@ package struct CgroupRoot: Equatable, Sendable {
         folder.remove()
     }
 
-    /// What of `limits` is left for each process to have.
+    /// Returns the limits that cgroups cannot enforce here, which must be set per process.
     package func limitsOfProcesses(_ limits: TaskLimits) -> TaskLimits {
         var rest = limits
         if hasMemory { rest.memory = nil }
@@ -193,7 +194,7 @@ package struct CgroupRoot: Equatable, Sendable {
         ProcessTable.folders(in: path).sorted().map { ($0, CgroupFolder(path: "\(path)/\($0)")) }
     }
 
-    /// Where the group of the process is, from its `mountinfo` and its `cgroup`; proc(5).
+    /// Finds the path of a process's cgroup from its `mountinfo` and `cgroup` files; proc(5).
     package static func ownGroup(mounts: String, groups: String) -> String? {
         let own = groups.split(separator: "\n").first { $0.hasPrefix("0::/") }?.dropFirst(3)
         guard let own else { return nil }
@@ -212,7 +213,7 @@ package struct CgroupRoot: Equatable, Sendable {
         return nil
     }
 
-    /// systemd marks what it has given away.
+    /// Whether systemd has marked the cgroup as delegated.
     private static func isDelegated(_ path: String) -> Bool {
         ["trusted.delegate", "user.delegate"].contains { name in
             var value: UInt8 = 0

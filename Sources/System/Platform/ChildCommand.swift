@@ -1,37 +1,39 @@
-// What to start as a child.
+// The description of a child process to start.
 
 package import Vocabulary
 
-/// A program with everything it starts with.
+/// A program and the settings to start it with.
 ///
-/// What is `nil` is inherited: identity, limits, niceness, file mode mask. Nothing else is.
+/// Identity, limits, niceness, umask and directory are inherited when `nil`. Nothing else is
+/// inherited.
 package struct ChildCommand: Equatable, Sendable {
     /// An absolute path; `PATH` is not searched.
     package var program: String
-    /// Without the program's own name.
+    /// The arguments, without the program name.
     package var arguments: [String]
     /// The whole environment.
     package var environment: [String: String]
-    /// `nil`: that of this process.
+    /// The working directory, or `nil` to inherit it.
     package var directory: String?
-    /// Bytes for standard input; `nil`: `/dev/null`.
+    /// The bytes for standard input, or `nil` for `/dev/null`.
     package var input: [UInt8]?
     /// A descriptor that is its standard input in place of ``input``; the caller closes it.
     package var inputDescriptor: Int32?
-    /// `nil`: as this process.
+    /// The user to run as, or `nil` for this process's user.
     package var identity: HostUser?
-    /// Bits that are taken from the modes of new files.
+    /// The permission bits that are cleared on new files.
     package var umask: Int?
-    /// From -20 to 19.
+    /// The nice value, from -20 to 19.
     package var niceness: Int?
     package var limits = TaskLimits()
-    /// A group of its own for it and all its offspring; removed by who made it.
+    /// The cgroup for the child and its descendants, which its creator must remove.
     package var cgroup: CgroupFolder?
-    /// By which it and all its offspring are found, also those that leave its session.
+    /// The mark that identifies the child and its descendants, even those that leave its session.
     package var mark: ProcessMark?
-    /// Set-user-id programs give it, and all its offspring, no rights that it has not.
+    /// Whether to stop the child and its descendants from gaining privileges through setuid
+    /// programs.
     package var isWithoutNewPrivileges = false
-    /// It is sent KILL once the thread that started it has ended, whatever ended it.
+    /// Whether the child gets KILL when the thread that started it ends for any reason.
     package var endsWithItsStarter = false
 
     package init(
@@ -55,7 +57,7 @@ extension ChildCommand {
             + environment.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count + 2 }
     }
 
-    /// Refuses what C strings cannot say.
+    /// Rejects NUL bytes, which C strings cannot hold, and invalid environment variable names.
     func checkText() throws(SpawnError) {
         for text in [program, directory ?? ""] + arguments where text.utf8.contains(0) {
             throw .unspeakable("the command, `\(text.prefix(40))`, has a zero byte in it")

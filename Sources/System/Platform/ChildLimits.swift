@@ -1,14 +1,14 @@
-// A task's limits as the kernel takes them.
+// Converts a task's limits to kernel resource limits.
 
 internal import CLinux
 internal import Glibc
 internal import Vocabulary
 
 extension TaskLimits {
-    /// Each limit that is set, with what it is called in a message.
+    /// Each limit that is set, with its name for messages.
     ///
-    /// RLIMIT_DATA rather than RLIMIT_AS: many a runtime reserves a thousand times the addresses
-    /// that it will ever put memory behind.
+    /// Memory uses RLIMIT_DATA rather than RLIMIT_AS, because many runtimes reserve a thousand
+    /// times more address space than they use.
     var kernelLimits: [(name: String, limit: clinux_limit)] {
         var limits: [(name: String, limit: clinux_limit)] = []
         func add(_ name: String, _ resource: Int, _ value: Int?, grace: UInt64 = 0) {
@@ -22,7 +22,7 @@ extension TaskLimits {
         }
         // From <asm-generic/resource.h>, which Swift sees as values of an enumeration.
         add("memory", 2, memory)
-        // At the soft limit comes SIGXCPU, at the hard one KILL.
+        // The kernel sends SIGXCPU at the soft limit and KILL at the hard one.
         add("cpu", 0, cpuTime.map { Int($0.components.seconds) }, grace: 1)
         add("processes", 6, processes)
         add("files", 7, files)

@@ -1,4 +1,4 @@
-// One child with its session: started, read, watched, ended with all its offspring, reaped.
+// Starting, reading, watching, killing and reaping a child process and its descendants.
 
 internal import CLinux
 internal import Glibc
@@ -14,36 +14,38 @@ package enum ChildStream: CaseIterable, Sendable, Hashable {
 package enum ChildExit: Equatable, Sendable {
     case code(Int32)
     case signal(Int32)
-    /// It has ended, and the kernel no longer says how.
+    /// The process has exited, but its status is no longer available.
     case unknown(SystemError)
 }
 
-/// What a child did.
+/// An event from a child process.
 package enum ChildEvent: Equatable, Sendable {
-    /// At most 64 KB, as they came.
+    /// Up to 64 KB of output, as read from the pipe.
     case output(ChildStream, [UInt8])
-    /// Nobody holds the writing end any more, or ``ChildProcess/closeOutput()`` was called.
+    /// All writers have closed the pipe, or ``ChildProcess/closeOutput()`` was called.
     case closed(ChildStream)
-    /// Once. Output may follow; the process stays unreaped until ``ChildProcess/release()``.
+    /// The child exited, reported once.
+    ///
+    /// Output may follow; the process stays unreaped until ``ChildProcess/release()``.
     case exited(ChildExit)
 }
 
-/// What ends processes.
+/// A signal that ends processes.
 package enum EndSignal: Sendable, Hashable {
-    /// SIGTERM, and SIGCONT so that a stopped process hears of it.
+    /// SIGTERM, plus SIGCONT so that a stopped process receives it.
     case terminate
     case kill
 
-    /// As a process's end reports it.
+    /// The signal number, as it appears in an exit status.
     package var number: Int32 { self == .kill ? SIGKILL : SIGTERM }
 }
 
 /// A running child and everything it starts.
 ///
-/// The child leads a session and a process group of its own, with all signals at their defaults and
-/// unblocked, no descriptor but 0, 1 and 2, and no terminal. Events come on the loop's thread, in
-/// order. The ended child stays unreaped until ``release()``: so its number, which also names the
-/// session, cannot go to somebody else while the session is being ended.
+/// The child leads its own session and process group, with all signals at their defaults and
+/// unblocked, only descriptors 0, 1 and 2, and no terminal. Events arrive in order on the loop's
+/// thread. An exited child stays unreaped until ``release()``, so that its pid, which is also the
+/// session id, cannot be reused while the session is being killed.
 package final class ChildProcess: Sendable {
     private struct State {
         var pipes: [ChildStream: Int32]
@@ -51,7 +53,7 @@ package final class ChildProcess: Sendable {
         var isPaused = false
         var hasExited = false
         var isReleased = false
-        /// What the child has started goes on, and nobody wants its output.
+        /// Whether the child's descendants are left running, with their output discarded.
         var isLeft = false
         var tree: ProcessTree
     }
@@ -96,7 +98,7 @@ package final class ChildProcess: Sendable {
         watch(pipes)
     }
 
-    /// If both hold something already, output is read first: an error is mostly a task's last word.
+    /// Watches the pipes, stdout first in case both have data, since an error usually comes last.
     private func watch(_ pipes: [ChildStream: Int32]) {
         for stream in ChildStream.allCases {
             guard let pipe = pipes[stream] else { continue }
@@ -121,7 +123,7 @@ package final class ChildProcess: Sendable {
         }
     }
 
-    /// Reads what the pipes hold now, then closes them, whoever else still holds their other ends.
+    /// Drains and closes the pipes, even if other processes still hold their write ends.
     package func closeOutput() {
         for stream in ChildStream.allCases {
             // One pipe holds 64 KB by default, 1 MB at most.
@@ -130,22 +132,22 @@ package final class ChildProcess: Sendable {
         }
     }
 
-    /// Signals the child alone, and nothing that it has started; nobody once it has exited.
+    /// Signals only the child, not its descendants; does nothing once it has exited.
     package func end(_ signal: EndSignal) {
         state.withLock { state in
             guard state.pidfd != nil, !state.hasExited else { return }
-            // It is not reaped yet, so its number is still its own.
+            // The child is not reaped yet, so its pid cannot have been reused.
             for number in signal.numbers { kill(processID, number) }
         }
     }
 
-    /// Signals everything that belongs to the child; nobody after ``release()``.
+    /// Signals the child and all its descendants; does nothing after ``release()``.
     ///
-    /// A process that is started meanwhile may be missed: repeat it until ``isTreeGone(in:)``.
+    /// A process forked meanwhile may be missed, so repeat the call until ``isTreeGone(in:)``.
     ///
     /// - Parameters:
-    ///   - signal: What ends them.
-    ///   - snapshot: A snapshot of this turn; it is asked only where there is no cgroup.
+    ///   - signal: The signal to send.
+    ///   - snapshot: A snapshot from this loop iteration, used only if there is no cgroup.
     package func endTree(_ signal: EndSignal, in snapshot: ProcessSnapshot = ProcessSnapshot()) {
         let members: [ProcessEntry]? = state.withLock { state in
             guard !state.isReleased else { return nil }
@@ -154,18 +156,19 @@ package final class ChildProcess: Sendable {
             state.tree.signalGroup(signal)
             return cgroup == nil ? state.tree.members(in: snapshot) : grouped
         }
-        // A second TERM would end what a task has begun in answer to the first.
+        // Skip the group signalled above: a second TERM would kill cleanup started by the first.
         ProcessTree.signal(signal, (members ?? []).filter { $0.group != processID })
     }
 
-    /// Whether nothing that belongs to the child is left, the unreaped child itself not counted.
+    /// Whether all of the child's processes are gone, not counting the unreaped child itself.
     ///
-    /// What has ended and became a child of this process is reaped.
+    /// Exited descendants that this process has adopted are reaped.
     ///
-    /// - Parameter snapshot: Taken after the child exited, to be shared by many questions; it is
-    ///   asked only where there is no cgroup.
-    /// - Returns: `true` for good once the child has exited: only members start members. `false`
-    ///   as well if it cannot be seen, since this process has no descriptors left for looking.
+    /// - Parameter snapshot: A shareable snapshot taken after the child exited, used only if there
+    ///   is no cgroup.
+    /// - Returns: `true` is final once the child has exited, since only the tree's processes can
+    ///   add to it. The result is also `false` if this process has no descriptors left to check
+    ///   with.
     package func isTreeGone(in snapshot: ProcessSnapshot = ProcessSnapshot()) -> Bool {
         if let cgroup, cgroup.isPopulated { return false }
         let everyone = state.withLock { state in
@@ -176,7 +179,7 @@ package final class ChildProcess: Sendable {
         return everyone.allSatisfy(\.isZombie)
     }
 
-    /// The names of the programs that belong to the child, itself not counted.
+    /// The program names of the child's descendants.
     package func members(in snapshot: ProcessSnapshot = ProcessSnapshot()) -> [String] {
         let members: [Int32] = state.withLock { state in
             cgroup?.processIDs ?? state.tree.members(in: snapshot).map(\.processID)
@@ -184,10 +187,10 @@ package final class ChildProcess: Sendable {
         return members.filter { $0 != processID }.compactMap(ProcessTable.name(of:))
     }
 
-    /// Has ``release()`` leave alone what the child has started.
+    /// Makes ``release()`` leave the child's descendants running.
     ///
-    /// What that prints is read and dropped for as long as this process lives: with nobody to read
-    /// it, it would be ended by SIGPIPE.
+    /// Their output is read and discarded for as long as this process lives, since they would
+    /// otherwise be killed by SIGPIPE.
     package func leave() {
         resumeOutput()
         state.withLock { $0.isLeft = true }
@@ -199,7 +202,7 @@ package final class ChildProcess: Sendable {
         state.withLock { state in
             guard !state.isReleased else { return }
             state.isReleased = true
-            // Also what the loop has not heard of yet: it may never get to it.
+            // Check for an exit that the loop has not seen yet, since it may never get to it.
             if !state.hasExited, let pidfd = state.pidfd, hasExited(pidfd) {
                 loop.unwatch(pidfd)
                 state.hasExited = true
@@ -208,7 +211,7 @@ package final class ChildProcess: Sendable {
         }
     }
 
-    /// Reads at most 64 KB; answers whether there may be more.
+    /// Reads at most 64 KB, and returns whether there may be more.
     @discardableResult
     private func readOnce(_ stream: ChildStream) -> Bool {
         guard let pipe = state.withLock({ $0.pipes[stream] }) else { return false }
@@ -228,7 +231,7 @@ package final class ChildProcess: Sendable {
         return true
     }
 
-    /// Answers whether `stream` was open.
+    /// Closes `stream`, and returns whether it was open.
     @discardableResult
     private func close(_ stream: ChildStream) -> Bool {
         state.withLock { state in

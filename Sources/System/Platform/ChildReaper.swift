@@ -3,11 +3,11 @@
 internal import CLinux
 internal import Glibc
 
-/// What a process does that answers for all that its children start.
+/// Adopts and reaps orphans, for a process that is responsible for all its descendants.
 package enum ChildReaper {
-    /// From now on whoever loses its parent below this process becomes its child.
+    /// Makes this process the new parent of any descendant that is orphaned from now on.
     ///
-    /// - Throws: ``SystemError`` if the kernel refuses, which it has no reason to.
+    /// - Throws: ``SystemError`` if the kernel refuses, which is not expected.
     /// - SeeAlso: PR_SET_CHILD_SUBREAPER in prctl(2).
     package static func adoptOrphans() throws(SystemError) {
         guard clinux_become_subreaper() == 0 else {
@@ -22,13 +22,14 @@ package enum ChildReaper {
         return unsafe info.si_signo != 0
     }
 
-    /// Takes from the kernel's table every child that has ended and is none of `leaders`.
+    /// Reaps every exited child that is not in `leaders`.
     ///
-    /// Only for a process that knows all children that it has started: the exit of others is lost.
+    /// Use it only in a process that tracks every child it starts, since other exit statuses are
+    /// lost.
     ///
     /// - Parameters:
-    ///   - snapshot: Taken after the last leader was started.
-    ///   - leaders: Process ids whose exits somebody waits for.
+    ///   - snapshot: A snapshot taken after the last leader was started.
+    ///   - leaders: The ids of processes whose exit status is still needed.
     package static func reapStrays(in snapshot: ProcessSnapshot, sparing leaders: Set<Int32>) {
         reap(snapshot.endedStrays(sparing: leaders))
     }

@@ -1,4 +1,4 @@
-// What a daemon tells its operator: one line per event, on standard error.
+// A daemon's log for its operator: one line per event, on standard error.
 
 internal import Glibc
 internal import Synchronization
@@ -18,14 +18,14 @@ package struct DaemonLog: Sendable {
         }
     }
 
-    /// Reflection takes longer than the rest of a line.
+    /// The level names, cached because reflection takes longer than formatting the rest of a line.
     private static let words = Level.allCases.map { "\($0)" }
 
     package let lowest: Level
     private let name: String
 
     /// - Parameters:
-    ///   - name: The node or master that speaks.
+    ///   - name: The name of the node or master that is logging.
     ///   - lowest: Lines below this level are dropped.
     package init(name: String, lowest: Level = .info) {
         self.name = name

@@ -1,11 +1,11 @@
-// Datagrams, many in one system call each way.
+// Sending and receiving many datagrams per system call.
 
 internal import CLinux
 internal import Glibc
 
-/// Where datagrams are received into, over and over, by one thread.
+/// A reusable buffer for receiving datagrams on one thread.
 package final class DatagramBuffer {
-    /// As many are received at once; fewer mean that there are no more.
+    /// The maximum number of datagrams per call; receiving fewer means that no more are queued.
     package static let count = 32
 
     private let longest: Int
@@ -18,16 +18,16 @@ package final class DatagramBuffer {
         bytes = [UInt8](repeating: 0, count: longest * Self.count)
     }
 
-    /// What came of receiving.
+    /// The result of a receive call.
     package enum Receipt: Equatable, Sendable {
-        /// That many, at least one; there may be more.
+        /// The number of datagrams received, at least one; more may be queued.
         case datagrams(Int)
         case nothing
-        /// Such as an earlier datagram's refusal; the socket works on.
+        /// An `errno`, such as from a refused earlier datagram; the socket remains usable.
         case failed(Int32)
     }
 
-    /// Receives what has come, without waiting, at most 32.
+    /// Receives up to 32 queued datagrams without blocking.
     package func receive(from socket: Socket) -> Receipt {
         let count = unsafe clinux_receive_many(
             socket.descriptor,
@@ -40,7 +40,8 @@ package final class DatagramBuffer {
         return count == 0 || errno == EAGAIN || errno == EINTR ? .nothing : .failed(errno)
     }
 
-    /// The datagram at `place` of those received last; `nil` if it came from no internet address.
+    /// The datagram at index `place` of the last batch, or `nil` if its sender is not an IP
+    /// address.
     package func datagram(_ place: Int) -> (bytes: [UInt8], from: SocketAddress)? {
         let start = place * longest
         let end = start + min(longest, Int(found[place].length))
@@ -52,7 +53,7 @@ package final class DatagramBuffer {
 }
 
 extension Socket {
-    /// Sends the same datagram to every one of `addresses`; how many the kernel did not take.
+    /// Sends one datagram to each of `addresses`, and returns how many sends the kernel rejected.
     package func send(_ bytes: [UInt8], to addresses: [SocketAddress]) -> Int {
         var forms = addresses.map(\.kernelForm)
         var done = 0

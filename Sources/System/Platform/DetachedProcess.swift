@@ -12,12 +12,12 @@ package final class DetachedProcess: Sendable {
     private let pidfd: Int32
     private let loop: EventLoop
 
-    /// Starts it; call it on the loop's thread.
+    /// Starts the process; call this on the loop's thread.
     ///
     /// - Parameters:
-    ///   - arguments: The first is the name it goes by.
-    ///   - loop: The loop that watches it.
-    ///   - ended: Called on the loop, once, if it ends while this process lives.
+    ///   - arguments: The arguments, beginning with the process name.
+    ///   - loop: The loop that watches the process.
+    ///   - ended: Called once on the loop, if the new process exits before this one.
     /// - Throws: ``SystemError`` if it could not be started.
     package init(
         arguments: [String],
@@ -68,7 +68,8 @@ package final class DetachedProcess: Sendable {
         let program = OwnProgram.path
         let code = unsafe posix_spawn(&processID, program, &actions, &attributes, words, environ)
         guard code == 0 else { throw SystemError(code: code, while: "start \(program) again") }
-        // Afterwards: to lower our own for the call would make other threads fail to open files.
+        // Set it after the spawn: lowering our own limit first could make other threads fail to
+        // open files.
         OpenFileLimit.restore(in: processID)
         return processID
     }

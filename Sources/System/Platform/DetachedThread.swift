@@ -1,4 +1,4 @@
-// A thread for what blocks and cannot be made not to.
+// Threads for work that unavoidably blocks.
 
 internal import CLinux
 internal import Glibc
@@ -15,9 +15,9 @@ package enum DetachedThread {
         }
     }
 
-    /// Runs `body` on a new thread; nobody waits for its end.
+    /// Runs `body` on a new detached thread.
     ///
-    /// The kernel keeps 15 bytes of `name`. Throws where the system has no thread left.
+    /// The kernel keeps 15 bytes of `name`. Throws if the system cannot create another thread.
     package static func start(
         _ name: String,
         _ body: @escaping @Sendable () -> Void

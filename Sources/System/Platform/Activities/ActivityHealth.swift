@@ -2,14 +2,14 @@
 
 package import Vocabulary
 
-/// Something that a member does again and again.
+/// A recurring operation of a member.
 package enum Activity: Hashable, Comparable, Sendable {
     case loop(String)
-    /// By the name of its method in the store's contract.
+    /// A store call, named after its method in the store's contract.
     case storeCall(String)
 }
 
-/// Tells lasting failures from passing ones; pure.
+/// A pure tracker that distinguishes persistent failures from transient ones.
 package struct ActivityHealth: Sendable {
     package enum Fault: Equatable, Sendable {
         case failing(error: String)
@@ -22,7 +22,7 @@ package struct ActivityHealth: Sendable {
         let error: String
     }
 
-    /// A call to the store that nobody has repeated for this long no longer counts as failing.
+    /// How long a failed store call still counts as failing if it is not retried.
     private static let memory = Duration.seconds(15)
 
     package private(set) var failureCounts: [Activity: Int] = [:]
@@ -31,12 +31,12 @@ package struct ActivityHealth: Sendable {
     private var running: [Int: (activity: Activity, deadline: MonotonicInstant)] = [:]
     private var tickets = 0
 
-    /// `patience`: How long an activity may fail; it may take twice as long to finish.
+    /// Reports an activity that keeps failing for `patience`, or takes twice as long to finish.
     package init(patience: Duration) { self.patience = patience }
 
-    /// Returns the ticket for its end.
+    /// Records the start of `activity`, and returns the ticket to pass to `end`.
     ///
-    /// `isSlow`: Its work grows with the data, so it gets 30 times as long.
+    /// `isSlow` marks work that grows with the data, which gets 30 times as long to finish.
     package mutating func begin(_ activity: Activity, isSlow: Bool, at now: MonotonicInstant) -> Int
     {
         tickets += 1

@@ -1,11 +1,11 @@
-// The one runner of a member's periodic work.
+// Runs and monitors all of a member's periodic work.
 
 internal import Synchronization
 internal import Vocabulary
 
-/// Runs background loops, and keeps track of how they and the calls to the store fare.
+/// Runs background loops, and tracks their health and that of store calls.
 package final class ActivityMonitor: Sendable {
-    /// A loop that has failed quickly is tried again after this long at most.
+    /// The longest delay before retrying a loop pass that failed quickly.
     private static let retryInterval = Duration.seconds(10)
     private static let shortestRetry = Duration.milliseconds(200)
     /// A loop that keeps failing is logged this often.
@@ -35,13 +35,12 @@ package final class ActivityMonitor: Sendable {
         health.withLock { $0.end(ticket, error: error, at: SystemClock.monotonic) }
     }
 
-    /// Calls `pass` after each `interval` until the task is cancelled; its errors are logged and
-    /// counted.
+    /// Calls `pass` after each `interval` until the task is cancelled, logging and counting errors.
     ///
-    /// The interval is zero for a pass that waits for its work by itself.
+    /// Use a zero interval for a pass that waits for work by itself.
     ///
-    /// `isSlow`: Its work grows with the data. If it runs once a minute or less, it gets a
-    /// twentieth of the time at most.
+    /// `isSlow` marks work that grows with the data. With an interval of a minute or more, such
+    /// work runs for at most a twentieth of the time.
     package func loop(
         _ name: String,
         every interval: Duration,
@@ -63,7 +62,7 @@ package final class ActivityMonitor: Sendable {
         }
     }
 
-    /// Runs one pass of a loop that has a pace of its own, and returns whether it has succeeded.
+    /// Runs one pass of a loop that does its own timing, and returns whether it succeeded.
     @discardableResult
     package func attempt(
         _ name: String,
