@@ -1,4 +1,4 @@
-// Tells the node when the runner's calls to the log store keep failing.
+// Notifies the node when the runner's calls to the log store keep failing.
 
 internal import LogSink
 internal import Platform
@@ -21,7 +21,7 @@ struct LogStoreHealth {
         FileStore.discard(file)
     }
 
-    /// Returns the ticket with which the call is ended; `isSlow`: it may take many minutes.
+    /// Records the start of a call and returns its ticket; an `isSlow` call may take many minutes.
     mutating func begin(_ call: Activity, isSlow: Bool = false, at now: MonotonicInstant) -> Int {
         openCalls += 1
         return calls.begin(call, isSlow: isSlow, at: now)

@@ -1,16 +1,16 @@
-// What is left of the runs of a runner that has died: processes, and cgroups.
+// The processes and cgroups left behind by a runner that died.
 
 internal import Platform
 internal import Vocabulary
 
-/// Runs of a previous life, and every cgroup that it made.
+/// The runs of a previous runner process, and every cgroup that it created.
 struct Orphans {
     let runs: [RunJournal.Entry]
-    /// Also of runs that are noted no longer: their processes were given up on.
+    /// All cgroups, including those of runs that left the journal with their processes abandoned.
     let groups: [CgroupFolder]
     let journal: RunJournal
 
-    /// How many runs have processes left; a cgroup of a run without a note counts as one.
+    /// How many runs have processes left; a cgroup without a journal entry counts as one.
     func living(in snapshot: ProcessSnapshot) -> Int {
         var names = Set(groups.filter(\.isPopulated).map(\.name))
         for entry in runs where !journal.members(of: entry, in: snapshot).isEmpty {
@@ -19,12 +19,12 @@ struct Orphans {
         return names.count
     }
 
-    /// Whether nothing is left, as far as `snapshot` can say so.
+    /// Whether `snapshot` proves that no process is left.
     func areGone(in snapshot: ProcessSnapshot) -> Bool {
         (runs.isEmpty || snapshot.isWhole) && living(in: snapshot) == 0
     }
 
-    /// Those of one run.
+    /// The orphans of the single run `entry`.
     func only(_ entry: RunJournal.Entry) -> Self {
         Self(runs: [entry], groups: groups.filter { $0.name == entry.run.text }, journal: journal)
     }

@@ -4,16 +4,16 @@ package import Vocabulary
 
 /// Ends a task in time for its successor, and no sooner.
 ///
-/// A node cannot tell whether the store is away for everybody, or whether it alone is cut off and
-/// its runs are being taken over. So it assumes the second.
+/// A node cannot tell whether the store is unavailable to all, or whether it alone is cut off and
+/// its runs are being taken over. So it assumes the latter.
 package struct OutageRule: Sendable {
-    /// For KILL to take effect, and for the difference between this clock and the store's.
+    /// The time allowed for KILL to take effect, and for skew between this clock and the store's.
     private static let margin = Duration.seconds(2)
 
     private let trust: SessionTrust
     private let renewal: (wall: Instant, monotonic: MonotonicInstant)
 
-    /// The rule under `trust`, which was heard of at the given readings of both clocks.
+    /// Creates the rule for `trust`, which was received at the given clock readings.
     package init(_ trust: SessionTrust, at wall: Instant, _ monotonic: MonotonicInstant) {
         self.trust = trust
         renewal = (wall, monotonic)

@@ -1,37 +1,37 @@
-// Lines that wait for the log store, of which head and tail stay if they become too many.
+// Buffers lines for the log store, keeping the head and the tail on overflow.
 
 internal import LogSink
 internal import Vocabulary
 
-/// The lines of one run that nobody has taken yet.
+/// The buffered lines of one run.
 ///
-/// Within its limit it keeps all of them. Beyond, it keeps the first half of the limit and what
-/// came last, and says between them how many bytes are missing. Cost: each byte is copied once,
-/// and once more if the lines did not fit into the first half.
+/// Within the limit all lines are kept. Beyond it, the first half of the limit and the newest lines
+/// are kept, with a note between them on how many bytes are missing. Each byte is copied once, or
+/// twice if it did not fit into the first half.
 struct OutputBacklog: Sendable {
     private static let pieceLimit = 65_536
 
-    /// How many bytes may wait; one that is lowered counts from the next lines on.
+    /// The most bytes to buffer; a lower value takes effect with the next lines.
     var limit: Int
     private var head = LogBatch()
-    /// In pieces, the oldest of which go first.
+    /// The newest lines, in pieces that are dropped oldest first.
     private var tail: ArraySlice<LogBatch> = []
     private var tailSize = 0
     private var missing = 0
-    /// When the last of the missing bytes went.
+    /// When bytes were last dropped.
     private var missingAt = Instant.epoch
 
     init(limit: Int) {
         self.limit = limit
     }
 
-    /// Bytes that wait.
+    /// The number of buffered bytes.
     var size: Int { head.size + tailSize }
-    /// Bytes that came since the last ``take()``, whether they are here or not.
+    /// The bytes received since the last ``take()``, including dropped ones.
     var sizeInAll: Int { size + missing }
     var isEmpty: Bool { size == 0 }
 
-    /// Adds the lines in `bytes[range]`, of the first of which `start` is the beginning.
+    /// Adds the lines in `bytes[range]`, with `start` prepended to the first.
     mutating func append(
         _ bytes: [UInt8],
         in range: Range<Int>,
@@ -54,12 +54,12 @@ struct OutputBacklog: Sendable {
         }
     }
 
-    /// Takes all that waits, in order.
+    /// Removes and returns all buffered lines, in order.
     mutating func take() -> LogBatch {
         defer {
             let size = head.size
             self = OutputBacklog(limit: limit)
-            // Who prints much goes on doing so: better to make room once than in steps.
+            // Heavy output tends to continue, so reserve the capacity once.
             if size >= Self.pieceLimit { head.reserve(size + Self.pieceLimit) }
         }
         guard !tail.isEmpty else { return head }

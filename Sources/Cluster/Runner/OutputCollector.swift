@@ -1,24 +1,23 @@
-// Bytes from a task become stamped lines, in batches for the log.
+// Turns a task's output into batches of timestamped lines for the log.
 
 package import LogSink
 internal import Platform
 package import Vocabulary
 
-/// Splits output into lines and keeps them until they are taken.
+/// Splits output into lines and buffers them until they are taken.
 ///
-/// Lines are not looked at one by one: what is read at once and ends with a newline is copied at
-/// once. A line longer than 64 KB goes on in pieces, of which only the last has the newline. Memory
-/// is bounded: of more than ``limit`` bytes of lines that nobody has taken, the first and the last
-/// stay, and a note between them says how many bytes went. Secrets are replaced before lines are
-/// split, so none is to be seen in two halves.
+/// The complete lines of one read are copied together, not one by one. A line longer than 64 KB is
+/// split into pieces, of which only the last has the newline. Memory is bounded: beyond ``limit``
+/// buffered bytes, only the first and last lines stay, with a note on how many bytes were dropped.
+/// Secrets are masked before lines are split, so none leaks in two halves.
 package struct OutputCollector: Sendable {
     package static let lineLimit = 65_536
-    /// From so many bytes on a batch need not wait for more; each costs two wake-ups.
+    /// The size at which a batch is written without waiting for more; each costs two wake-ups.
     package static let batchLimit = 196_608
-    /// The most that waits, and how much does unless somebody says otherwise.
+    /// The maximum and default number of buffered bytes.
     package static let pendingLimit = 1 << 20
 
-    /// The line of a stream that has not ended.
+    /// The unfinished last line of each stream.
     private var parts: [LogStream: [UInt8]] = [:]
     private var filters: [LogStream: SecretFilter] = [:]
     private let mask: SecretMask?
@@ -26,12 +25,12 @@ package struct OutputCollector: Sendable {
     private var isLineOpen = false
     private var pending = OutputBacklog(limit: pendingLimit)
 
-    /// - Parameter mask: What is not to be seen in the log.
+    /// - Parameter mask: The secrets to hide in the log.
     package init(mask: SecretMask = .none) {
         self.mask = mask.isEmpty ? nil : mask
     }
 
-    /// How many bytes of lines may wait, at most ``pendingLimit``.
+    /// How many bytes of lines may be buffered, at most ``pendingLimit``.
     package var limit: Int {
         get { pending.limit }
         set { pending.limit = min(newValue, Self.pendingLimit) }
@@ -43,7 +42,7 @@ package struct OutputCollector: Sendable {
 
     /// Adds what `stream` printed at `now`.
     ///
-    /// What a task says of its output, as notes, comes behind all of it.
+    /// A task's notes about its output are placed after all of that output.
     package mutating func take(_ bytes: [UInt8], from stream: LogStream, at now: Instant) {
         if stream == .note { endLines(at: now) }
         guard let mask else {
@@ -60,7 +59,7 @@ package struct OutputCollector: Sendable {
         add(line, in: line.indices, behind: [], from: .note, at: now)
     }
 
-    /// Adds what is left of lines that have no newline.
+    /// Flushes unfinished lines, which have no newline.
     package mutating func endLines(at now: Instant) {
         for stream in [LogStream.out, .err] {
             if let rest = filters[stream]?.end() { split(rest, from: stream, at: now) }
@@ -70,10 +69,10 @@ package struct OutputCollector: Sendable {
         }
     }
 
-    /// Takes all lines that wait; none if there are none.
+    /// Removes and returns all buffered lines, if any.
     package mutating func takeBatch() -> LogBatch { pending.take() }
 
-    /// Drops all lines that wait; answers how many bytes that were, with those dropped before.
+    /// Drops all buffered lines, and returns their size plus the bytes dropped earlier.
     mutating func discard() -> Int {
         defer { _ = pending.take() }
         return pending.sizeInAll
@@ -82,7 +81,7 @@ package struct OutputCollector: Sendable {
     private mutating func split(_ bytes: [UInt8], from stream: LogStream, at now: Instant) {
         var part = parts.removeValue(forKey: stream) ?? []
         var place = 0
-        // In pieces that cannot hold a line that is too long and its end.
+        // Work in pieces too small to contain a whole overlong line.
         while place < bytes.count {
             let end = min(place + Self.lineLimit, bytes.count)
             splitPiece(bytes, in: place..<end, &part, from: stream, at: now)
@@ -91,7 +90,7 @@ package struct OutputCollector: Sendable {
         if !part.isEmpty { parts[stream] = part }
     }
 
-    /// Adds what is at most as long as a line may be.
+    /// Splits a piece of at most `lineLimit` bytes into lines.
     private mutating func splitPiece(
         _ bytes: [UInt8],
         in range: Range<Int>,
@@ -104,7 +103,7 @@ package struct OutputCollector: Sendable {
             let first = bytes.firstIndex(of: LogLine.newline, in: range) ?? range.upperBound
             let room = Self.lineLimit - part.count
             if first - range.lowerBound > room {
-                // A line that is too long is cut at the limit, wherever its bytes were cut.
+                // An overlong line is cut at the limit, regardless of how the reads were split.
                 part += bytes[range.prefix(room)]
                 add(part, in: part.indices, behind: [], from: stream, at: now)
                 part = []
@@ -120,10 +119,9 @@ package struct OutputCollector: Sendable {
         part += bytes[range]
     }
 
-    /// Adds the lines in `bytes[range]`, of the first of which `start` is the beginning.
+    /// Adds the lines in `bytes[range]`, with `start` prepended to the first.
     ///
-    /// Notes begin a line of their own; the newline that this takes is a note as well, and no part
-    /// of what the task printed.
+    /// A note starts on its own line. A newline inserted for that is also a note, not task output.
     private mutating func add(
         _ bytes: [UInt8],
         in range: Range<Int>,

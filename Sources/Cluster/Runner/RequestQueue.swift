@@ -1,13 +1,13 @@
-// In which order a runner carries out what its node has said.
+// The order in which a runner executes its node's requests.
 
-/// Keeps a node's requests in order while long ones are decoded, and lets trust and kills pass.
+/// Keeps a node's requests in order while long ones are decoded; trust and kills skip the queue.
 struct RequestQueue {
-    /// A request, with what can be done for it away from the loop.
+    /// A decoded request, with the preparation that can be done off the event loop.
     struct Item: Sendable {
-        /// `nil`: the line is no word of this version.
+        /// The request; `nil` if the line is not valid in this protocol version.
         let request: RunnerRequest?
         let byteCount: Int
-        /// What the journal is to say of an order.
+        /// The pre-encoded journal entry, if the request starts a run.
         private(set) var intent: RunJournal.Intent?
 
         init(line: [UInt8]) {
@@ -17,18 +17,18 @@ struct RequestQueue {
         }
     }
 
-    /// The most bytes of a line that is decoded on the loop.
+    /// The size of the longest line that is decoded on the event loop.
     static let shortLine = 16 << 10
 
     /// For each long line that is being decoded, the short ones that came before the next.
     private var followers: ArraySlice<[Item]> = []
 
-    /// Keeps a place for a long line; ``decoded(_:)`` fills the places in order.
+    /// Reserves a slot for a long line; ``decoded(_:)`` fills the slots in order.
     mutating func keepPlace() {
         followers.append([])
     }
 
-    /// Takes a short line, and answers what is to be carried out now.
+    /// Adds a short line, and returns the requests to execute now.
     mutating func add(_ item: Item) -> [Item] {
         guard let last = followers.indices.last, item.request?.isUrgent != true else {
             return [item]
@@ -37,14 +37,14 @@ struct RequestQueue {
         return []
     }
 
-    /// Takes the oldest long line, and answers what is to be carried out now.
+    /// Completes the oldest long line, and returns the requests to execute now.
     mutating func decoded(_ item: Item) -> [Item] {
         [item] + (followers.popFirst() ?? [])
     }
 }
 
 extension RunnerRequest {
-    /// Whether it may pass an order: the manager remembers both for runs that are yet to come.
+    /// Whether the request may overtake a start; the manager keeps trust and kills for later runs.
     fileprivate var isUrgent: Bool {
         switch self {
         case .rely, .kill: true

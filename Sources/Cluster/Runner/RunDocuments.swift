@@ -1,4 +1,4 @@
-// Orders, reports and kills as JSON, for the way to the runner and for its journal.
+// The JSON encoding of orders, reports and kills, for the runner's protocol and journal.
 
 internal import Documents
 internal import LockLease
@@ -35,7 +35,7 @@ extension RunOrder {
         return members.value
     }
 
-    /// `nil`: not an order that this release can carry out.
+    /// Decodes an order; `nil` if it is not one that this release can execute.
     init?(_ value: Value) {
         let members = KeyedMapping<Key>(value)
         guard let run = members[.run]?.string, let key = RunKey(value),
@@ -128,7 +128,7 @@ extension RunKey {
         case job, instant, shard, shards, attempt
     }
 
-    /// Its members stand among those of an order or a report.
+    /// The key's fields, which are inlined into those of an order or a report.
     fileprivate var value: Value {
         let members: KeyedMapping<Key> = [
             .job: .string(job.text), .instant: .integer(instant.unixMilliseconds),
@@ -154,7 +154,7 @@ extension RunKey {
 }
 
 extension ExitStatus {
-    /// Reads ``description``.
+    /// Parses the format of ``description``.
     fileprivate init?(_ text: String) {
         let words = text.split(separator: " ")
         guard words.count == 2, let number = Int32(words[1]) else { return nil }

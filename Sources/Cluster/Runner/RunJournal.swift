@@ -1,48 +1,48 @@
-// What a runner leaves behind for its next life: its orders, its processes, its reports.
+// The orders, processes and reports that a runner saves for recovery after a restart.
 
 internal import Documents
 internal import LockLease
 package import Platform
 package import Vocabulary
 
-/// One file for all runs, each from before its start until the store has recorded its end.
+/// A single file that tracks every run from before its start until the store has recorded its end.
 ///
-/// Each step is a line: the order, the process that leads the run's session, the report. Making and
-/// removing a file for each run would cost nine times as much.
+/// Each step is a line: the order, the run's session leader, the report. Creating and removing a
+/// file for each run would cost nine times as much.
 package final class RunJournal {
-    /// What one line says.
+    /// The fields of one journal line.
     fileprivate typealias Step = KeyedMapping<Key>
 
     fileprivate enum Key: String { case boot, order, pid, start, barred, report }
 
-    /// What is known of a run of a previous life.
+    /// The recorded state of a run from a previous runner process.
     package struct Entry: Equatable {
         package let run: RunID
         var order: RunOrder?
         var bootID = ""
-        /// `nil`: the runner died between the decision to start and the start's being noted.
+        /// The leader's pid; `nil` if the runner died between recording the intent and the start.
         var processID: Int32?
         var startTime: UInt64?
-        /// Whether a success of its worker must not count; runners before 0.3.0 do not say.
+        /// Whether its worker's success must be ignored; runners before 0.3.0 do not record this.
         var isSuccessBarred = true
-        /// How it ended, if that was noted.
+        /// The run's outcome, if it was recorded.
         var report: RunReport?
     }
 
-    /// The note that an order is about to be started, without the secrets that it carries.
+    /// The journal entry for an order that is about to start, without the order's secrets.
     struct Intent: Sendable {
         let run: RunID
         fileprivate let line: String
 
         /// Encodes `order`, on any thread.
         ///
-        /// `request`: The line that has brought it; taken as it is unless it has secrets.
+        /// `request` is the line in which it arrived, reused verbatim unless it contains secrets.
         init(_ order: RunOrder, saidBy request: [UInt8]? = nil) {
             run = order.grant.run
             var step: Step = [.boot: .string(RunJournal.bootID)]
             if case .worker = order.spec.task { step[.barred] = false }
             var order = order
-            // These hold the executors' access tokens, and a next life calls no executor.
+            // These hold the executors' access tokens, and a restarted runner calls no executor.
             let executors = order.grant.inputs.removeValue(forKey: ExecutorTask.executorsInput)
             if let request, request.first == UInt8(ascii: "{"), executors == nil,
                 order.secrets.values.isEmpty
@@ -56,12 +56,12 @@ package final class RunJournal {
         }
     }
 
-    /// From so many bytes on what is needed no longer is dropped.
+    /// The file size above which the journal is compacted.
     private static let slack = 1 << 20
     private static let bootID = ProcessTable.bootID
 
     private let notes: LineJournal
-    /// What a previous life left and is not forgotten yet, in the order the runs were made.
+    /// The runs of the previous process that are not forgotten yet, in creation order.
     package private(set) var entries: [Entry]
     private var prepared: [RunID: Intent] = [:]
     private var noted: Set<RunID> = []
@@ -70,8 +70,8 @@ package final class RunJournal {
     package init(dataFolder: String) throws(SystemError) {
         try FileStore.makeFolder(dataFolder, mode: 0o700)
         let path = dataFolder + "/runs.journal"
-        // A node that resumes its session gives back the runs that the journal does not name. So
-        // it must not resume one of which the journal may have lost a run.
+        // A node that resumes its session gives back the runs missing from the journal. So it must
+        // not resume if the journal may have lost a run.
         let session = RunnerPaths.sessionFile(in: dataFolder)
         if !FileStore.exists(path) { try FileStore.remove(session) }
         notes = try LineJournal(path: path)
@@ -85,13 +85,13 @@ package final class RunJournal {
         if !noted.contains(intent.run) { prepared[intent.run] = intent }
     }
 
-    /// Notes that `order` is about to be started.
+    /// Records that `order` is about to be started.
     func intend(_ order: RunOrder) throws(SystemError) {
         try notes.append((prepared.removeValue(forKey: order.grant.run) ?? Intent(order)).line)
         noted.insert(order.grant.run)
     }
 
-    /// Notes that `run` has started as the process `leader`.
+    /// Records that `run` has started as the process `leader`.
     func record(_ run: RunID, leader: ProcessEntry) throws(SystemError) {
         try record(
             [
@@ -102,10 +102,10 @@ package final class RunJournal {
         )
     }
 
-    /// Notes that `run` has results, a kill or a timeout, of which a next life knows nothing.
+    /// Records that `run` has results, a kill or a timeout, which a restarted runner would not see.
     func barSuccess(of run: RunID) throws(SystemError) { try record([.barred: true], of: run) }
 
-    /// Notes how a run has ended; it may have been ended before it was intended.
+    /// Records how a run ended, and first its intent if the run never got that far.
     func conclude(_ report: RunReport, of order: RunOrder) throws(SystemError) {
         if !noted.contains(report.run) { try intend(order) }
         try record([.report: report.value], of: report.run)
@@ -115,7 +115,7 @@ package final class RunJournal {
         guard noted.remove(run) != nil else { return }
         entries.removeAll { $0.run == run }
         guard !noted.isEmpty else { return notes.clear() }
-        // If there is no room for it, the run is reported once more, and recorded already.
+        // If the disk is full, the run is merely reported again, although already recorded.
         bestEffort { try notes.append("\(run) \(Self.forgotten)") }
         guard notes.size > max(Self.slack, 4 * sizeWhenDropped) else { return }
         bestEffort { try notes.shrink { line in Self.run(of: line).map(noted.contains) ?? false } }
@@ -130,7 +130,7 @@ package final class RunJournal {
             if text == Self.forgotten {
                 found[run] = nil
             } else if let value = JSON.parseIfValid(Array(text.utf8)) {
-                // A line that was cut short, by a crash or for want of room, did not happen.
+                // A line truncated by a crash or a full disk is ignored.
                 found[run, default: Entry(run: run)].apply(Step(value))
             }
         }
@@ -147,18 +147,18 @@ package final class RunJournal {
         "\(run) " + String(decoding: JSON.bytes(step.value), as: UTF8.self)
     }
 
-    /// Whose a line is, from what it begins with.
+    /// The run id at the start of a journal line.
     private static func run(of line: Substring) -> RunID? {
         line.firstIndex(of: " ").map { RunID(String(line[..<$0])) }
     }
 
-    /// Whether its processes, if any are left, are of this boot of the machine.
+    /// Whether `entry` was recorded since the machine last booted.
     func isOfThisBoot(_ entry: Entry) -> Bool { entry.bootID == Self.bootID }
 
-    /// The processes in `snapshot`, a look for leftovers, that belong to the run of `entry`.
+    /// The processes in `snapshot`, a scan for leftovers, that belong to the run of `entry`.
     ///
-    /// A process id names the same process only within one boot and with the same start time. Who
-    /// has left the leader's session, or outlived the leader, is recognised by the run's mark.
+    /// A process id identifies a process only within one boot and with the same start time. A
+    /// process that left the leader's session or outlived it is recognised by the run's mark.
     func members(of entry: Entry, in snapshot: ProcessSnapshot) -> [ProcessEntry] {
         guard isOfThisBoot(entry) else { return [] }
         let mark = ProcessMark(entry.run.text)

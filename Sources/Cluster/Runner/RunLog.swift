@@ -1,18 +1,17 @@
-// The log of one run on its way to the sink.
+// The state of one run's log while it is written to the log store.
 
 internal import LockLease
 internal import LogSink
 internal import Sealing
 internal import Vocabulary
 
-/// What is still to be written of one run's log, in order.
+/// The pending writes of one run's log, in order.
 ///
-/// What the sink does not take is kept and tried again, at the same place in the log, so that a
-/// try that had come through after all leaves nothing twice. The pauses grow up to
-/// ``longestPause``. Meanwhile the task is not held up: of what it prints, head and tail are kept,
-/// as much as ``OutputBacklog`` is allowed. ``patience`` after the run's end the output is given
-/// up; what is left then is ``remnant(at:)``, which says in the log how much went, once the sink is
-/// back.
+/// A failed write is retried at the same offset, so an attempt that did succeed leaves no
+/// duplicates. The backoff grows up to ``longestPause``. The task is not blocked meanwhile: the
+/// head and tail of its output are kept, within the limit of ``OutputBacklog``. The output is
+/// abandoned ``patience`` after the run ends. Once the sink recovers, ``remnant(at:)`` records in
+/// the log how much was lost.
 struct RunLog {
     /// The next thing to do with the sink.
     enum Work {
@@ -34,9 +33,9 @@ struct RunLog {
         }
     }
 
-    /// How often a run's facts are noted at most.
+    /// The minimum interval between writes of a run's facts.
     private static let noteInterval = Duration.milliseconds(200)
-    /// For how long after the run's end its log is tried to be written.
+    /// How long after the run ends writes are still retried.
     static let patience = Duration.seconds(60)
     static let firstPause = Duration.milliseconds(100)
     static let longestPause = Duration.seconds(5)
@@ -44,40 +43,40 @@ struct RunLog {
     let job: UID
     let keep: Retention
     var collector = OutputCollector()
-    /// Whether somebody is writing already: one write at a time keeps the order.
+    /// Whether a write is in flight; one write at a time preserves the order.
     var isWriting = false
-    /// Lines have waited long enough for company.
+    /// Whether the buffered lines should be written without waiting for more.
     var isDue = false
-    /// Whether nothing is written before the task prints something or ends badly.
+    /// Whether writing is deferred until the task prints something or fails.
     var isHeldBack = false
-    /// Whether it may yet be stored whole; that ends with the first flush after a line.
+    /// Whether the log may still be stored in one write; the first flush after a line ends that.
     var isYoung = false
-    /// Whether it was sent whole, and no answer has said what became of it.
+    /// Whether the whole log was sent in one write whose outcome is unknown.
     private var mayBeStored = false
     private var mask = SecretMask.none
     private var lastPrinted: MonotonicInstant?
     private var isOpen = false
-    /// Where the log ends; `nil`: to be found out, since another life has written it.
+    /// The log's end offset; `nil` if it must be looked up, because a previous process wrote it.
     private var end: Int64? = 0
-    /// Lines that the sink has not taken yet, or not said so.
+    /// Lines that the sink has not acknowledged yet.
     private var untaken: LogBatch?
     private var isEnding = false
     private(set) var isComplete = false
     private var progress = ProgressReader()
     private var facts = RunFacts()
-    /// Whether the sink has yet to be told of the facts.
+    /// Whether the facts have changed since they were last written.
     private var hasNews = false
     private var lastNoted: MonotonicInstant?
-    /// Tries that have failed in a row.
+    /// The number of consecutive failed attempts.
     private(set) var failures = 0
     /// When the next try is due after one that failed.
     private(set) var retryAt: MonotonicInstant?
     private var giveUpAt: MonotonicInstant?
-    /// Whether its time was over before the sink had all of it.
+    /// Whether retries timed out before the sink had the whole log.
     private(set) var isAbandoned = false
-    /// Bytes of lines that are in no log.
+    /// The number of output bytes that were never stored.
     private(set) var lostBytes = 0
-    /// What is to be said of the run while there is no room for what it prints.
+    /// The message to report about the run while the log store is full.
     private(set) var loss: String?
 
     init(job: UID, keep: Retention) {
@@ -85,16 +84,15 @@ struct RunLog {
         self.keep = keep
     }
 
-    /// Goes on where a previous life has stopped writing.
+    /// Continues a log where a previous runner process stopped writing.
     init(continuing order: RunOrder) {
         self.init(job: order.grant.key.job, keep: order.spec.keep)
         end = nil
     }
 
-    /// The log of a run of a previous life: `text` and its end are all that is left to be written,
-    /// unless it is complete.
+    /// Finishes the log of a previous process's run with `text`, unless it is already complete.
     ///
-    /// A run that has printed nothing gets a log now, to prove its end by.
+    /// A run that printed nothing gets a log now, as proof that it ended.
     init(
         leftOpenBy order: RunOrder,
         saying text: String,
@@ -108,14 +106,13 @@ struct RunLog {
 
     /// Whether the reader should stop until the sink has caught up.
     var isFull: Bool { !isFailing && collector.pendingBytes >= 2 * OutputCollector.batchLimit }
-    /// Whether it may go on; a sink that fails costs output, and does not hold up a run.
+    /// Whether reading may resume; a failing sink loses output but never blocks a run.
     var hasRoom: Bool { isFailing || collector.pendingBytes <= OutputCollector.batchLimit }
     var isFailing: Bool { failures > 0 }
 
-    /// Output came; after a quiet moment it waits for no company, so that who follows sees it at
-    /// once, unless the log ``isYoung``.
+    /// Adds task output, which is due at once after a quiet period unless the log ``isYoung``.
     ///
-    /// `share`: How many bytes may wait while the sink fails.
+    /// Followers then see it without delay. `share` caps the bytes buffered while the sink fails.
     mutating func take(
         _ bytes: [UInt8],
         from stream: LogStream,
@@ -136,19 +133,19 @@ struct RunLog {
         collector.note(covered(text), at: wall)
     }
 
-    /// Sets a result that the task cannot change; an empty one is none.
+    /// Sets a result that the task cannot change; an empty value removes it.
     mutating func record(result name: String, _ value: String) {
         progress.reserve(name)
         facts.results[name] = value.isEmpty ? nil : value
         hasNews = true
     }
 
-    /// A secret's three forms in base64 take four times its room in the mask.
+    /// The sizes of secrets also masked in base64, whose three forms take four times the space.
     static let passwordBytes = SecretMask.shortest...1_024
 
-    /// Has these texts covered in what is printed and said from here on.
+    /// Masks `secrets` in all later output and notes.
     ///
-    /// Those of a password's size are also covered in base64, as Basic authentication sends them.
+    /// Password-sized ones are also masked in base64, as Basic authentication sends them.
     mutating func hide(_ secrets: [[UInt8]]) {
         guard !secrets.isEmpty else { return }
         let passwords = secrets.filter { Self.passwordBytes.contains($0.count) }
@@ -156,11 +153,11 @@ struct RunLog {
         collector = OutputCollector(mask: mask)
     }
 
-    /// What may be said of the run: without its secrets, which the words of others may have in
-    /// them.
+    /// Returns `text` with the run's secrets masked, since other programs' messages may quote them.
     func covered(_ text: String) -> String { mask.covering(text) }
 
-    /// What the task has set, also in lines that the sink has not had yet, and what is lost.
+    /// The results that the task has set, including in unwritten lines, and those that were
+    /// dropped.
     func results(at wall: Instant) -> (travelling: [String: String], dropped: [String: ResultLoss])
     {
         var rest = self
@@ -173,7 +170,7 @@ struct RunLog {
         return (travelling, dropped)
     }
 
-    /// No more output comes.
+    /// Marks the end of the output.
     mutating func finish(at now: MonotonicInstant, _ wall: Instant) {
         collector.endLines(at: wall)
         isEnding = true
@@ -181,9 +178,9 @@ struct RunLog {
         giveUpAt = now.advanced(by: Self.patience)
     }
 
-    /// Whether something waits that nobody writes before it is asked for again.
+    /// Whether lines or facts are pending, and will only be written by a later flush.
     var isWaiting: Bool { !collector.isEmpty || hasUnnotedFacts }
-    /// The facts came too soon after the last ones.
+    /// Whether facts are pending because they changed too soon after the last write.
     var hasUnnotedFacts: Bool { hasNews && isOpen && !isFailing }
 
     /// The next write, or `nil` if there is nothing to do now.
@@ -212,7 +209,7 @@ struct RunLog {
         return isEnding ? .close : nil
     }
 
-    /// All of an ended log that is young and short; if the sink fails, it goes on step by step.
+    /// Takes a finished, short, unflushed log for one write; on failure it is written in steps.
     mutating func takeWhole(of run: RunID) -> WholeLog? {
         guard isYoung, isEnding, collector.pendingBytes <= WholeLog.byteLimit else { return nil }
         var lines = LogBatch()
@@ -227,7 +224,7 @@ struct RunLog {
         return whole
     }
 
-    /// Notes what the task says of itself; secrets are covered in it already.
+    /// Extracts progress and results from `batch`, in which secrets are already masked.
     private mutating func read(_ batch: LogBatch) {
         let lines = progress.read(batch)
         guard !lines.isEmpty else { return }
@@ -243,7 +240,7 @@ struct RunLog {
 // MARK: - What came of it
 
 extension RunLog {
-    /// `end`: Where the log ends now, as far as `work` tells.
+    /// Records that `work` succeeded; `end` is the log's new end offset, if `work` returns one.
     mutating func succeeded(_ work: Work, end: Int64?) {
         failures = 0
         retryAt = nil
@@ -259,12 +256,12 @@ extension RunLog {
         }
     }
 
-    /// Has `work` done again later, unless that makes no sense or its time is over.
+    /// Schedules a retry of `work`, unless a retry cannot help or the deadline has passed.
     mutating func failed(_ work: Work, _ error: LogError, at now: MonotonicInstant, _ wall: Instant)
     {
         switch error {
         case .closed:
-            // For one that is left open by another life that is as it should be.
+            // This is expected for a log inherited from a previous process.
             if case .find = work {
                 isComplete = true
             } else if mayBeStored {
@@ -286,7 +283,7 @@ extension RunLog {
         case .full: loss = "its output is kept up to byte \(end ?? 0) only: \(error)"
         case .unavailable, .misconfigured: break
         }
-        // The next facts say all that these did.
+        // The next write of the facts supersedes this one.
         if case .note = work { hasNews = true }
         if let giveUpAt, now >= giveUpAt {
             isAbandoned = true
@@ -297,7 +294,7 @@ extension RunLog {
         retryAt = now.advanced(by: min(pause, Self.longestPause))
     }
 
-    /// The sink knows nothing of a log that it had.
+    /// Restarts the log from offset 0 after the sink has lost it.
     private mutating func beginAgain(at wall: Instant) {
         if let end, end > 0 {
             say("\(end) bytes are missing here: the log store lost them", wall)
@@ -306,7 +303,7 @@ extension RunLog {
         end = 0
     }
 
-    /// Has `text` said before the lines that come next.
+    /// Inserts `text` as a note before the pending lines.
     private mutating func say(_ text: String, _ wall: Instant) {
         var batch = LogBatch([LogLine(stream: .note, at: wall, text: Array(text.utf8))])
         if let untaken { batch.append(untaken) }
@@ -319,8 +316,7 @@ extension RunLog {
         isComplete = true
     }
 
-    /// What is to be written when the sink is back, of a log that was given up because it was away:
-    /// how much is missing, and the end.
+    /// The final writes for a log abandoned in an outage: how much is missing, and the end.
     func remnant(at wall: Instant) -> RunLog {
         var rest = RunLog(job: job, keep: keep)
         rest.isOpen = isOpen

@@ -1,45 +1,45 @@
-// What goes into and comes out of the life of one run.
+// The rules, events and actions of a run's state machine.
 
 package import Platform
 package import Vocabulary
 
 extension RunMachine {
-    /// How one run is to be treated.
+    /// The timeouts and success criteria of one run.
     package struct Rules: Equatable, Sendable {
-        /// `nil`: it may take as long as it likes.
+        /// The run's time limit; `nil` for none.
         package var timeout: Duration?
-        /// Between TERM and KILL.
+        /// The delay between TERM and KILL.
         package var grace = Duration.seconds(10)
-        /// Statuses of an HTTP answer that count as success; empty: 200 to 299.
+        /// The HTTP statuses that count as success; empty means 200 to 299.
         package var expectedStatus: [ClosedRange<Int>] = []
         /// Exit codes that count as success; empty: 0.
         package var successCodes: [Int32] = []
-        /// Ends by which the task says that it had nothing to do.
+        /// The exit statuses with which the task reports that it had nothing to do.
         package var skips: [ExitStatus] = []
-        /// Of an approval: what its timeout means.
+        /// For an approval, the outcome if it times out.
         package var unanswered: ApprovalTask.Fallback?
-        /// What the task's processes were given; they explain some ends.
+        /// The resource limits of the task's processes, used to explain some exits.
         package var limits = TaskLimits()
-        /// What becomes of processes that are there when the main one has ended.
+        /// What to do with processes that remain after the main one has exited.
         package var leftovers = ShellTask.Leftovers.end
-        /// How long what the main process left behind may go on printing after it ended.
+        /// How long leftover processes may keep printing after the main one has exited.
         package var lingering = Duration.seconds(2)
-        /// Between TERM and KILL for what was left behind.
+        /// The delay between TERM and KILL for leftover processes.
         package var leftoverGrace = Duration.seconds(1)
         /// How long the kernel may take to end processes after KILL.
         package var killPatience = Duration.seconds(10)
         /// How long the rest of the output may take once every process is gone.
         package var flushing = Duration.seconds(1)
-        /// Between two looks at whether the processes are gone.
+        /// The interval between checks of whether the processes are gone.
         package var poll = Duration.milliseconds(50)
 
         /// Whether the task runs in an application, which can only be asked to end it.
         package var isRemote = false
-        /// Whether it is a container, whose removal is waited for after its end.
+        /// Whether the task is a container, whose removal is awaited after it exits.
         package var isContainer = false
         /// Whether the task goes on when this node leaves, for another one to watch.
         package var outlivesNode = false
-        /// Whether it is at work already, since an earlier run has started it.
+        /// Whether the task is already running, because an earlier run started it.
         package var isAdopted = false
 
         package init() {}
@@ -58,9 +58,9 @@ extension RunMachine {
                 skips = task.skipStatuses.map { .httpStatus($0) }
             case .shell(let task): leftovers = task.leftovers
             case .pod(let task):
-                // Kubernetes keeps the timeout, whoever watches.
+                // Kubernetes enforces the timeout, whichever node watches the Pod.
                 timeout = nil
-                // It also sends KILL; only after that is there a reason for doubt.
+                // Kubernetes also sends KILL; the end is in doubt only after that.
                 grace = (task.grace ?? grace) + .seconds(5)
                 isContainer = true
                 outlivesNode = true
@@ -68,10 +68,10 @@ extension RunMachine {
                 poll = .seconds(1)
             case .container:
                 isContainer = true
-                // By then the calls of podman that a stop waits for have been given up.
+                // By then the podman calls that a stop waits for have timed out.
                 lingering = Podman.patience
                 killPatience = Podman.patience
-            // A tenant's default timeout must not answer for a person.
+            // A tenant's default timeout must not decide an approval.
             case .approval(let task):
                 (timeout, unanswered) = (task.deadline, task.otherwise)
             case .worker, .executor:
@@ -84,72 +84,72 @@ extension RunMachine {
     /// How the task itself ended.
     package enum Ending: Equatable, Sendable {
         case exit(ExitStatus)
-        /// A limit ended it; the sentence says which.
+        /// A resource limit ended the task; the reason names it.
         case limited(ExitStatus, Reason)
-        /// Without a status: the request got no answer.
+        /// The task failed without a status, as when a request gets no response.
         case failed(Reason)
-        /// Whoever ran the task knows by itself what to make of it; `nil`: it succeeded.
+        /// The code that ran the task decided the outcome; a `nil` failure means success.
         case judged(ExitStatus?, failure: String?)
-        /// A statement has found and changed no row, and its job calls that nothing to do.
+        /// A statement returned and changed no rows, which its job treats as nothing to do.
         case noRows
-        /// As an application has told it, or its silence.
+        /// The state that an application reported, or that its silence implies.
         case told(RunState, Reason?)
-        /// An application has said that it stopped the handler; a told `lost` leaves that open.
+        /// An application confirmed that it stopped the handler, which a reported `lost` does not.
         case cancelled(Reason?)
         /// A request or statement was given up, and its server may go on with the work.
         case abandoned(String)
-        /// Whoever ran the task has ended it at this time limit.
+        /// The system that ran the task stopped it at this time limit.
         case overdue(ExitStatus?, Duration)
         /// Its Pod is gone without an exit code.
         case vanished
-        /// This node cannot reach it; another may.
+        /// This node cannot reach the task, though another node may.
         case unreachable(String)
 
-        /// A failure in words that have no code, such as those of a library.
+        /// A failure with a plain message and no reason code, such as a library's error.
         package static func failed(_ text: String) -> Self { .failed(.relaying(text)) }
     }
 
     /// What happened to the run.
     package enum Event: Equatable, Sendable {
-        /// It may start.
+        /// The run may start.
         case granted
         case started
-        /// Instead of these two: a former runner has started it in an application, and is gone.
+        /// Replaces `granted` and `started` if a previous runner started the run in an application.
         case inherited
         case startFailed(String)
         /// This node has not tried to start it, for a reason that is not the job's fault.
         case declined(Reason)
         /// The main process exited, or the request is over.
         case ended(Ending)
-        /// Nobody can print any more.
+        /// All writers have closed the task's output.
         case outputClosed
-        /// Answers to ``Action/checkTree``.
+        /// Responses to ``Action/checkTree``.
         case treeGone
         case treeAlive
-        /// The answer to ``Action/nameLeftovers``: what the processes are called.
+        /// The response to ``Action/nameLeftovers``: the processes' names.
         case leftovers([String])
-        /// Ordered from outside; `nil`: the job's own grace.
+        /// An external kill request; a `nil` grace means the job's own.
         case kill(author: String, grace: Duration?)
-        /// The session can no longer be trusted: others may call the run lost.
+        /// The session can no longer be trusted, so other nodes may declare the run lost.
         ///
-        /// `grace`: The most there is left between TERM and KILL; `nil`: as much as the job wants.
+        /// `grace` caps the delay between TERM and KILL; `nil` leaves the job's own.
         case sessionLost(grace: Duration?)
         /// The node stops; the run may go on for `patience` before it is ended.
         case shutdown(patience: Duration)
-        /// Another node is to watch its Pod; other tasks take no notice.
+        /// Another node is to watch the run's Pod; other kinds of task ignore this.
         case handOver
-        /// A wake-up asked for earlier, or a stale one.
+        /// A previously requested wake-up, which may be stale.
         case deadlineReached
     }
 
     /// What the shell is to do, in order.
     package enum Action: Equatable, Sendable {
         case start
-        /// To every process of the run, or to its request.
+        /// Send the signal to every process of the run, or to its request.
         case end(EndSignal)
-        /// Say whether any process of the run is left, once the main one has exited.
+        /// Report whether any process of the run is left, once the main one has exited.
         case checkTree
-        /// Say what the processes are called that the main one has left behind.
+        /// Report the names of the processes that the main one left behind.
         case nameLeftovers
         /// Let the processes that are left go on, whatever they print.
         case leave
@@ -158,7 +158,7 @@ extension RunMachine {
         /// A line of Rota's own for the run's log.
         case note(String)
         case wake(at: MonotonicInstant)
-        /// The last action, once: report it and forget the run.
+        /// Report the outcome and forget the run; always the last action, and emitted once.
         case finish(RunState, ExitStatus?, RunEnding)
     }
 }

@@ -1,4 +1,4 @@
-// What the end of a shell task's main process means, in words.
+// Interprets the exit status of a shell task's main process.
 
 internal import Vocabulary
 
@@ -7,7 +7,7 @@ extension RunMachine.Rules {
         let isSuccess = successCodes.isEmpty ? code == 0 : successCodes.contains(code)
         guard !isSuccess else { return (.succeeded, nil) }
         let exit = Reasons.endings.exited(Int(code))
-        // What a shell answers for a command of its own; sh(1), "Exit status".
+        // The codes that a shell returns for a command it ran; see sh(1), "Exit status".
         let meaning: String? =
             switch code {
             case 126 where !isContainer: "the shell may not execute the command"

@@ -1,61 +1,59 @@
-// What the owner of this host allows tasks, whatever the list says.
+// The restrictions that a host's owner places on tasks, regardless of job definitions.
 
 package import Vocabulary
 
-/// The law of one host; what it does not speak of is allowed, but other users and images.
+/// The task policy of one host; anything it omits is allowed, except other users and images.
 ///
-/// The list is written by many, and is the same everywhere; this is written by who owns the host.
-/// It can only take away: no list can give a task what this does not allow.
+/// The job list has many authors and is the same everywhere, while the host's owner writes this
+/// rule. It can only restrict: no job can give a task what the rule does not allow.
 package struct HostRule: Equatable, Sendable {
-    /// Where it was read, for messages; `nil`: there is none, and this is the standard one.
+    /// The rule's file, for messages; `nil` if there is none and this is the default rule.
     package var origin: String?
-    /// What its owner has refusals say, in place of what to write.
+    /// The owner's custom text for refusals, which replaces the suggested fix.
     var advice: String?
-    /// As whom tasks may run; `nil`: only as the node's task user.
+    /// The users that tasks may run as; `nil` allows only the node's task user.
     package var users: [String]?
-    /// Paths of programs, or of folders of such, which end with `/`; `nil`: any program.
+    /// The allowed programs, or folders of programs ending in `/`; `nil` allows any.
     package var programs: [String]?
-    /// Whether tasks may bring files besides a script; `nil`: only if any program may run.
+    /// Whether tasks may include files besides a script; `nil`: only if any program may run.
     package var allowsJobFiles: Bool?
-    /// Where tasks may work, and everything below; `nil`: anywhere.
+    /// The allowed working directories, including their subdirectories; `nil` allows any.
     package var directories: [String]?
     /// Data sources that SQL tasks may use; `nil`: any, and any driver of the host's.
     package var databases: [String]?
-    /// What containers may run; empty: there are none.
+    /// The allowed container images; empty allows no containers.
     var images: [ImagePattern] = []
-    /// What they may see of the host, by their sources.
+    /// The host paths that containers may mount, matched by source.
     var mounts: [Mount] = []
     var allowsHostNetwork = true
-    /// By their names in jobs.
+    /// The Kubernetes clusters, keyed by the names that jobs use.
     var clusters: [String: KubernetesCluster] = [:]
     /// Where Pods may be created.
     var sites: [PodSite] = []
-    /// The most a task may have.
-    ///
-    /// One that names no limit has these.
+    /// The maximum resource limits, which are also the defaults for a task that sets none.
     package var limits = TaskLimits()
     package var lowestNiceness = 0
     /// Whether programs may gain rights by their set-user-id bit or by file capabilities.
     package var allowsNewPrivileges = true
-    /// Whose runs this host takes.
+    /// The tenants whose runs this host accepts.
     package var served = ServedTenants.all
-    /// What tenants have for themselves, by their names.
+    /// The per-tenant rules, keyed by tenant name.
     package var tenants: [String: TenantRule] = [:]
-    /// Users that other tenants have for themselves; see ``narrowed(to:)``.
+    /// The users reserved for other tenants; see ``narrowed(to:)``.
     private var reservedUsers: Set<String> = []
 
     package init() {}
 
-    /// Whether it has `serve` or `tenant` lines.
+    /// Whether the rule has `serve` or `tenant` lines.
     package var keepsTenantsApart: Bool { served != .all || !tenants.isEmpty }
 
-    /// What one tenant has on this host, and no other.
+    /// The resources of this host that are granted to one tenant alone.
     package struct TenantRule: Equatable, Sendable {
-        /// As whom its tasks may run; those that name nobody run as the first.
+        /// The users that the tenant's tasks may run as; the first is the default.
         package var users: [String] = []
-        /// Where its secrets are.
+        /// The folders that contain the tenant's secrets.
         package var secretFolders: [String] = []
-        /// What its containers may have besides what all may.
+        /// The images allowed for this tenant, in addition to those allowed for all.
         var images: [ImagePattern] = []
         var mounts: [Mount] = []
         var sites: [PodSite] = []
@@ -85,12 +83,12 @@ package struct HostRule: Equatable, Sendable {
         return rule
     }
 
-    /// What a task that may be started is to have.
+    /// The user, limits and command with which an allowed task starts.
     package struct Permit: Equatable, Sendable {
-        /// As whom it runs.
+        /// The user that the task runs as.
         package let user: String
         package let limits: TaskLimits
-        /// The path of what is started, and its arguments; a script's path is still to follow.
+        /// The program's path and arguments; a script's path is appended later.
         package let words: [String]
     }
 }
@@ -101,13 +99,13 @@ package struct HostRefusal: Error, Equatable, Sendable, CustomStringConvertible 
 }
 
 extension HostRule {
-    /// Answers whether `task` may be started on this host, and with what.
+    /// Checks whether `task` may start on this host, and returns how to start it.
     ///
     /// - Parameters:
-    ///   - task: As the list has it.
-    ///   - secrets: The variables it has besides its own.
-    ///   - own: As whom tasks run that name no user.
-    /// - Returns: What is started, as whom, and within which limits.
+    ///   - task: The task as its job defines it.
+    ///   - secrets: The names of the variables that it gets besides its own.
+    ///   - own: The default user for tasks.
+    /// - Returns: The command, the user and the limits.
     /// - Throws: ``HostRefusal`` naming what is not allowed, and what is.
     package func permit(
         _ task: ShellTask,
@@ -128,7 +126,7 @@ extension HostRule {
         return Permit(user: user, limits: task.limits.within(limits), words: words)
     }
 
-    /// What is started for `task`, if that is allowed: for a script, its interpreter.
+    /// Returns the command for `task` if it is allowed; for a script, that is its interpreter.
     private func checkedWords(of task: ShellTask) throws(HostRefusal) -> [String] {
         guard let script = task.script else {
             try check(program: task.executable)
@@ -140,7 +138,7 @@ extension HostRule {
         return words
     }
 
-    /// `own`: As whom tasks run that name no user.
+    /// Throws unless tasks may run as `user`; `own` is the default user for tasks.
     func check(user: String, own: String) throws(HostRefusal) {
         guard !reservedUsers.contains(user) else {
             throw refusal(
@@ -157,7 +155,7 @@ extension HostRule {
         throw refusal("tasks as the user \(user)", fix)
     }
 
-    /// `fix`: What to do about a refusal, where neither a shell nor `argv` would help.
+    /// Throws unless `program` is allowed; `fix` replaces the default hint about shells and `argv`.
     func check(program: String, fix: String? = nil) throws(HostRefusal) {
         guard let programs else { return }
         let isAllowed =
@@ -173,7 +171,9 @@ extension HostRule {
         )
     }
 
-    /// Programs load code from their working folder and their home, which a job can choose.
+    /// Rejects a job's own files unless they are allowed.
+    ///
+    /// Programs load code from their working and home directories, which a job can choose.
     private func check(files: [TaskFile]) throws(HostRefusal) {
         let isAllowed = allowsJobFiles ?? (programs == nil)
         guard !isAllowed, !files.isEmpty else { return }
@@ -183,7 +183,7 @@ extension HostRule {
         )
     }
 
-    /// Programs that may be chosen are no choice if something else can be loaded into them.
+    /// Rejects variables that load code, since they would bypass the list of allowed programs.
     private func check(variables: [String]) throws(HostRefusal) {
         guard programs != nil else { return }
         let odd = variables.first(where: UnsafeVariables.bringsCode)
@@ -191,11 +191,10 @@ extension HostRule {
         throw refusal("the variable \(odd), which brings code into a program", "leave it out")
     }
 
-    /// Why SQL tasks may not use the database that `text` leads to, with everything filled in;
-    /// `nil`: they may.
+    /// Why SQL tasks may not use the fully expanded connection string `text`; `nil` if they may.
     ///
-    /// Where the rule says which programs may run or where tasks may work, a driver or a file that
-    /// the list names would be a way around it: then only the host's own data sources are left.
+    /// If the rule restricts programs or directories, a driver or file named by a job could bypass
+    /// it, so only the host's own data sources are allowed.
     func refusal(ofConnection text: String) -> String? {
         let connection: ConnectionString
         do throws(ConnectionString.ValidationError) {
@@ -262,7 +261,7 @@ extension HostRule {
         return HostRefusal(description: "\(whose) does not allow \(what): \(advice ?? fix)")
     }
 
-    /// Whether a path says where it leads: `..` would lead out of any folder.
+    /// Whether `path` is absolute and normalized; `..` could escape any folder.
     static func isPlain(_ path: String) -> Bool {
         let steps = path.dropFirst().split(separator: "/", omittingEmptySubsequences: false)
         return path.hasPrefix("/") && steps.allSatisfy { !["", ".", ".."].contains($0) }

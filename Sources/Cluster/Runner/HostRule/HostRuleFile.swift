@@ -7,8 +7,8 @@ internal import Vocabulary
 package enum HostRuleFile {
     /// The rule in the file at `path`, or `nil` if there is no file.
     ///
-    /// - Throws: ``HostRuleError`` if the file cannot be read, is somebody else's, may be written
-    ///   by others, or cannot be understood. Start nothing then: the owner meant something.
+    /// - Throws: ``HostRuleError`` if the file is unreadable, owned by another user, writable by
+    ///   others, or invalid. Start nothing in that case: the owner intended some restriction.
     package static func read(_ path: String) throws(HostRuleError) -> HostRule? {
         func error(_ problem: String) -> HostRuleError {
             HostRuleError(path: path, line: nil, problem: problem)

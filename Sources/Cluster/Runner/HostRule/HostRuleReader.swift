@@ -1,4 +1,4 @@
-// Reads a host's rule: one thing a line, a word and what it is about.
+// Parses a host rule, which has one keyword and its values per line.
 
 internal import Manifests
 internal import Vocabulary
@@ -6,7 +6,7 @@ internal import Vocabulary
 /// What is wrong with a host's rule, where, and what to write instead.
 package struct HostRuleError: Error, Equatable, Sendable {
     package let path: String
-    /// `nil`: the file as a whole.
+    /// The line number; `nil` if the error concerns the whole file.
     package let line: Int?
     package let problem: String
 }
@@ -17,14 +17,14 @@ extension HostRuleError: CustomStringConvertible {
     }
 }
 
-/// Reads the text of a rule.
+/// Parses the text of a host rule.
 ///
-/// Empty lines and everything behind `#` say nothing. A word may come on several lines; each adds.
-/// What is not known is an error: a rule that is half understood allows too much.
+/// Empty lines and text after `#` are ignored. A keyword may be repeated to add values. Unknown
+/// keywords are errors, because a partly understood rule allows too much.
 package struct HostRuleReader {
     package static let limit = 65_536
 
-    /// What a line begins with.
+    /// The keyword that starts a line.
     private enum Word: String, CaseIterable {
         case user, program, directory, database, limit, nice
         case newPrivileges = "new-privileges"
@@ -33,7 +33,7 @@ package struct HostRuleReader {
         case hostNetwork = "host-network"
         case advice
 
-        /// What to write behind it.
+        /// A hint that describes the keyword's values.
         var form: String {
             switch self {
             case .user: "write names of users, such as user backup www-data"
@@ -60,20 +60,20 @@ package struct HostRuleReader {
             }
         }
 
-        /// Whether it shows, among the values of a line, that two lines have become one.
+        /// Whether finding this keyword among a line's values means that two lines were joined.
         ///
-        /// Users and data sources may have the other names.
+        /// The other keywords could be names of users or data sources.
         var isTelltale: Bool {
             ![.user, .serve, .tenant, .image, .mount, .cluster, .namespace, .advice].contains(self)
         }
     }
 
-    /// What follows a tenant's name.
+    /// The keyword that follows a tenant's name.
     private enum TenantWord: String {
         case user, secrets, image, mount, namespace
     }
 
-    /// What some programs take for the end of a line, and others do not.
+    /// Characters that some programs treat as line breaks and others do not.
     private static let lineEnds: Set<Unicode.Scalar> = [
         "\u{B}", "\u{C}", "\r", "\u{85}", "\u{2028}", "\u{2029}",
     ]
@@ -82,7 +82,7 @@ package struct HostRuleReader {
     private var rule = HostRule()
     private var line = 0
 
-    /// Reads `text`, which stands in the file at `path`.
+    /// Parses `text`, the contents of the file at `path`.
     package static func read(_ text: String, path: String) throws(HostRuleError) -> HostRule {
         var reader = Self(path: path)
         reader.rule.origin = path
@@ -100,7 +100,7 @@ package struct HostRuleReader {
         self.path = path
     }
 
-    /// What ends a line for some programs and not for others would have a comment hide a rule.
+    /// Rejects invisible characters, and ambiguous line breaks that could hide a rule in a comment.
     private func checkCharacters(of line: Substring) throws(HostRuleError) {
         let comment = line.unicodeScalars.firstIndex(of: "#") ?? line.endIndex
         let odd =

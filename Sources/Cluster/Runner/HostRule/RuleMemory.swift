@@ -1,26 +1,26 @@
-// Keeps tenants apart while the host's rule is being saved.
+// Preserves tenant isolation while the host rule's file is being saved.
 
 internal import Synchronization
 package import Vocabulary
 
-/// The last rule that spoke of tenants.
+/// Remembers the last host rule that isolated tenants.
 ///
-/// An editor empties or renames a file before it writes it, and no rule at all would give every
-/// tenant the others' secrets for that moment.
+/// An editor truncates or renames a file before writing it. Having no rule for that moment would
+/// expose every tenant's secrets to the others.
 package final class RuleMemory: Sendable {
     private struct State {
         var walled: HostRule?
         var blankSince: MonotonicInstant?
     }
 
-    /// For how long the rule must have been missing or empty before that counts.
+    /// How long the file must stay missing or empty before the remembered rule is dropped.
     static let patience = Duration.seconds(5)
 
     private let state = Mutex(State())
 
     package init() {}
 
-    /// The rule to go by, if `found` is what its file says at `now`.
+    /// Returns the rule to enforce, given that the file contains `found` at `now`.
     package func steady(_ found: HostRule, at now: MonotonicInstant) -> HostRule {
         var blank = HostRule()
         blank.origin = found.origin

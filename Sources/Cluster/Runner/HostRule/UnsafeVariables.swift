@@ -1,8 +1,8 @@
 // Variables that change which code a program runs.
 
-/// Knows the variables by which a harmless program can be made to run something else.
+/// The environment variables that can make a harmless program run other code.
 ///
-/// No such list is ever whole; an owner who lists programs knows those best that run scripts.
+/// No such list is complete; an owner who allows programs knows best which of them run scripts.
 enum UnsafeVariables {
     private static let prefixes = ["LD_", "BASH_FUNC_", "DYLD_", "GIT_"]
     private static let names: Set = [
@@ -24,13 +24,12 @@ enum UnsafeVariables {
         "OPENSSL_MODULES",
     ]
 
-    /// Where the system has its programs; only root can put any there.
+    /// The system's program folders, which only root can write to.
     private static let systemFolders: Set = [
         "/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin",
     ]
 
-    /// Whether a variable says nothing that a task would not find anyway: jobs that come from a
-    /// crontab have cron's `PATH`.
+    /// Whether the variable is a `PATH` of system folders only, as jobs from a crontab have.
     static func isHarmless(_ name: String, saying value: String) -> Bool {
         name == "PATH" && !value.isEmpty
             && value.split(separator: ":", omittingEmptySubsequences: false)
