@@ -1,4 +1,4 @@
-// What is wrong with a document, where, and what to write instead.
+// Errors in parsing a document, with their position and a suggested fix.
 
 internal import Vocabulary
 
@@ -25,14 +25,14 @@ package struct DocumentError: Error, Equatable, Sendable {
         case tab
         case reservedStart(String)
         case notFinite(String)
-        /// What libyaml says, with our advice.
+        /// A message from libyaml, with Rota's advice.
         case syntax(String, advice: String)
     }
 
     package let problem: Problem
-    /// Counted from 1; 0 where the document as a whole is at fault.
+    /// The line, counted from 1; 0 if the error concerns the whole document.
     package let line: Int
-    /// Counted in characters from 1; 0 where the document as a whole is at fault.
+    /// The column, in characters from 1; 0 if the error concerns the whole document.
     package let column: Int
 
     package init(_ problem: Problem, line: Int = 0, column: Int = 0) {
@@ -41,7 +41,7 @@ package struct DocumentError: Error, Equatable, Sendable {
         self.column = column
     }
 
-    /// What is wrong and what to write instead, without the place.
+    /// The error and its suggested fix, without the position.
     package var message: String {
         switch problem {
         case .empty: "there is nothing here; write a value"
@@ -95,7 +95,7 @@ package struct DocumentError: Error, Equatable, Sendable {
         }
     }
 
-    /// `text` in backquotes, cut after 40 characters: it comes from whoever wrote the document.
+    /// Returns `text` in backquotes, truncated to 40 characters because it is untrusted input.
     private func quoted(_ text: String) -> String {
         "`\(Self.start(of: text, scalars: 40))\(text.unicodeScalars.count > 40 ? "…" : "")`"
     }

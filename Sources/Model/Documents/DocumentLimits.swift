@@ -1,9 +1,9 @@
-// How much of a stranger's document is believed.
+// Limits for parsing untrusted documents.
 
 /// The bounds of every JSON and YAML text.
 package enum DocumentLimits {
-    /// How deep lists and mappings may nest; people write 5, machines 10.
+    /// The maximum nesting of lists and mappings; people write about 5 levels, and programs 10.
     package static let depth = 64
-    /// How many values one text may hold: a value takes tens of bytes, whatever its text does.
+    /// The maximum number of values in one input; each takes tens of bytes, however short its text.
     package static let values = 1 << 19
 }

@@ -3,13 +3,13 @@
 package import Vocabulary
 
 extension JSON {
-    /// The same document as ``bytes(_:pretty:)``, with an escape for each control character.
+    /// Returns the output of ``bytes(_:pretty:)`` with every control character escaped.
     ///
-    /// RFC 8259 lets C1 and the controls of direction stand as they are, and terminals obey them.
-    /// Digests are made of the canonical bytes, which therefore cannot change.
+    /// RFC 8259 allows unescaped C1 and bidirectional controls, which terminals act on. The
+    /// canonical encoding cannot escape them, because digests depend on its bytes.
     package static func printable(_ value: Value, pretty isPretty: Bool = false) -> String {
         let canonical = String(decoding: bytes(value, pretty: isPretty), as: UTF8.self)
-        // Outside its texts, JSON has no control character but the line ends of its layout.
+        // Outside strings, the only control characters are the newlines of pretty printing.
         let needsEscape = { (scalar: Unicode.Scalar) in scalar.isControl && scalar != "\n" }
         guard canonical.unicodeScalars.contains(where: needsEscape) else { return canonical }
         var text = ""

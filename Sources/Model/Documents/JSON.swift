@@ -4,22 +4,22 @@ package import Vocabulary
 
 /// Reads JSON strictly and writes it canonically.
 package enum JSON {
-    /// Reads exactly one JSON value.
+    /// Parses exactly one JSON value.
     ///
-    /// Numbers stay exact or are refused; a field that appears twice is refused, so that
-    /// two readers can never see two things. A byte order mark at the start is skipped.
+    /// Numbers stay exact or are rejected. A duplicate field is rejected, so that two parsers can
+    /// never disagree on its value. A byte order mark at the start is skipped.
     ///
     /// At most `limit` bytes are read, and 64 levels of nesting.
     ///
     /// - Parameters:
     ///   - bytes: The text.
-    ///   - limit: How many bytes are read at most.
-    ///   - texts: Where numbers and flags stand for the text that they are written as.
-    ///   - place: What the whole value is, if it is a field's by itself.
-    ///   - verbatim: The members that are checked and kept as text, unless they are null. Each is
-    ///     given by the names that lead to it, through any lists.
+    ///   - limit: The maximum size in bytes.
+    ///   - texts: The fields in which numbers and Booleans are read as strings, as written.
+    ///   - place: The root value's position in `texts`, if it is the value of a single field.
+    ///   - verbatim: The members that are validated and kept as raw JSON, unless they are null.
+    ///     Each is given as a path of names, which ignores any lists on the way.
     /// - Returns: The value.
-    /// - Throws: The first fault, with its place.
+    /// - Throws: The first error, with its position.
     /// - Complexity: O(bytes), about 10 ns each.
     /// - SeeAlso: RFC 8259.
     package static func parse(
@@ -37,7 +37,8 @@ package enum JSON {
         return try reader.document(as: place)
     }
 
-    /// Like ``parse(_:limit:texts:as:verbatim:)``, but `nil` for what is no JSON or is too long.
+    /// Like ``parse(_:limit:texts:as:verbatim:)``, but returns `nil` for invalid or oversized
+    /// input.
     package static func parseIfValid(_ bytes: [UInt8], limit: Int = 4 << 20) -> Value? {
         ifValid { try parse(bytes, limit: limit) }
     }
@@ -49,9 +50,9 @@ package enum JSON {
         return try reader.document()
     }
 
-    /// Reads what another's program has sent, to pick values from it; `nil` if it is no JSON.
+    /// Parses third-party JSON leniently, for extracting values; returns `nil` if it is invalid.
     ///
-    /// Numbers become the texts that they are written as, and half a character U+FFFD.
+    /// Numbers become strings, as written, and an unpaired surrogate becomes U+FFFD.
     package static func skim(_ bytes: [UInt8]) -> Value? {
         var reader = JSONReader(bytes)
         reader.isLenient = true
@@ -59,16 +60,17 @@ package enum JSON {
         return ifValid { try reader.document() }
     }
 
-    /// The nearest to `text` that every reader of JSON takes; `nil` if it is no JSON.
+    /// Returns the value closest to `text` that every JSON parser accepts; `nil` if it is invalid.
     ///
-    /// A number beyond 64 bits becomes its text, and half a character U+FFFD.
+    /// A number beyond 64 bits becomes a string, and an unpaired surrogate becomes U+FFFD.
     package static func portable(_ text: String) -> Value? {
         var reader = JSONReader(Array(text.utf8))
         reader.isLenient = true
         return ifValid { try reader.document() }
     }
 
-    /// `text` without line breaks and tabs if it is JSON, where they stand only between tokens.
+    /// Removes line breaks and tabs from `text` if it is JSON, where they occur only between
+    /// tokens.
     package static func oneLine(_ text: String) -> String {
         guard portable(text) != nil else { return text }
         return String(decoding: text.utf8.filter { $0 >= UInt8(ascii: " ") }, as: UTF8.self)
@@ -76,8 +78,8 @@ package enum JSON {
 
     /// The bytes of `value`: fields sorted by name, no escaped slashes, no white space.
     ///
-    /// Equal values give equal bytes. A number that is whole is written without a fraction, and
-    /// one that JSON cannot say (infinite, not a number) as `null`.
+    /// Equal values give equal bytes. A whole number is written without a fraction, and one that
+    /// JSON cannot represent (infinity, NaN) as `null`.
     package static func bytes(_ value: Value, pretty isPretty: Bool = false) -> [UInt8] {
         var writer = JSONWriter(isPretty: isPretty)
         writer.write(value)

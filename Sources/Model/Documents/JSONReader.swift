@@ -1,14 +1,14 @@
-// JSON's grammar. `JSONDecoder` reads `[1,]`, takes the last of two equal fields in silence, makes
-// 18446744073709551616 a rounded number and names no place; hence this reader.
+// A strict JSON parser. `JSONDecoder` is not used because it accepts `[1,]`, silently takes the
+// last of duplicate fields, rounds 18446744073709551616, and reports no position.
 
 internal import Vocabulary
 
 struct JSONReader {
     private let bytes: [UInt8]
-    /// Whether a number that does not fit is read as its text, and half a character as U+FFFD.
+    /// Whether an out-of-range number is read as a string, and an unpaired surrogate as U+FFFD.
     var isLenient = false
     var readsNumbersAsText = false
-    /// The members that are checked and kept as text, each by the names that lead to it.
+    /// The key paths of the members that are validated and kept as raw JSON.
     var verbatimPaths: [[String]] = []
     var roundsNumbers = false
     private let texts: TextFields
@@ -232,7 +232,7 @@ struct JSONReader {
         throw failure(.invalidEscape(escape), at: start)
     }
 
-    /// Behind `\u`: four digits, or two times four for a character beyond U+FFFF.
+    /// Parses the four digits after `\u`, or a surrogate pair for a character beyond U+FFFF.
     private mutating func unicodeEscape() -> Unicode.Scalar? {
         guard let high = codeUnit(at: position) else { return nil }
         position += 4

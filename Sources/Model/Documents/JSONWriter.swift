@@ -1,15 +1,16 @@
-// Values as JSON text. Foundation's encoder writes the same bytes, and with it came a quarter of
-// what a program had to load.
+// A JSON encoder. Foundation's writes the same bytes, but would account for a quarter of the code
+// that a program has to load.
 
 internal import Vocabulary
 
-/// Appends values to a text.
+/// Encodes values as JSON into a byte buffer.
 struct JSONWriter {
     private(set) var bytes: [UInt8] = []
     private let isPretty: Bool
     private var depth = 0
 
-    /// `isPretty`: One field or item a line, two spaces for each level.
+    /// Creates a writer; `isPretty` puts each field or item on a line, indented two spaces per
+    /// level.
     init(isPretty: Bool) {
         self.isPretty = isPretty
         bytes.reserveCapacity(96)
@@ -26,7 +27,7 @@ struct JSONWriter {
         case .array(let items):
             write(items, between: "[", "]") { writer, item in writer.write(item) }
         case .object(let fields):
-            // By bytes, as everybody can: `<` on texts goes by what they look like.
+            // Sorts by bytes, which any program can reproduce; `<` on strings normalizes Unicode.
             let sorted = fields.sorted {
                 $0.key.utf8.lexicographicallyPrecedes($1.key.utf8)
             }
@@ -63,22 +64,24 @@ struct JSONWriter {
         bytes.append(contentsOf: repeatElement(UInt8(ascii: " "), count: depth * 2))
     }
 
-    /// The shortest digits that are read as the same number; JSON has no words for the others.
+    /// Writes the shortest digits that round-trip, or `null` for a number that is not finite.
     private mutating func write(_ number: Double) {
         guard number.isFinite else { return write("null") }
-        // `-0` would be read as the whole number 0, and be written otherwise the next time.
+        // `-0` would be parsed as the integer 0, and then be written differently.
         guard number != 0 else { return write("0") }
         let text = number.description
         write(text.hasSuffix(".0") ? String(text.dropLast(2)) : text)
     }
 
-    /// - SeeAlso: RFC 8259, section 7: what must be escaped is, and nothing else.
+    /// Writes a quoted string, escaping only what must be escaped.
+    ///
+    /// - SeeAlso: RFC 8259, section 7.
     private mutating func quote(_ text: String) {
         var text = text
         bytes.append(UInt8(ascii: "\""))
         text.withUTF8 { plain in
             var start = 0
-            // What needs no escape goes over in one piece: most texts do whole.
+            // Copies the bytes between escapes in bulk; most strings need no escape at all.
             for place in 0..<plain.count where Self.needsEscape(unsafe plain[place]) {
                 unsafe bytes.append(contentsOf: plain.extracting(start..<place))
                 escape(unsafe plain[place])

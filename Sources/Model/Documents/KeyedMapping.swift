@@ -4,15 +4,15 @@ package import Vocabulary
 
 /// A mapping that its reader and its writer address by one `Key`, so that a name is spelt once.
 ///
-/// It is for what no table of fields suits: a document whose members depend on one of them, whose
-/// type has no defaults to begin reading with, or which is on the path of every run.
+/// Use it where a field table does not fit: for a document in which one member determines the
+/// others, whose type has no defaults to start decoding from, or which is on every run's hot path.
 package struct KeyedMapping<Key: RawRepresentable<String>>: ExpressibleByDictionaryLiteral {
-    /// That of a literal; a member that is `nil` there is left out.
+    /// The value type in a dictionary literal; members that are `nil` are omitted.
     package typealias Value = Vocabulary.Value?
 
     private var members: [String: Vocabulary.Value] = [:]
 
-    /// The members of `value`; what is no mapping has none.
+    /// Takes the members of `value`, or none if it is not a mapping.
     package init(_ value: Vocabulary.Value) { members = value.object ?? [:] }
 
     package init(dictionaryLiteral members: (Key, Value)...) {
@@ -20,7 +20,7 @@ package struct KeyedMapping<Key: RawRepresentable<String>>: ExpressibleByDiction
         for (key, member) in members { self[key] = member }
     }
 
-    /// The member called `key`; `null` is one.
+    /// The member called `key`; an explicit `null` counts as present.
     package subscript(key: Key) -> Vocabulary.Value? {
         get { members[key.rawValue] }
         set { members[key.rawValue] = newValue }
@@ -29,9 +29,9 @@ package struct KeyedMapping<Key: RawRepresentable<String>>: ExpressibleByDiction
     /// The text of the member called `key`, or empty.
     package func text(_ key: Key) -> String { self[key]?.string ?? "" }
 
-    /// The same with the members of `other`, which replace those of their names.
+    /// Returns a copy merged with `other`, whose members take precedence.
     package func with(_ other: Self) -> Self { Self(value.with(other.members)) }
 
-    /// As it is written, with those members that it was read with and has no key for.
+    /// The mapping as a document, including any members that `Key` has no case for.
     package var value: Vocabulary.Value { .object(members) }
 }

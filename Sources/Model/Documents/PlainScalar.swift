@@ -1,4 +1,4 @@
-// What a YAML scalar without quotes means.
+// The interpretation of unquoted YAML scalars.
 
 internal import Vocabulary
 

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 extension Value {
-    /// The number that JSON or YAML has as `text`, with all of its digits.
+    /// Creates the number written as `text` in JSON or YAML, without losing any digits.
     init(decimal text: String, nearest: Double) {
         guard Self.digits(of: text) != Self.digits(of: nearest.description) else {
             self = .number(nearest)
@@ -17,7 +17,7 @@ extension Value {
         self = .verbatim("\(start)\(mantissa)\(end)\(unsigned[mantissa.endIndex...])")
     }
 
-    /// The significant ones.
+    /// Returns the significant digits of `text`.
     private static func digits(of text: String) -> Substring {
         var digits = text.prefix { $0 != "e" && $0 != "E" }.filter(\.isNumber).drop { $0 == "0" }
         while digits.last == "0" { digits.removeLast() }

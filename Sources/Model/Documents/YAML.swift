@@ -2,15 +2,15 @@
 
 package import Vocabulary
 
-/// Reads and writes the part of YAML 1.2 that says what JSON says.
+/// Reads and writes the subset of YAML 1.2 that is equivalent to JSON.
 package enum YAML {
-    /// Reads every document of the text; one that is empty is left out.
+    /// Parses every document in the text, omitting empty ones.
     ///
-    /// Plain `true`, `null`, `12`, `0x1F`, `1.5` are what they look like; `yes`, `off`, `12:30`,
-    /// `2026-01-01` and `0644` are text. Anchors, aliases, tags and equal keys are refused.
+    /// Plain `true`, `null`, `12`, `0x1F`, `1.5` have their usual types; `yes`, `off`, `12:30`,
+    /// `2026-01-01` and `0644` are strings. Anchors, aliases, tags and duplicate keys are rejected.
     ///
-    /// At most `limit` bytes are read, and 64 levels of nesting. Where `texts` says so, plain
-    /// scalars stand for the text that they are written as; `null`, `~` and nothing stay null.
+    /// At most `limit` bytes are read, and 64 levels of nesting. In the fields that `texts` names,
+    /// plain scalars are read as strings, as written; `null`, `~` and an empty value stay null.
     ///
     /// - SeeAlso: YAML 1.2.2, section 5.2 for byte order marks, 10.3 for the core schema.
     package static func parse(
@@ -25,10 +25,10 @@ package enum YAML {
         return try reader.documents()
     }
 
-    /// Reads what was written for other programs, as Kubernetes does.
+    /// Parses YAML that was written for other programs, as Kubernetes does.
     ///
-    /// Aliases and `<<` are followed, and of equal keys the last counts. The limits are those of
-    /// ``parse(_:limit:texts:)``, and hold for what the aliases come to.
+    /// Aliases and `<<` are resolved, and the last of duplicate keys wins. The limits of
+    /// ``parse(_:limit:texts:)`` apply, also after aliases are expanded.
     package static func parse(foreign bytes: [UInt8], limit: Int) throws(DocumentError) -> [Value] {
         guard bytes.count <= limit else {
             throw DocumentError(.tooLarge(bytes: bytes.count, limit: limit))
@@ -38,10 +38,10 @@ package enum YAML {
         return try reader.documents()
     }
 
-    /// The text without the byte order marks that may stand where a document begins.
+    /// Removes any byte order mark from the start of each document.
     ///
-    /// libyaml takes one for text wherever it is not the first thing of all, as in files that were
-    /// put together by `cat`.
+    /// libyaml treats one as content unless it starts the input, which breaks files joined by
+    /// `cat`.
     private static func withoutMarks(_ bytes: [UInt8]) -> [UInt8] {
         let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
         guard bytes.contains(mark[0]) else { return bytes }

@@ -1,8 +1,8 @@
-// From libyaml's words to a sentence that says what to write.
+// Translation of libyaml's errors into messages that suggest a fix.
 
 internal import Vocabulary
 
-/// Knows what people usually meant where libyaml stopped.
+/// Infers the likely mistake behind a libyaml error.
 struct YAMLAdvice {
     private let bytes: [UInt8]
 
@@ -89,7 +89,7 @@ struct YAMLAdvice {
         }
     }
 
-    /// What cannot be seen on the line of a fault or the one before is most likely its cause.
+    /// Finds an invisible character on the error's line or the one before, its most likely cause.
     private func falseBlank(nearLine number: Int) -> (code: String, line: Int)? {
         for place in [number - 1, number] where place > 0 {
             let odd = line(place).unicodeScalars.first { $0.value > 0x7F && $0.isInvisible }

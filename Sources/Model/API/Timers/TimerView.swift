@@ -1,4 +1,4 @@
-// Timers and webhooks: what is answered.
+// The responses about timers and webhooks.
 
 package import Fields
 package import Vocabulary
@@ -8,7 +8,7 @@ package typealias TimerListing = Listing<TimerView, TimerCounts>
 
 /// How many timers a job has.
 package struct TimerCounts: Payload {
-    /// By the words of ``TimerState``.
+    /// The number of timers in each ``TimerState``, keyed by its `word`.
     package var counts: [String: Int] = [:]
 
     package init() {}
@@ -71,7 +71,7 @@ package struct TimerView: Payload {
     ])
 }
 
-/// What has become of one change.
+/// The result of one change to a timer.
 package struct TimerChangeView: Payload {
     /// What the store has done.
     package enum Result: String, Worded {
@@ -107,7 +107,7 @@ package struct TimerChangeView: Payload {
     ])
 }
 
-/// What has become of a batch.
+/// The results of a batch of timer changes.
 package struct TimerBatchView: Payload {
     package var items: [TimerChangeView] = []
 
@@ -118,11 +118,11 @@ package struct TimerBatchView: Payload {
     ])
 }
 
-/// What has become of a request to a webhook.
+/// The response to a webhook request.
 package struct HookView: Payload {
-    /// `repeated`: it was delivered before.
+    /// How a webhook request was handled.
     ///
-    /// `ignored`: it is none of those that the hook wants.
+    /// `repeated` means that it was delivered before, and `ignored` that the hook filters it out.
     package enum Result: String, Worded {
         case accepted, repeated, ignored
     }

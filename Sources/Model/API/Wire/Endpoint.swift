@@ -1,4 +1,4 @@
-// One route of the API, with the types of all that goes in and out.
+// One route of the API, with its request and response types.
 
 package import Fields
 package import Vocabulary
@@ -6,13 +6,14 @@ package import Vocabulary
 /// All endpoints; each subject adds its own in an extension, beside its payloads.
 package enum Endpoints {}
 
-/// A route that members serve and clients call, so that the compiler compares the two.
+/// A route that members serve and clients call, so that the compiler checks that both agree.
 ///
-/// `Path` is what stands for the `{…}` in its pattern. ``Nothing`` says that there is no such part.
+/// `Path` holds the `{…}` parameters of its pattern. ``Nothing`` marks a part that it does not
+/// have.
 package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: Payload>: Sendable {
     package let about: EndpointDescription
 
-    /// Describes it; ``EndpointDescription`` says what the arguments mean.
+    /// Creates an endpoint; ``EndpointDescription`` documents the arguments.
     package init(
         _ method: HTTPMethod,
         _ pattern: String,
@@ -41,7 +42,7 @@ package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: 
         )
     }
 
-    /// A request to it.
+    /// Builds a request to this endpoint.
     package func callAsFunction(
         _ path: Path,
         query: Query = Query(),
@@ -57,7 +58,7 @@ package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: 
 }
 
 extension Endpoint {
-    /// A request whose body goes as it was written, with the fields of a later release.
+    /// Builds a request that forwards `body` unchanged, including the fields of a later release.
     package func callAsFunction(_ path: Path, passingOn body: Written<Body>) -> Question<Answer> {
         Question(
             method: about.method,
@@ -69,22 +70,22 @@ extension Endpoint {
 }
 
 extension Endpoint where Path == Nothing {
-    /// A request to it.
+    /// Builds a request to this endpoint.
     package func callAsFunction(query: Query = Query(), body: Body = Body()) -> Question<Answer> {
         self(Nothing(), query: query, body: body)
     }
 }
 
-/// A request that a client can send, and whose answer is an `Answer`.
+/// A request that a client can send, and whose response is an `Answer`.
 package struct Question<Answer: Payload>: Sendable {
     package let method: HTTPMethod
-    /// Percent-encoded.
+    /// The percent-encoded path.
     package let path: String
-    /// Not yet encoded.
+    /// The query parameters, not yet percent-encoded.
     package let query: [(name: String, value: String)]
     package let body: Value?
 
-    /// The same for one `page` of its list.
+    /// Returns the request with the pagination parameters of `page` added.
     package func adding(_ page: PageQuery) -> Self {
         Self(method: method, path: path, query: query + page.query, body: body)
     }
@@ -101,15 +102,15 @@ package enum HTTPMethod: String, Sendable {
 
 /// An endpoint as data, for routers and descriptions.
 package struct EndpointDescription: Sendable {
-    /// What sets an endpoint apart.
+    /// A special behaviour of an endpoint.
     package enum Trait: Sendable {
         /// `tenant=*` asks for all that the caller may see.
         case listsAllTenants
-        /// Whoever serves it reads the bytes of its body, which its `Body` only describes.
+        /// The handler parses the raw body itself; `Body` only documents it.
         case takesBytes
         /// The timers' payloads in its body are kept as they are written.
         case keepsPayloads
-        /// A parameter can leave out any fields of the items of its answer.
+        /// A query parameter can omit any fields from the items in the response.
         case selectsFields
     }
 
@@ -121,31 +122,32 @@ package struct EndpointDescription: Sendable {
     package static let feed = [lines, "text/event-stream"]
 
     package let method: HTTPMethod
-    /// `/v1/jobs/{name}:pause`: `{…}` stands for one step, and a verb may follow behind a colon.
+    /// The path, as in `/v1/jobs/{name}:pause`: `{…}` is one segment, and a verb may follow a
+    /// colon.
     package let pattern: String
     package let summary: String
-    /// Those of success; the first is the usual one.
+    /// The HTTP statuses of success; the first is the usual one.
     package let statuses: [Int]
-    /// The media types of its answer, besides the JSON of ``answer``.
+    /// The media types of the response, besides the JSON of ``answer``.
     package let media: [String]
-    /// What each document is in an answer that comes line by line, or as server-sent events.
+    /// The document types in a response that is sent line by line, or as server-sent events.
     package let lineTypes: [any Payload.Type]
     /// The headers that it reads, beyond those of every route of its method.
     package let headers: [FieldDescription]
     package let traits: Set<Trait>
-    /// Fields that one might expect in its body, each with why there is none.
+    /// Body fields that a caller might expect, each with the reason that it is not supported.
     package let refusals: [String: String]
-    /// How many steps its type of path has; as many as ``captures``.
+    /// The number of parameters in the `Path` type, which equals the number of ``captures``.
     package let stepCount: Int
     package let queryType: any Payload.Type
     package let bodyType: any Payload.Type
     package let answerType: any Payload.Type
 
-    /// Its parameters.
+    /// The endpoint's query parameters.
     package var query: [FieldDescription] { queryType.shape?.fields ?? [] }
-    /// `nil`: it takes no document.
+    /// The schema of the request body; `nil` if the endpoint takes no document.
     package var body: Shape? { bodyType.shape }
-    /// `nil`: it answers no document.
+    /// The schema of the response; `nil` if the endpoint returns no document.
     package var answer: Shape? {
         traits.contains(.selectsFields) ? answerType.shape?.withPartialItems : answerType.shape
     }
@@ -167,7 +169,7 @@ extension Payload {
 }
 
 extension Shape {
-    /// The same page, whose items may also be any part of what they are.
+    /// This page schema, relaxed so that its items may have any subset of their fields.
     fileprivate var withPartialItems: Self {
         if case .named(let name, let page) = self { return .named(name, page.withPartialItems) }
         return .mapping(

@@ -4,7 +4,7 @@ internal import Documents
 package import Fields
 package import Vocabulary
 
-/// One page of a list; the fields of `More` stand beside its items.
+/// One page of a list; the fields of `More` are inlined next to its items.
 package struct Listing<Item: Payload, More: Payload>: Payload {
     package var items: [Written<Item>] = []
     package var next: String?
@@ -12,14 +12,14 @@ package struct Listing<Item: Payload, More: Payload>: Payload {
 
     package init() {}
 
-    /// What has fitted into `page`.
+    /// Creates a listing of the items that fitted into `page`.
     package init(_ page: ListPage<Written<Item>>, more: More = More()) {
         items = page.items
         next = page.next
         self.more = more
     }
 
-    /// A whole list; only for those that are short by their nature.
+    /// Creates an unpaginated listing; use it only for lists that are inherently short.
     package init(all items: [Item], more: More = More()) {
         self.items = items.map(Written.init)
         self.more = more
@@ -41,7 +41,7 @@ package struct Listing<Item: Payload, More: Payload>: Payload {
 }
 
 extension ListPage {
-    /// Appends `item` by its size as JSON, or answers `false` and ends the page before it.
+    /// Appends `item` if its JSON fits; otherwise ends the page before it and returns `false`.
     package mutating func add<Content: Payload>(_ item: Content, cursor: String) -> Bool
     where Item == Written<Content> {
         let written = Written(item)
@@ -51,7 +51,7 @@ extension ListPage {
 
 /// Which page of a list is asked for.
 package struct PageQuery: Payload {
-    /// `nil`: as many as the list has by default.
+    /// The page size; `nil` uses the list's default.
     package var limit: Int?
     private var writtenCursor = ""
 
@@ -62,7 +62,7 @@ package struct PageQuery: Payload {
         writtenCursor = cursor ?? ""
     }
 
-    /// Where the page begins; an empty text is what a script has before the first.
+    /// Where the page begins; an empty string, which scripts send for the first page, gives `nil`.
     package var cursor: String? { writtenCursor.isEmpty ? nil : writtenCursor }
 
     package static let table = FieldTable<Self>([
@@ -80,7 +80,7 @@ extension Field where Owner: Payload {
 }
 
 extension Problem {
-    /// The refusal of a cursor that no page has given.
+    /// Returns the error for a cursor that no page has issued.
     package static func noCursor(_ text: String) -> Self {
         let shown = String(text.prefix(40)).plain
         return Refusals.queries.cursorInvalid(shown)

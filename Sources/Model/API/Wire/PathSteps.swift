@@ -1,11 +1,11 @@
-// What stands for the braces in the pattern of a route.
+// The path parameters that fill the braces in a route's pattern.
 
 package import Vocabulary
 
-/// The steps of a path that differ from request to request.
+/// The path segments that vary from request to request.
 package protocol PathSteps: Sendable {
     static var stepCount: Int { get }
-    /// Reads ``stepCount`` steps, which are percent-decoded.
+    /// Creates the parameters from ``stepCount`` percent-decoded segments.
     init(steps: [String])
     var steps: [String] { get }
 }
@@ -29,14 +29,15 @@ extension String: PathSteps {
 extension RunID: PathSteps {
     package static let stepCount = 1
 
-    /// People also type ids in small letters.
+    /// Converts the id to upper case, because people also type ids in lower case.
     package init(steps: [String]) { self.init(steps.joined().uppercased()) }
 
     package var steps: [String] { [text] }
 }
 
 extension String {
-    /// Everything but RFC 3986's unreserved characters as `%XX`; slashes too.
+    /// The string with all but RFC 3986's unreserved characters encoded as `%XX`, including
+    /// slashes.
     package var percentEncoded: String {
         let digits = Array("0123456789ABCDEF")
         var text = ""

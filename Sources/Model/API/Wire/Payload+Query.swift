@@ -1,14 +1,14 @@
-// Payloads as the parameters behind a `?`.
+// Conversion between payloads and URL query parameters.
 
 internal import Fields
 package import Vocabulary
 
 extension Payload {
-    /// Reads the parameters that its table has, and passes over all others.
+    /// Parses the query parameters in the payload's field table, and ignores all others.
     ///
-    /// A list adds up: behind commas, or in the parameter said again.
+    /// A list's values may be separated by commas, given in repeated parameters, or both.
     ///
-    /// - Throws: `badRequest` for the first that is wrong.
+    /// - Throws: `badRequest` for the first invalid parameter.
     package init(query: [(name: String, value: String)]) throws(Problem) {
         var members: [String: Value] = [:]
         for field in Self.table.descriptions {
@@ -35,7 +35,7 @@ extension Payload {
         return Refusals.queries.noSuchWord(field.name, String(word.prefix(40)).plain, words)
     }
 
-    /// As parameters, in the order of its table and not yet encoded.
+    /// The payload as query parameters, in the order of its field table and not yet encoded.
     package var query: [(name: String, value: String)] {
         let value = value
         return Self.table.names.compactMap { name in
@@ -48,16 +48,16 @@ extension Payload {
     }
 }
 
-/// The words for yes and no in a parameter.
+/// The spellings of true and false in a query parameter.
 package enum Toggle {
-    /// What `text` says; `nil`: neither.
+    /// Parses `text` as a Boolean; returns `nil` if it is neither true nor false.
     package static func says(_ text: String) -> Bool? {
         ["1": true, "true": true, "0": false, "false": false][text]
     }
 }
 
 extension Shape {
-    /// What the parameter `name` comes to; refusals speak of it as it stands in an address.
+    /// Converts the query parameter `name` to a value; errors quote it as it appears in a URL.
     fileprivate func value(of name: String, _ texts: [String]) throws(Problem) -> Value {
         let text = texts.first ?? ""
         let shown = String(text.prefix(40)).plain
@@ -67,7 +67,7 @@ extension Shape {
             return .array(
                 try words.map { (word) throws(Problem) in try entry.value(of: name, [word]) }
             )
-        // What a script sends for a filter that is not set.
+        // A script sends an empty string for a filter that is not set.
         case .word where text.isEmpty: return .null
         case .flag:
             if let flag = Toggle.says(text) { return .bool(flag) }

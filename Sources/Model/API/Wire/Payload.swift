@@ -1,22 +1,22 @@
-// Requests and answers, each with one table of fields.
+// Request and response types, each defined by one table of fields.
 
 package import Fields
 package import Vocabulary
 
-/// A mapping that the API takes or answers: a body, or the parameters behind a `?`.
+/// A mapping that the API accepts or returns: a body, or the query parameters.
 ///
-/// Answers are named `…View`, bodies of requests `…Request`, and parameters `…Query`. A master
-/// reads strictly, by `init(checking:)`. A client reads by `init(lenient:)`: it ignores fields that
-/// it does not know, and keeps the default of those that an earlier release does not send.
+/// Responses are named `…View`, request bodies `…Request`, and parameters `…Query`. A master
+/// decodes strictly, with `init(checking:)`. A client uses `init(lenient:)`: it ignores unknown
+/// fields, and keeps the defaults of fields that an earlier release does not send.
 package protocol Payload: Document, WireValue {
-    /// Each property with its default.
+    /// Creates a payload with every property at its default.
     init()
-    /// Under which descriptions list it; `nil`: they spell it out wherever it stands.
+    /// The schema's name in the API description; `nil` inlines the schema wherever it is used.
     static var schemaName: String? { get }
 }
 
 extension Payload {
-    /// The defaults, as `fill` changes them.
+    /// Creates a payload with default values, and lets `fill` modify it.
     package init(_ fill: (inout Self) -> Void) {
         self.init()
         fill(&self)
@@ -24,7 +24,7 @@ extension Payload {
 
     package static var blank: Self { Self() }
 
-    /// That of the type: `Run` for `RunView`, and `RunExit` for `RunView.Exit`.
+    /// A name derived from the type's: `Run` for `RunView`, and `RunExit` for `RunView.Exit`.
     package static var schemaName: String? {
         let names = String(reflecting: Self.self).split(separator: ".").dropFirst()
         return names.map { $0.hasSuffix("View") ? $0.dropLast("View".count) : $0 }.joined()
@@ -42,20 +42,21 @@ extension Payload {
 
     package static var wireFormat: Format<Self> { format }
 
-    /// For descriptions: its own, or else one with every field; `nil` if a text of it has none.
+    /// The payload's own example, or else one with every field; `nil` if a string field has none.
     package static var example: Value? { wireExample ?? format.shape.example }
 
-    /// Whether some release may have sent `value`: it has one of these fields, or needs none.
+    /// Whether `value` could be this payload in any release: it has a known field, or none is
+    /// required.
     package static func resembles(_ value: Value) -> Bool {
         table.names.contains { value[$0] != nil }
             || !table.descriptions.contains { $0.presence == .required }
     }
 
-    /// What is sent.
+    /// The payload encoded as a document.
     package var value: Value { Self.table.write(self) }
 }
 
-/// No parameters, no body, or no answer.
+/// The absence of parameters, of a body, or of a response.
 package struct Nothing: Payload {
     package static let table = FieldTable<Self>([])
     package static let schemaName: String? = nil
@@ -63,7 +64,7 @@ package struct Nothing: Payload {
     package init() {}
 }
 
-/// An answer that is `{}`, and only says that all went well.
+/// A response that is `{}`, and only indicates success.
 package struct EmptyView: Payload {
     package static let table = FieldTable<Self>([])
 
@@ -89,10 +90,10 @@ extension Field where Owner: Payload {
             .demanded
     }
 
-    /// A field that is left out where its property is `nil`.
+    /// A field that is omitted when its property is `nil`.
     ///
-    /// With a property of two optionals, `null` differs from leaving it out. `format`: A narrower
-    /// one than the type's.
+    /// A doubly optional property distinguishes `null` from omission. Pass `format` to accept fewer
+    /// values than the type does.
     package static func optional<Content: WireValue>(
         _ name: String,
         _ path: Path<Content?>,
@@ -104,10 +105,10 @@ extension Field where Owner: Payload {
         return Content.readsNull ? field.readingNull : field
     }
 
-    /// The same `field`, for which `null` is a fault.
+    /// Returns `field` changed to reject `null`.
     ///
-    /// It is for one whose default does more than its sender may mean: a script that has not set
-    /// its variable sends `null`.
+    /// Use it where the default does more than the sender may intend, because a script sends `null`
+    /// for a variable that it has not set.
     package static func refusingNull(_ field: Self) -> Self { field.readingNull }
 
     /// A field that is left out where its property has its default.
@@ -124,7 +125,7 @@ extension Field where Owner: Payload {
 }
 
 extension Array {
-    /// All fields of the payload at `part`, which stand in the same mapping as its owner's.
+    /// Returns all fields of the payload at `part`, inlined into its owner's mapping.
     package static func fields<Owner: Payload, Part: Payload>(
         of part: Field<Owner>.Path<Part>
     ) -> Self where Element == Field<Owner> {

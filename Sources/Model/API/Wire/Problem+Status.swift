@@ -1,9 +1,9 @@
-// What each kind of refusal is to HTTP.
+// The HTTP status and title of each kind of problem.
 
 package import Vocabulary
 
 extension Problem.Kind: Worded {
-    /// As the field `type` has it.
+    /// The value of the problem's `type` field.
     package var word: String { "/problems/\(rawValue)" }
 }
 

@@ -1,4 +1,4 @@
-// A refusal as the API answers it.
+// The API's error response.
 
 internal import Documents
 package import Fields
@@ -13,11 +13,12 @@ extension Problem {
 ///
 /// - SeeAlso: RFC 9457.
 package struct ProblemView: Payload {
-    /// One fault in what was sent.
+    /// One validation error in the request.
     package struct Fault: Payload {
         package var pointer = ""
         package var detail = ""
-        /// `nil`, like `values`, once those of the faults before it are many.
+        /// The error code; it and `values` are `nil` once the faults' values exceed their size
+        /// limit.
         package var code: String?
         package var values: [String: Value]?
 
@@ -32,7 +33,7 @@ package struct ProblemView: Payload {
     }
 
     package static let mediaType = "application/problem+json"
-    /// Of all faults together: values repeat what the sentences say, a hundred times at worst.
+    /// The size limit for the values of all faults, which duplicate up to a hundred messages.
     private static let faultValueBytes = 8 << 10
 
     package var kind = Word<Problem.Kind>(text: "")

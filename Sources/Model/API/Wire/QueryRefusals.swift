@@ -1,4 +1,4 @@
-// What is wrong with the parameters of a request.
+// The errors for invalid query parameters.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Refusals {
     package static let queries = QueryRefusals()
 }
 
-/// The refusals of what stands behind the `?`.
+/// The catalogue of errors in a request's query string.
 package final class QueryRefusals: Catalogue {
     package let cursorInvalid = Refusal<String>(
         "cursor-invalid",

@@ -1,9 +1,9 @@
-// A reason as the API answers it.
+// The API representation of a reason.
 
 package import Fields
 package import Vocabulary
 
-/// Why something is as it is: a code for programs, its values, and the sentence for people.
+/// An explanation: a code and values for programs, and a sentence for people.
 package struct ReasonView: Payload {
     package var code = ""
     package var values: [String: Value] = [:]
@@ -43,12 +43,12 @@ extension Field where Owner: Payload {
         .always("values", path, "What the sentence names.", as: ["node": "web1"])
     }
 
-    /// The field that has as a reason what the field `name` has as a sentence.
+    /// The field that gives the sentence in the field `name` as a structured reason.
     static func coded(_ name: String, _ path: Path<Reason?>) -> Self {
         .optional("\(name)_coded", path, "`\(name)` with its code and values, if it has any.")
     }
 
-    /// The same for a list of sentences.
+    /// The field that gives the sentences in the list field `name` as structured reasons.
     static func coded(_ name: String, _ path: Path<[Reason]>) -> Self {
         .standard("\(name)_coded", path, "Each of `\(name)` with its code and values.")
     }

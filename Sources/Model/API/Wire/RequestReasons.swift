@@ -1,4 +1,4 @@
-// What is wrong with a field of a request.
+// The errors for invalid fields in a request body.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let requests = RequestReasons()
 }
 
-/// The faults that only bodies of the API can have.
+/// The catalogue of validation errors that are specific to API request bodies.
 package final class RequestReasons: Catalogue {
     package let rangeInvalid = PlainSentence(
         "range-invalid",

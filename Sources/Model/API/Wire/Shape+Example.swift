@@ -6,8 +6,7 @@ package import Vocabulary
 extension Shape {
     /// A value of this shape; `nil` if it has free text for which no field gives an example.
     ///
-    /// A mapping has all of its fields, so that an example shows each. A spec has those that it
-    /// cannot do without.
+    /// A mapping's example shows all of its fields. A spec's example has only the required ones.
     package var example: Value? { example(withOptionalFields: true) }
 
     private func example(withOptionalFields isFull: Bool) -> Value? {

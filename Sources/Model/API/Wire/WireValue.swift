@@ -1,26 +1,26 @@
-// How plain Swift values travel in requests and answers.
+// The encoding of plain Swift values in requests and responses.
 
 package import Fields
 package import Vocabulary
 
-/// A type with one written form, wherever the API has it.
+/// A type with the same encoding everywhere in the API.
 package protocol WireValue: Equatable, Sendable {
     static var wireFormat: Format<Self> { get }
-    /// What descriptions show for a field that has no example of its own.
+    /// The example that the API description shows for a field without its own.
     static var wireExample: Value? { get }
     /// Whether a field of this type takes `null` as a value, and not as left out.
     static var readsNull: Bool { get }
 }
 
 extension WireValue {
-    /// None.
+    /// By default, a type has no example.
     package static var wireExample: Value? { nil }
-    /// No.
+    /// By default, `null` is treated as an omitted field.
     package static var readsNull: Bool { false }
 }
 
 extension String: WireValue {
-    /// Any text; its bounds are for whoever uses it.
+    /// Accepts any string; the code that uses it must enforce any limits.
     package static var wireFormat: Format<Self> {
         .parsed(.text(bytes: .max), advice: "text, in quotes") {
             $0
@@ -123,12 +123,12 @@ extension Revision: WireValue {
 }
 
 extension Value: WireValue {
-    /// Somebody else's document, as it is.
+    /// Passes an arbitrary document through unchanged.
     package static var wireFormat: Format<Self> { .data }
 }
 
 extension Optional: WireValue where Wrapped: WireValue {
-    /// `nil` is `null`.
+    /// The wrapped type's format, with `nil` encoded as `null`.
     package static var wireFormat: Format<Self> { Wrapped.wireFormat.orNull }
 
     package static var wireExample: Value? { Wrapped.wireExample }
@@ -145,7 +145,7 @@ extension Dictionary: WireValue where Key == String, Value: WireValue {
 }
 
 extension Format {
-    /// The same, where `null` is `nil`.
+    /// The nullable version of this format, which maps `null` to `nil`.
     package var orNull: Format<Content?> {
         Format<Content?>(shape.orNull) { value, place in
             value == .null ? .some(nil) : read(value, place).map(Optional.some)
@@ -154,7 +154,7 @@ extension Format {
         }
     }
 
-    /// Any text, as a type that says what it is.
+    /// Returns the format of a type that wraps any string.
     package static func text(
         _ wrap: @escaping @Sendable (String) -> Content,
         _ unwrap: @escaping @Sendable (Content) -> String

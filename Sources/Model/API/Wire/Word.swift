@@ -1,47 +1,46 @@
-// Words from a list that a later release may add to.
+// Open string enums, to which a later release may add values.
 
 package import Fields
 internal import Vocabulary
 
-/// An enum whose cases are words of the API.
+/// An enum whose cases appear as strings in the API.
 package protocol Worded: CaseIterable, Equatable, Sendable {
-    /// The cases that the API has words for.
+    /// The cases that the API exposes.
     static var spoken: [Self] { get }
     var word: String { get }
-    /// Another word that requests may say for it, and that descriptions do not offer.
+    /// An alias that requests may use, and that the API description does not list.
     var synonym: String? { get }
 }
 
 extension Worded {
-    /// All of them.
+    /// By default, the API exposes every case.
     package static var spoken: [Self] { Array(allCases) }
-    /// None.
+    /// By default, a case has no alias.
     package var synonym: String? { nil }
 }
 
 extension Worded where Self: RawRepresentable<String> {
-    /// Its raw value.
+    /// The case's string in the API, which is its raw value.
     package var word: String { rawValue }
 }
 
-/// One of the words of `Known`, or one that only a later release knows.
+/// The string for a case of `Known`, or an unknown value from a later release.
 ///
-/// A master refuses an unknown word. A client keeps it, and so can show it.
+/// A master rejects an unknown value. A client keeps it, and so can show it.
 package struct Word<Known: Worded>: WireValue {
     package let text: String
 
     package init(_ known: Known) { text = known.word }
 
-    /// Any word, such as one that somebody has typed.
+    /// Wraps any string, such as user input, without validating it.
     package init(text: String) { self.text = text }
 
-    /// `nil`: this release does not know it.
+    /// The matching case, or `nil` if this release has none.
     package var known: Known? { Known.spoken.first { $0.word == text } }
 
     package static var wireFormat: Format<Self> { format(among: Known.spoken) }
 
-    /// The format that takes only some of the words; `advice` is what a fault offers in their
-    /// place.
+    /// Returns a format that accepts only `cases`; `advice` replaces their list in error messages.
     package static func format(among cases: [Known], advice: String? = nil) -> Format<Self> {
         let words = cases.map(\.word)
         let advice = advice ?? "one of \(words.joined(separator: ", "))"
@@ -56,9 +55,9 @@ package struct Word<Known: Worded>: WireValue {
         }
     }
 
-    /// Whether `word` is that of `known`.
+    /// Whether `word` represents the case `known`.
     package static func == (word: Self, known: Known) -> Bool { word.text == known.word }
 
-    /// Whether `word` is any but that of `known`.
+    /// Whether `word` does not represent the case `known`.
     package static func != (word: Self, known: Known) -> Bool { word.text != known.word }
 }

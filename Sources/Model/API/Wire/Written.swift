@@ -1,12 +1,12 @@
-// A payload together with the tree that it travels as.
+// A payload together with its raw document.
 
 package import Fields
 package import Vocabulary
 
-/// A payload and its written form.
+/// A payload and its encoded form.
 ///
-/// That of a client is what the master has sent, with the fields that this release does not know:
-/// `-o json` prints it.
+/// In a client, that is the document that the master sent, including fields unknown to this
+/// release, and `-o json` prints it.
 @dynamicMemberLookup
 package struct Written<Content: Payload>: WireValue {
     package let content: Content
@@ -17,7 +17,7 @@ package struct Written<Content: Payload>: WireValue {
         value = content.value
     }
 
-    /// Reads an answer of any release.
+    /// Decodes a response from any release.
     package init(reading value: Value) {
         self.init(Content(lenient: value), value)
     }
@@ -27,7 +27,7 @@ package struct Written<Content: Payload>: WireValue {
         self.value = value
     }
 
-    /// The same after a `change`; fields that it leaves alone stay as they came, known or not.
+    /// Returns a copy with `change` applied; other fields, known or not, stay as received.
     package func changed(by change: (inout Content) -> Void) -> Self {
         var changed = content
         change(&changed)

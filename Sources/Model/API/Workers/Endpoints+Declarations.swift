@@ -10,7 +10,7 @@ extension Endpoints {
     >(.post, "/v1/apply", "Makes the jobs of an app what its code says")
 }
 
-/// Whose code declares.
+/// The application and build that declare the jobs.
 package struct DeclarationQuery: Payload {
     package var app = ""
     package var build = 0
@@ -29,9 +29,9 @@ package struct DeclarationQuery: Payload {
     ])
 }
 
-/// All jobs of one process.
+/// All jobs that one application process declares.
 package struct DeclarationRequest: Payload {
-    /// Trees, which are checked against what code may declare.
+    /// The undecoded manifests, which are checked against what code is allowed to declare.
     package var manifests: [Value]?
 
     package init() {}
@@ -53,12 +53,12 @@ package struct DeclarationRequest: Payload {
     ])
 }
 
-/// What a declaration has come to.
+/// The result of a declaration.
 package struct DeclarationView: Payload {
     /// What was done to a job.
     package enum Action: String, Worded { case create, update, pause, unchanged }
 
-    /// What has become of one job.
+    /// The result for one job.
     package struct Outcome: Payload {
         package var name = ""
         package var action = Word(Action.unchanged)

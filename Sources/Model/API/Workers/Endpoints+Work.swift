@@ -1,7 +1,7 @@
 // The worker protocol, which nodes serve: `docs/reference/worker-protocol.md`.
 //
-// Polls and reports are read and answered in `Workers`, which passes over unknown fields and cuts
-// numbers down to their bounds. These types describe them; tests hold the two together.
+// `Workers` parses and handles polls and reports; it ignores unknown fields and clamps numbers to
+// their bounds. These types only document them, and tests check that the two agree.
 
 package import Fields
 package import Vocabulary
@@ -24,7 +24,7 @@ extension Endpoints {
 
 extension WorkReport.State: Worded {}
 
-/// Who polls or reports; its fields stand among theirs.
+/// The identity of a worker, inlined into its polls and reports.
 package struct WorkerHead: Payload {
     package var app = ""
     package var name = ""
@@ -39,7 +39,7 @@ package struct WorkerHead: Payload {
     ])
 }
 
-/// A worker asks for runs.
+/// A worker's request for runs.
 package struct PollRequest: Payload {
     package var worker = WorkerHead()
     package var handlers: [String] = []
@@ -67,7 +67,7 @@ package struct PollRequest: Payload {
 
 /// The runs that a worker is offered.
 package struct OffersView: Payload {
-    /// A run that may begin once its report `started` is answered with `go`.
+    /// An offered run, which may begin once the response to its `started` report says `go`.
     package struct Offer: Payload {
         /// What a worker does about a handler that ignores a cancellation.
         package enum Remedy: String, Worded { case exit }
@@ -133,9 +133,9 @@ package struct OffersView: Payload {
     ])
 }
 
-/// A worker tells how all of its runs stand.
+/// A worker's report on the status of all its runs.
 package struct ReportRequest: Payload {
-    /// What it tells of one run.
+    /// The reported status of one run.
     package struct Item: Payload {
         package var run = RunID("")
         package var fence: Int64 = 0
@@ -178,9 +178,9 @@ package struct ReportRequest: Payload {
     )
 }
 
-/// What a worker is to do about its runs.
+/// The response to a report: the worker's lease, and instructions for its runs.
 package struct LeasesView: Payload {
-    /// What it is to do about one.
+    /// The instructions for one run.
     package struct Order: Payload {
         package var goesOn = false
         package var cancellation: String?

@@ -1,4 +1,4 @@
-// Workers and their apps, for their operators.
+// The endpoints with which operators manage workers and their apps.
 
 package import Fields
 package import Vocabulary
@@ -34,7 +34,7 @@ extension Endpoints {
 /// A page of workers.
 package typealias WorkerListing = Listing<WorkerView, Nothing>
 
-/// Which workers a list is to show.
+/// The filters for listing workers.
 package struct WorkersQuery: Payload {
     package var app: String?
     package var page = PageQuery()
@@ -49,10 +49,10 @@ package struct WorkersQuery: Payload {
 
 /// A worker, an executor of XXL-JOB, or a host that is drained.
 package struct WorkerView: Payload {
-    /// Which of the three it is.
+    /// The kind of an entry in the list of workers.
     package enum Kind: String, Worded { case worker, executor, drain }
 
-    /// What it is doing.
+    /// The current state of a worker, executor or host.
     package enum State: String, Worded {
         case idle, working, draining, leaving, silent, registered, drained
     }
@@ -71,7 +71,7 @@ package struct WorkerView: Payload {
 
     package init() {}
 
-    /// Whether it is on `host`, or is itself called so.
+    /// Whether this entry runs on `host`, or has that name itself.
     package func isOn(_ host: String) -> Bool {
         name == host || name.hasPrefix(host + "/") || name.contains("//\(host):")
     }
