@@ -1,9 +1,9 @@
-// Work that may take long, and that nobody waits for.
+// Slow background work that callers do not wait for.
 
-/// Does one thing at a time, and of what is wished for meanwhile only the newest.
+/// Handles one request at a time, and keeps only the newest of those that arrive meanwhile.
 ///
-/// So a slow store holds up nothing else, is asked no oftener than it answers, and no answer
-/// overtakes a later one.
+/// A slow store therefore blocks nothing else and is queried no faster than it responds, and
+/// responses stay in order.
 struct CoalescingTask<Request: Sendable>: Sendable {
     private let options: AsyncStream<Request>
     private let queue: AsyncStream<Request>.Continuation
@@ -16,12 +16,12 @@ struct CoalescingTask<Request: Sendable>: Sendable {
         queue.yield(request)
     }
 
-    /// Lets ``run(_:)`` return once what was wished for is done.
+    /// Makes ``run(_:)`` return once the pending request has been handled.
     func end() {
         queue.finish()
     }
 
-    /// Does what is wished for until ``end()``, or until the surrounding task is cancelled.
+    /// Handles requests until ``end()`` is called or the surrounding task is cancelled.
     func run(_ work: (Request) async -> Void) async {
         for await request in options { await work(request) }
     }

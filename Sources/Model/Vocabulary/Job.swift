@@ -137,7 +137,7 @@ package enum TaskSpec: Hashable, Sendable {
 /// How often and how soon a failed run is tried again.
 package struct RetryPolicy: Hashable, Sendable {
     package var limit = 0
-    /// The first delay; each further one doubles, with full jitter, up to `backoffLimit`.
+    /// The first delay, which doubles up to `backoffLimit`; jitter shortens each by up to half.
     package var backoff = Duration.seconds(1)
     package var backoffLimit = Duration.seconds(300)
 

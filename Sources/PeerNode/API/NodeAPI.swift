@@ -51,7 +51,7 @@ struct NodeAPI: Sendable {
         ]
     }
 
-    /// What only other members call; it is no part of the API.
+    /// The routes that only other members call, which are not part of the public API.
     private var memberRoutes: [Route] {
         [
             MemberRoute.route(node.settings.member.name, node.keys.keys, node.gossip),
@@ -86,7 +86,8 @@ struct NodeAPI: Sendable {
         ]
     }
 
-    /// Whether this node takes part: its session is trusted and its list has been loaded.
+    /// Runs the readiness checks, and throws unless the session is trusted and the job list is
+    /// loaded.
     private func checks() async throws(Problem) -> [String] {
         let checks = await node.checks()
         let failing = checks.filter { !$0.isGood }.map(\.name)
@@ -96,7 +97,8 @@ struct NodeAPI: Sendable {
         return checks.map(\.name)
     }
 
-    /// The end of a run's asynchronous work; the token in the path is all that a caller has.
+    /// Handles the callback that ends an asynchronous run; the token in the path is its only
+    /// credential.
     private func callback(
         _ request: APIRequest<CallbackPath, Nothing, CallbackRequest>
     ) async throws(Problem) -> Reply<Nothing> {
@@ -109,7 +111,8 @@ struct NodeAPI: Sendable {
         let path = request.path
         switch await node.runner.callback(path.run, token: path.token, outcome: outcome) {
         case true?: return .other(.text("noted\n"))
-        // The same for every wrong token, so that nobody learns which runs there are.
+        // Every wrong token gets the same response, so that callers cannot discover which runs
+        // exist.
         case false?: throw Refusals.nodes.noSuchCallback()
         case nil:
             throw Refusals.nodes.callbackRunnerSilent()
@@ -130,9 +133,10 @@ struct NodeAPI: Sendable {
         return view
     }
 
-    /// One page of a log; with `wait`, once there is more than `offset` or the log is complete.
+    /// Returns one page of a log; with `wait`, it first waits for data beyond `offset` or the log's
+    /// end.
     ///
-    /// `packed` takes the place of `limit`, and asks for the form that release 0.1.0 lacks.
+    /// `packed` replaces `limit`, and requests the packed format, which release 0.1.0 lacks.
     private func log(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
         let run = RunID(call.capture("id"))
         let offset = Int64(try call.number("offset", default: 0, in: 0...Int.max))
@@ -156,7 +160,7 @@ struct NodeAPI: Sendable {
         }
     }
 
-    /// Where in a log a text is; the asking master has looked at what it was asked.
+    /// Searches a log for a string; the calling master has already validated the query.
     private func search(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
         let question = LogQuestion(
             text: call.request.parameter("q") ?? "",
@@ -173,7 +177,7 @@ struct NodeAPI: Sendable {
         }
     }
 
-    /// Takes what a neighbour's log has grown by; answers where the copy ends.
+    /// Appends new output from a neighbour's log to its copy, and returns the copy's end offset.
     private func takeCopy(_ call: Call) async throws(Problem) -> HTTPResponse {
         guard let shelf = node.copies else { throw Refusals.nodes.noCopiesHere() }
         let offset = Int64(try call.number("from", default: 0, in: 0...Int.max))
@@ -196,7 +200,7 @@ struct NodeAPI: Sendable {
         return .json(["end": .integer(end)])
     }
 
-    /// Takes a neighbour's short logs; it may send them again.
+    /// Stores a batch of a neighbour's short logs; the request is safe to repeat.
     private func takeWholeCopies(_ call: Call) async throws(Problem) -> HTTPResponse {
         guard let shelf = node.copies else { throw Refusals.nodes.noCopiesHere() }
         let items = try call.document()["logs"]?.array
@@ -208,7 +212,7 @@ struct NodeAPI: Sendable {
         return .json([:])
     }
 
-    /// What a run has said of itself.
+    /// Returns the progress and results that a run has reported.
     private func facts(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
         let run = RunID(call.capture("id"))
         let logs = await node.restoredLogs.reader(of: run) ?? logs

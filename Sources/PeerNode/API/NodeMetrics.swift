@@ -1,4 +1,4 @@
-// A node in numbers, for Prometheus.
+// A node's Prometheus metrics.
 
 internal import Notifier
 internal import JobList

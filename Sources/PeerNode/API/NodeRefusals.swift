@@ -1,4 +1,4 @@
-// What only nodes refuse.
+// The error responses that are specific to nodes.
 
 package import Vocabulary
 

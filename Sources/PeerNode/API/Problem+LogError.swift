@@ -1,11 +1,12 @@
-// Why a log cannot be shown, in the words of the API.
+// Conversion of log errors to API problems.
 
 internal import LogSink
 internal import MemberAPI
 internal import Vocabulary
 
 extension Problem {
-    /// Not found is only what is not there: whoever asks looks elsewhere then, and for good.
+    /// Converts a log error; only a missing log is not-found, as callers then stop asking this
+    /// node.
     init(_ error: LogError) {
         switch error {
         case .noSuchLog: self = Refusals.nodes.noSuchLog("\(error)")

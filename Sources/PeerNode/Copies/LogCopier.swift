@@ -1,4 +1,4 @@
-// Hands the output of this node's runs to one neighbour, so that it is not lost with this node.
+// Replication of this node's run logs to one neighbour, so that they survive the loss of this node.
 
 internal import Documents
 internal import HTTPClient
@@ -11,26 +11,27 @@ internal import Runner
 internal import Synchronization
 internal import Vocabulary
 
-/// Copies logs to a neighbour, once a second, only what grew, and short ones together.
+/// Copies new log output to a neighbour once a second, batching short logs.
 final class LogCopier: Sendable {
-    /// A node that copies can be handed to.
+    /// A node that can receive log copies.
     struct Neighbour: Equatable, Sendable {
         let name: NodeName
-        /// Where it serves HTTP, `host:port`.
+        /// The node's HTTP address, as `host:port`.
         let address: String
     }
 
     private static let interval = Duration.seconds(1)
-    /// A page of empty lines is some fifty times as long on the wire.
+    /// The page size, kept small because a page of empty lines is about fifty times larger on the
+    /// wire.
     private static let pageBytes = 32_768
-    /// How much of one log goes in one turn, so that others get theirs.
+    /// The most pages of one log sent per round, so that it does not starve the others.
     private static let pagesPerTurn = 128
     private static let parallel = 8
-    /// A request with short logs is full with so many, or with so many bytes of text.
+    /// The limits for one batch of short logs, by count and by bytes of text.
     private static let batchLogs = 500
     private static let batchBytes: Int64 = 256 << 10
-    /// What is offered again after a start: some seconds of a burst, and little of the room that a
-    /// neighbour has for copies.
+    /// The limits on logs resent after a restart: enough for some seconds of a burst, but little of
+    /// a neighbour's space for copies.
     private static let resumed = ClosedLog.Reach(
         age: .seconds(LogCopies.ageInSeconds),
         count: 5_000,
@@ -46,9 +47,9 @@ final class LogCopier: Sendable {
     private let neighbour: @Sendable () -> Neighbour?
     private let log: DaemonLog
 
-    /// Nothing is copied before ``run(under:)``.
+    /// Creates a copier, which is idle until ``run(under:)`` is called.
     ///
-    /// `neighbour`: Who keeps its copies now, if anybody does.
+    /// `neighbour` returns the node that currently keeps the copies, if there is one.
     init(
         logs: any LogReader,
         client: MemberClient,
@@ -61,7 +62,8 @@ final class LogCopier: Sendable {
         self.log = log
     }
 
-    /// Most runs of timers have no log, so theirs are copied only once they have ended with one.
+    /// Starts tracking a run's log; timer runs rarely have one, so theirs is copied only after they
+    /// end.
     func track(_ order: RunOrder) {
         let grant = order.grant
         guard grant.cause.timer == nil else {
@@ -78,7 +80,7 @@ final class LogCopier: Sendable {
         if wasAsleep { bell.post(()) }
     }
 
-    /// Its log will be complete soon.
+    /// Records that a run has ended, so its log will soon be complete.
     func ended(_ report: RunReport) {
         if let keep = timerRuns.withLock({ $0.removeValue(forKey: report.run) }) {
             guard !report.isSilent else { return }
@@ -91,7 +93,7 @@ final class LogCopier: Sendable {
         list.withLock { $0.ended(run) }
     }
 
-    /// Takes up the logs that this node's former life may not have copied to their end.
+    /// Queues the logs that this node's previous process may not have finished copying.
     private func resume() async {
         guard let file = logs as? SQLiteLogReader else { return }
         do throws(LogError) {
@@ -117,9 +119,9 @@ final class LogCopier: Sendable {
         }
     }
 
-    /// Hands over what is left, for about `limit` at most.
+    /// Copies the remaining output, taking about `limit` at most.
     ///
-    /// It may meet a turn of ``run(under:)``; a neighbour takes each line once.
+    /// This may overlap with a round of ``run(under:)``; a neighbour stores each line only once.
     func finish(within limit: Duration) async {
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await self.takeLastTurns() }
@@ -148,8 +150,8 @@ final class LogCopier: Sendable {
         }
     }
 
-    /// Hands over what grew of all logs since the last turn; a neighbour that does not answer is
-    /// left alone until the next one.
+    /// Copies all output added since the last round; an unresponsive neighbour is not retried until
+    /// the next.
     func turn(to neighbour: Neighbour) async {
         let due = list.withLock { $0.turn(to: neighbour.name) }
         guard !due.isEmpty,
@@ -170,9 +172,9 @@ final class LogCopier: Sendable {
         }
     }
 
-    /// Hands over the logs that are complete and short; answers whether the neighbour answers.
+    /// Sends the complete, short logs in batches, and returns whether the neighbour responded.
     ///
-    /// Those that it refuses, as releases before 0.3.0 do, are left to go one by one.
+    /// If it refuses a batch, as releases before 0.3.0 do, those logs are sent individually.
     private func copyShortLogs(
         among due: [RunID: PendingCopies.Copy],
         _ stands: [RunID: LogLength],
@@ -221,7 +223,7 @@ final class LogCopier: Sendable {
         }
     }
 
-    /// Hands over what grew of one log; answers whether the neighbour answers.
+    /// Sends one log's new output, and returns whether the neighbour responded.
     private func copy(
         _ run: RunID,
         _ copy: PendingCopies.Copy,
@@ -252,7 +254,7 @@ final class LogCopier: Sendable {
     }
 
     private enum Answer {
-        /// The neighbour's copy ends there.
+        /// The offset at which the neighbour's copy ends.
         case end(Int64)
         case refusal
         case nothing
@@ -297,7 +299,7 @@ final class LogCopier: Sendable {
         return answer
     }
 
-    /// Tells when a neighbour begins to fail, and when it takes copies again.
+    /// Logs when a neighbour begins to fail, and when it accepts copies again.
     private func record(_ failure: String?, _ neighbour: Neighbour) {
         let isNews = isFailing.withLock { isFailing in
             defer { isFailing = failure != nil }

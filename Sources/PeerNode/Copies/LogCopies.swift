@@ -4,32 +4,33 @@ internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// Keeps what neighbours hand over of their logs.
+/// Stores the log copies that neighbours send.
 struct LogCopies: Sendable {
-    /// Copies of finished logs go after so long, or when their job's logs do.
+    /// The maximum age of a finished log's copy; a job's shorter retention takes precedence.
     static let ageInSeconds = 7 * 86_400
     private static let age = Duration.seconds(ageInSeconds)
-    /// A copy that is still open after so long will never be complete.
+    /// The age after which a copy that is still open is assumed never to complete.
     private static let openAge = Duration.seconds(30 * 86_400)
-    /// What a neighbour's job may have kept of one log here.
+    /// The size limit in bytes for the copy of one log, whatever its job allows.
     static let logLimit = 64 << 20
 
     private let sink: SQLiteLogSink
 
-    /// What is kept here.
+    /// The reader for the stored copies.
     var reader: any LogReader { sink }
 
     init(dataFolder: String) throws(LogError) {
         sink = try SQLiteLogSink(path: dataFolder + "/copies.db")
     }
 
-    /// Adds a page that was read from `offset` on; answers where the copy ends now.
+    /// Appends a page that was read from `offset`, and returns the copy's new end offset.
     ///
-    /// A page that starts beyond the end of the copy is not taken: its sender goes on at the end.
+    /// A page that starts beyond the end of the copy is ignored, and its sender resumes from that
+    /// end.
     ///
-    /// `keep`: What the job says of its logs, which counts here as far as copies are kept at all.
+    /// `keep` is the job's log retention, which applies within the limits for copies.
     ///
-    /// - Returns: `nil` for a page that no log has; nothing of it is taken.
+    /// - Returns: `nil` if the page cannot be part of any log; nothing is stored then.
     func take(
         _ page: LogPage,
         from offset: Int64,
@@ -56,9 +57,10 @@ struct LogCopies: Sendable {
         return keep
     }
 
-    /// Removes old copies, and those beyond `totalBytes`; answers how many went.
+    /// Removes old copies and those beyond `totalBytes`, and returns the number removed.
     ///
-    /// `tenants` looks up whose jobs these are, so that the tenant with most copies loses first.
+    /// `tenants` maps jobs to their tenants, so that the tenant with the most copies is pruned
+    /// first.
     func prune(
         at now: Instant,
         totalBytes: Int64 = .max,

@@ -1,30 +1,30 @@
-// Which logs are still to be copied, and how far each is.
+// The logs that still have to be copied, and the progress of each.
 
 internal import Vocabulary
 
-/// The runs of a node whose output its neighbour does not have to the end.
+/// The runs of a node whose output is not yet fully copied to its neighbour.
 struct PendingCopies: Equatable, Sendable {
     struct Copy: Equatable, Sendable {
         let job: UID
-        /// What the job says of its logs.
+        /// The job's log retention settings.
         let keep: Retention
-        /// What lies before it is with the neighbour.
+        /// The offset up to which the neighbour has the log.
         var offset: Int64 = 0
-        /// Turns since the run ended; `nil`: it has not.
+        /// The number of copy rounds since the run ended; `nil` while it is running.
         var turnsSinceEnd: Int?
     }
 
-    /// The most runs that are looked after; further ones have no copy.
+    /// The maximum number of tracked runs; further ones are not copied.
     static let limit = 20_000
-    /// A run that has ended and whose log is still not complete after so many turns never will be.
+    /// The number of rounds after a run's end before its incomplete log is abandoned.
     static let patience = 60
 
     private(set) var copies: [RunID: Copy] = [:]
     private var neighbour: NodeName?
-    /// Whether turns are being taken.
+    /// Whether the copy loop is active.
     var isAwake = false
 
-    /// Whether there is work for another turn.
+    /// Updates `isAwake`, and returns whether there is work for another round.
     mutating func staysAwake() -> Bool {
         isAwake = !copies.isEmpty
         return isAwake
@@ -39,7 +39,8 @@ struct PendingCopies: Equatable, Sendable {
         copies[run]?.turnsSinceEnd = 0
     }
 
-    /// What is to be copied to `neighbour` in this turn; another one than before has nothing yet.
+    /// Starts a round and returns the logs to copy; if the neighbour has changed, all restart from
+    /// 0.
     mutating func turn(to neighbour: NodeName) -> [RunID: Copy] {
         for (run, copy) in copies {
             if neighbour != self.neighbour { copies[run]?.offset = 0 }
@@ -51,7 +52,7 @@ struct PendingCopies: Equatable, Sendable {
         return copies
     }
 
-    /// The neighbour has `run` up to `offset`.
+    /// Records that the neighbour has the log of `run` up to `offset`.
     mutating func reached(_ offset: Int64, of run: RunID) {
         copies[run]?.offset = offset
     }

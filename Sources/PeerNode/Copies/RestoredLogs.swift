@@ -8,10 +8,10 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Keeps the logs that a restore hands to this node.
+/// Stores the logs that a restore sends to this node.
 ///
-/// They are apart from the copies of neighbours, which go after a week and when room is short: a
-/// restored log has no original.
+/// A restored log has no original, so it is kept separately from neighbours' copies, which are
+/// deleted after a week or when space is short.
 struct RestoredLogs: Sendable {
     /// The open file; most nodes never have one.
     final class File: Sendable {
@@ -29,7 +29,7 @@ struct RestoredLogs: Sendable {
     let path: String
     let file: File
 
-    /// Where a master hands logs over.
+    /// The route through which a master sends restored logs.
     var route: Route {
         Route("POST", LogRestore.path, .cluster, body: .bytes) { call async throws(Problem) in
             guard let logs = SavedLog.all(in: try call.document()["logs"] ?? .null) else {
@@ -44,7 +44,7 @@ struct RestoredLogs: Sendable {
         }
     }
 
-    /// What reads the log of `run`, if it was restored here.
+    /// Returns a reader for the log of `run`, if it was restored to this node.
     func reader(of run: RunID) async -> (any LogReader)? {
         guard FileStore.exists(path), let sink = ifSuccessful({ try file.sink(at: path) }),
             await ifSuccessful({ try await sink.facts(of: run) }) != nil
@@ -81,7 +81,7 @@ struct RestoredLogs: Sendable {
 }
 
 extension NodeParts {
-    /// The logs of a backup, as far as they are on this node.
+    /// The logs that were restored to this node from a backup.
     var restoredLogs: RestoredLogs {
         RestoredLogs(path: settings.member.dataFolder + "/restored.db", file: restoredFile)
     }

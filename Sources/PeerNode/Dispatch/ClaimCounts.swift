@@ -1,15 +1,15 @@
-// How many claims a node has made, and how many of them were in vain.
+// Counters for a node's claims and their outcomes.
 
 internal import LockLease
 
 /// Counts since the node's start.
 package struct ClaimCounts: Equatable, Sendable {
-    /// Calls of the store, repetitions included.
+    /// The number of claim requests to the store, including retries.
     package var sent = 0
-    /// Jobs and triggers in them.
+    /// The number of jobs and triggers in those requests.
     package var items = 0
     package private(set) var won = 0
-    /// Items that others had decided already.
+    /// The number of items that other nodes had already decided.
     package private(set) var taken = 0
 
     package init() {}

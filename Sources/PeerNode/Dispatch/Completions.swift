@@ -1,19 +1,19 @@
-// Finished runs on their way to the store: batched, repeated until they are recorded.
+// Delivery of run completions to the store, batched and retried until they are recorded.
 
 package import LockLease
 package import Platform
 package import Vocabulary
 
-/// Carries completions to the store; none is dropped before the store has answered for it.
+/// Sends completions to the store, keeping each until the store has acknowledged it.
 ///
-/// Each ``CommitLane`` has its own queue, and so have the timers of each job: an end waits only for
-/// those of its lane.
+/// Each ``CommitLane`` has its own queue, as do the timers of each job, so a completion waits only
+/// for others in its lane.
 package actor Completions {
     /// One finished run.
     package struct Item: Sendable {
         package let session: SessionID
         package private(set) var completion: Completion
-        /// The timer whose run it was.
+        /// The timer that started the run, if any.
         package var timer: (job: UID, key: TimerKey)?
 
         package init(session: SessionID, completion: Completion) {
@@ -24,7 +24,8 @@ package actor Completions {
         /// Whether other runs may start once this is recorded.
         var isAwaited: Bool { completion.lane != .plain || completion.state == .returned }
 
-        /// The jobs that need a result are then told that it was too large to reach them.
+        /// Discards the results, marking them as too large for the store so that downstream jobs
+        /// report why.
         fileprivate mutating func dropResults() {
             for name in completion.results.keys { completion.dropped[name] = .store }
             completion.results = [:]
@@ -36,7 +37,8 @@ package actor Completions {
     fileprivate enum Lane: Hashable {
         case runs(CommitLane)
         case timers(UID)
-        /// An end from a batch that the store cannot take, so that no other end waits for it.
+        /// A lane for one completion from a batch that the store rejected, so that it blocks no
+        /// others.
         case single(RunID)
     }
 
@@ -51,16 +53,16 @@ package actor Completions {
     private let failed: @Sendable () -> Void
     private let timersEnded: @Sendable (UID, TimerOutcome) -> Void
     private let runEnded: @Sendable (RunID) -> Void
-    /// Since when each lane has been trying to deliver its present batch.
+    /// The time at which each lane first tried to deliver its current batch.
     private var tries: [Lane: MonotonicInstant] = [:]
-    /// A lane is here for as long as it is being delivered.
+    /// The queued completions by lane; a lane has an entry for as long as it is being delivered.
     private var lanes: [Lane: [Item]] = [:]
     private var waiting: Set<RunID> = []
     private let newLanes = Mailbox<Lane>()
 
-    /// `recorded`: Called on the loop for each run whose end the store has, or never will.
+    /// Calls `recorded` on the loop for each run whose end the store has recorded, or never will.
     ///
-    /// `failed`: Called once it has ends that somebody should look at.
+    /// `failed` is called after the store has recorded ends that need attention.
     package init(
         loop: EventLoop,
         store: any LeaseStore,
@@ -85,18 +87,18 @@ package actor Completions {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// How many are not recorded yet.
+    /// The number of completions that are not yet recorded.
     package var count: Int { waiting.count }
 
-    /// Whether the store has not taken some ends for `limit`.
+    /// Whether any batch has been undelivered for at least `limit`.
     package func areLate(by limit: Duration, at now: MonotonicInstant) -> Bool {
         tries.values.contains { $0.duration(to: now) >= limit }
     }
 
-    /// Whether an end of `run` is on its way.
+    /// Whether a completion for `run` is queued or in flight.
     package func has(_ run: RunID) -> Bool { waiting.contains(run) }
 
-    /// Takes an end, unless one of the same run is on its way.
+    /// Queues a completion, unless one for the same run is already pending.
     package func add(_ item: Item) {
         guard waiting.insert(item.completion.run).inserted else { return }
         enqueue(item, in: item.lane)
@@ -117,7 +119,7 @@ package actor Completions {
     }
 
     private func deliverAll(of lane: Lane) async {
-        // What ends at the same moment goes in one commit.
+        // Wait briefly, so that runs that end together share one commit.
         if lanes[lane]?.contains(where: \.isAwaited) == false {
             await loop.sleep(for: Self.pause)
         }
@@ -150,7 +152,7 @@ package actor Completions {
         lanes[lane] = nil
     }
 
-    /// The first of a lane, all of one session; `nil`: none waits.
+    /// Returns a lane's leading completions that share a session, or `nil` if the lane is empty.
     private func nextBatch(of lane: Lane) -> [Item]? {
         guard let items = lanes[lane], let session = items.first?.session else { return nil }
         return Array(items.prefix(Self.batchLimit).prefix { $0.session == session })
@@ -162,7 +164,7 @@ package actor Completions {
         }
         let outcome = try await store.timers(TimerOrder(.finish(ends), of: job), posting: [])
         for (end, verdict) in zip(ends, outcome.ends) {
-            // Most of those that are stale were only reported in case they had been forgotten.
+            // Stale ends are not logged: most were only sent in case the run had been forgotten.
             if !end.completion.state.wentWell, case .recorded = verdict {
                 report(verdict, of: end.completion)
             }
@@ -200,7 +202,8 @@ package actor Completions {
                 ]
             )
         case .stale(let state):
-            // The verdict was given while we were cut off; ours is only recorded beside it.
+            // The run was closed while this node was cut off, so its outcome is only recorded
+            // alongside.
             log.warning(
                 "run.ended-too-late",
                 ["run": run, "ours": completion.state.rawValue, "verdict": state.rawValue]
@@ -212,7 +215,7 @@ package actor Completions {
 }
 
 extension StoreError {
-    /// Whether the store works, and would refuse the same request again.
+    /// Whether the store is working, but would refuse the same request again.
     fileprivate var isCausedByContent: Bool {
         switch self {
         case .tooLarge, .corrupt: true

@@ -1,4 +1,4 @@
-// A node's part in timers: claiming what is due, and closing runs that nobody has.
+// A node's handling of timers: claiming those that are due, and closing orphaned runs.
 
 package import JobList
 package import LockLease
@@ -6,21 +6,21 @@ internal import Runner
 internal import Scheduler
 package import Vocabulary
 
-/// What the shell tells of timers.
+/// A timer event that the shell reports to the machine.
 package enum TimerEvent: Sendable {
-    /// `nil`: the store did not answer.
+    /// The store's timer summary; `nil` if the store did not respond.
     case summary(TimerSummary?)
     case hint(TimerHint)
-    /// The store has ends of the job's timers from this node.
+    /// The store has recorded this node's completions of the job's timers.
     case recorded(UID)
     case claimed(UID, TimerOutcome, JobDefinition)
-    /// `isUnknown`: The store may have taken the claim all the same.
+    /// A claim failed; with `isUnknown`, the store may still have committed it.
     case failed(UID, isUnknown: Bool)
     case audited(UID, RunningTimers)
     case deadlineReached
 }
 
-/// What the shell is to do for timers; it answers a summary and a claim in any case.
+/// A timer action for the shell, which must always respond to a summary read and to a claim.
 package enum TimerAction: Sendable {
     case readSummary
     /// Read the job, give the claim its deadline, and send it.
@@ -33,28 +33,29 @@ package enum TimerAction: Sendable {
     case wake(at: MonotonicInstant)
 }
 
-/// What a ``DispatchMachine`` keeps for timers.
+/// The timer state of a ``DispatchMachine``.
 struct TimerDispatch: Sendable {
     var queues = TimerQueues()
     var random: SeededGenerator
-    /// When the summary under way was asked for.
+    /// The time at which the pending summary was requested.
     var asked: MonotonicInstant?
     var nextSummary: MonotonicInstant?
     var summaryCount = 0
     var alarm: MonotonicInstant?
     /// The job of each open run.
     var runs: [RunID: UID] = [:]
-    /// The last claims whose answers never came: what they have won has not been started.
+    /// The most recent claims that got no response; any runs that they won were not started.
     var doubts: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
-    /// The store's clock at the first claim that this process has had an answer to.
+    /// The store's clock in the first claim response that this process received.
     var firstAnswer = Instant.endOfTime
     var endedSessions = EndedSessions()
 }
 
 extension DispatchMachine {
-    /// Every node looks at all runs with every so-manieth summary, whoever else does.
+    /// The interval, in summaries, at which every node audits all timer runs, even if others do
+    /// too.
     private static let auditTurns = 15
-    /// So long a claim without an answer may yet be committed, for all that this node assumes.
+    /// How long this node assumes that a claim without a response may still be committed.
     private static let doubtTime = Duration.seconds(30)
 
     mutating func handle(_ event: TimerEvent, at now: Moment) -> [Action] {
@@ -94,7 +95,7 @@ extension DispatchMachine {
         }
     }
 
-    /// Asks for what is due, and sets the alarm for the rest; called after every event.
+    /// Claims the timers that are due and schedules the next wake-up; called after every event.
     mutating func attendToTimers(at now: Moment) -> [Action] {
         guard scheduler.hasTimers || !timers.runs.isEmpty || hasDoubts(at: now), let session,
             isTrusted(at: now.monotonic)
@@ -153,7 +154,7 @@ extension DispatchMachine {
         return actions.isEmpty ? [] : actions + schedule(.slots(free: freeSlots), at: now)
     }
 
-    /// Whether a claim without an answer may have won timers, which only this node can give back.
+    /// Whether a claim without a response may have won timers, which only this node can return.
     func hasDoubts(at now: Moment) -> Bool {
         timers.doubts.last.map { $0.at.duration(to: now.monotonic) < Self.doubtTime } == true
     }
@@ -190,8 +191,8 @@ extension DispatchMachine {
             if isOpen(attempt.run) {
                 if let order = attempt.kill { actions.append(.kill(order)) }
             } else if nonce != timers.queues.claim(of: job)?.nonce {
-                // If it has ended here meanwhile, its true end is ahead of this one, and stands.
-                // See `ForgottenRuns` for when a run has surely not begun.
+                // If the run has ended here meanwhile, its real completion is ahead of this one and
+                // wins. See `ForgottenRuns` for when a run has definitely not begun.
                 let isUnstarted =
                     attempt.claimedAt < timers.firstAnswer
                     || timers.doubts.contains { $0.nonce == nonce }

@@ -1,4 +1,4 @@
-// What a node makes of its scheduler's wishes: which claims are sent, and what is started of them.
+// The state machine that turns scheduler actions into claims, and granted claims into started runs.
 
 package import JobList
 package import LockLease
@@ -7,19 +7,19 @@ package import Scheduler
 package import Vocabulary
 internal import Documents
 
-/// Decides what is claimed, started and reported; does nothing itself.
+/// Decides what is claimed, started and reported, without side effects.
 ///
 /// The shell must answer every `define` with `defined`, and every `claim` with `claimed` or
 /// `failed`.
 ///
-/// Jobs with a flow leave their claim for their tenant's ``CommitLane``. A lane has one claim under
-/// way, and what comes meanwhile goes together in the next.
+/// Jobs with a flow are moved from their claim to their tenant's ``CommitLane``. A lane has one
+/// claim in flight, and batches the items that arrive meanwhile into the next.
 package struct DispatchMachine: Sendable {
-    /// What happened.
+    /// An input to the machine.
     package enum Event: Sendable {
-        /// The shell is ready to carry out actions, or its slots are others now.
+        /// The shell is ready to carry out actions, or its number of slots has changed.
         case began
-        /// What only the scheduler has to know: claims, slots and trust have events of their own.
+        /// An event that concerns only the scheduler; claims, slots and trust have their own cases.
         case heard(SchedulerEvent)
         /// The triggers that may be claimed, and how many starts of each job wait.
         case triggers([Trigger], waiting: [UID: Int])
@@ -31,48 +31,48 @@ package struct DispatchMachine: Sendable {
         case disk(isWritable: Bool)
         /// Whether the runner is too old for the host's rule, and so is given no runs.
         case runner(isOutdated: Bool)
-        /// This node is leaving: it is drained, whatever the list says from now on.
+        /// This node is shutting down, and stays drained regardless of the job list.
         case stopping
-        /// Runs of this node's former life that are still under way.
+        /// The runs of this node's previous process that are still active.
         case adopted([RunOrder])
-        /// Their slots are given back together, and so are taken again by one claim.
+        /// These runs have ended; their slots are freed together, so that one claim refills them.
         case ended([RunReport])
-        /// What the jobs of a claim are, those that can be read.
+        /// The definitions of a claim's jobs, except those that cannot be read.
         case defined(RequestID, [UID: JobDefinition])
-        /// That takes the store for some of them, and it is away.
+        /// Some of a claim's job definitions must be read from the store, which is unavailable.
         case undefined(RequestID)
         case claimed(RequestID, [ClaimOutcome])
-        /// `isUnknown`: The store may have taken the claim all the same.
+        /// A claim failed; with `isUnknown`, the store may still have committed it.
         case failed(RequestID, isUnknown: Bool)
         case surveyed(JobSurvey)
         case timers(TimerEvent)
     }
 
-    /// What the shell is to do.
+    /// An action for the shell to perform.
     package enum Action: Sendable {
-        /// Read what these jobs are.
+        /// Read the definitions of these jobs.
         case define(RequestID, [UID])
         case claim(RequestID, [ClaimItem], SessionID)
         case start(RunOrder)
         /// Tell the runner that ``RunOrder/successorAt`` has changed.
         case successor(of: RunID, at: Instant)
-        /// Tell why a run that was won is not started; its end follows.
+        /// Report why a run that was won is not started; its `finish` follows.
         case refuse(Grant, Refusal)
         case finish(EndedRun)
         case readCursors([UID])
         /// Ask the store where these jobs last ran.
         case readLastNodes([UID])
-        /// Tell the others what is settled.
+        /// Notify the other nodes of how far virtual shards are settled.
         case settle([SettledNote])
-        /// Tell the others that this node has no slot for these.
+        /// Notify the other nodes that this node has no slot for these due runs.
         case pass([SettledNote])
-        /// Tell the others where these jobs have started.
+        /// Notify the other nodes of where these jobs have started.
         case place([LastNode])
         /// The replica of these jobs is behind the store.
         case refresh([UID])
         /// Ask to be woken at this wall time, with `deadlineReached` for the scheduler.
         case wake(at: Instant)
-        /// Fill it in, and answer with `surveyed` unless that fails.
+        /// Fill in the survey, and respond with `surveyed` unless that fails.
         case survey(JobSurvey)
         case timers(TimerAction)
     }
@@ -88,24 +88,25 @@ package struct DispatchMachine: Sendable {
     private struct Request {
         var items: [ClaimItem]
         let session: SessionID
-        /// What its jobs are; `nil`: that is being read, and nothing was sent yet.
+        /// The definitions of the claim's jobs; `nil` while they are being read and nothing has
+        /// been sent.
         var definitions: [UID: JobDefinition]?
-        /// Whether the store may have taken an earlier sending.
+        /// Whether the store may have committed an earlier attempt at this request.
         var mayBeTaken = false
         var lane = CommitLane.plain
     }
 
     struct OpenRun {
         let session: SessionID
-        /// How its job is tried again; `nil`: it was never started.
+        /// The job's retry policy; `nil` if the run was never started.
         let retries: RetryPolicy?
         let lane: CommitLane
         var timer: TimerKey?
     }
 
-    /// How many items make a claim that waits in its lane full.
+    /// The number of items at which a claim that is waiting in its lane is full.
     private static let laneBatch = 250
-    /// Approvals beyond so many take a slot each, so that a node's runs stay bounded.
+    /// The number of approvals that need no slot; further ones do, to bound a node's open runs.
     private static let freeApprovals = 1_000
     private static let unansweredLimit = 10_000
 
@@ -114,15 +115,15 @@ package struct DispatchMachine: Sendable {
     package var slots: Int
     var scheduler: SchedulerMachine
     private var requests: [RequestID: Request] = [:]
-    /// The claims of each lane of flows that has any; the first is under way.
+    /// The queued claims of each non-empty flow lane; the first is in flight.
     private var lanes: [CommitLane: [RequestID]] = [:]
-    /// What the jobs are of the claim whose answer is being carried out.
+    /// The job definitions for the claim whose response is being processed.
     private var granted: [UID: JobDefinition] = [:]
     var timers: TimerDispatch
     var openRuns: [RunID: OpenRun] = [:]
-    /// Those of them that only wait for a person, and take no slot.
+    /// The open runs that are only waiting for approval, and take no slot.
     private var approvals: Set<RunID> = []
-    /// The runs that claims without an answer have asked for, unless they were opened after all.
+    /// The runs requested by claims that got no response, unless they were opened later.
     private(set) var unanswered: Set<RunID> = []
     private var successors = SuccessorForecast()
     private var recovery = OutageRecovery()
@@ -134,7 +135,8 @@ package struct DispatchMachine: Sendable {
     package private(set) var session: SessionID?
     private var trustedUntil: MonotonicInstant?
 
-    /// `seed`: For the nonces of claims of timers; another in each life of a node.
+    /// Creates the machine; `seed` generates timer claim nonces, and must differ in each node
+    /// process.
     package init(me: NodeName, scheduler: SchedulerMachine, slots: Int, seed: UInt64 = 0) {
         timers = TimerDispatch(random: SeededGenerator(seed: seed))
         self.me = me
@@ -142,7 +144,7 @@ package struct DispatchMachine: Sendable {
         self.slots = slots
     }
 
-    /// Takes in what happened at `now`, and says what the shell is to do, in this order.
+    /// Handles `event` at `now`, and returns the actions for the shell to perform in order.
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
         let actions = take(event, at: now) + successors.handle(event, by: &scheduler, at: now.wall)
         return actions + attendToTimers(at: now)
@@ -224,7 +226,8 @@ package struct DispatchMachine: Sendable {
         unanswered.formUnion(requests[id]?.items.flatMap(\.runIDs) ?? [])
         let lane = requests[id]?.lane ?? .plain
         var actions = dropWaiting(in: lane, at: now)
-        // One that may have been taken is sent again, and must name the same items then.
+        // A claim that may have been committed is kept for the retry, which must have the same
+        // items.
         if requests[id]?.mayBeTaken == false {
             requests[id] = nil
             actions += advance(lane, at: now)
@@ -242,7 +245,7 @@ package struct DispatchMachine: Sendable {
     package func isOpen(_ run: RunID) -> Bool { openRuns[run] != nil }
     package var openCount: Int { openRuns.count }
 
-    /// Claims that the store may have, and whose answer is not here.
+    /// The claims that may have reached the store and have no response yet.
     package var sent: Set<RequestID> {
         Set(requests.filter { $0.value.definitions != nil }.keys)
     }
@@ -254,7 +257,7 @@ package struct DispatchMachine: Sendable {
         (scheduler.status.jobs, openRuns.count, slots, isDraining)
     }
 
-    /// What the scheduler is busy with.
+    /// The scheduler's current status.
     package var scheduling: SchedulerStatus { scheduler.status }
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
@@ -266,7 +269,7 @@ package struct DispatchMachine: Sendable {
 
     mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
         let options = scheduler.handle(event, at: now)
-        // All that was granted takes its slot before any of it gives one back.
+        // Open all granted runs first, so that each has taken its slot before any frees one.
         let approvalsBefore = approvals.count
         for case .start(let grant) in options { open(grant) }
         let hasNewApproval = approvals.count > approvalsBefore
@@ -296,7 +299,7 @@ package struct DispatchMachine: Sendable {
         }
         for (grant, why) in refused { actions += refuse(grant, why, at: now) }
         for report in unfit { actions += end(report, at: now) }
-        // The scheduler has counted a slot for each.
+        // The scheduler counted a slot for each new approval, so correct its count.
         if hasNewApproval { actions += schedule(.slots(free: freeSlots), at: now) }
         return actions
     }
@@ -307,7 +310,7 @@ package struct DispatchMachine: Sendable {
         at now: Moment
     ) -> [Action] {
         guard let session else { return schedule(.claimRefused(id), at: now) }
-        // Looked up once for each request: one that is sent again must name the same items.
+        // Definitions are read once per request, because a retry must have the same items.
         if let sent = requests[id], sent.definitions != nil {
             return [.claim(id, sent.items, session)]
         }
@@ -315,7 +318,7 @@ package struct DispatchMachine: Sendable {
         return [.define(id, items.map(\.job))]
     }
 
-    /// Leaves out of a claim what cannot be read: it could not be started either.
+    /// Sends a claim without the jobs whose definitions cannot be read, since they could not start.
     private mutating func define(
         _ id: RequestID,
         _ found: [UID: JobDefinition],
@@ -324,7 +327,7 @@ package struct DispatchMachine: Sendable {
         guard let request = requests[id] else { return schedule(.claimRefused(id), at: now) }
         requests[id]?.definitions = found
         let missing = Set(request.items.map(\.job)).filter { found[$0] == nil }
-        // They need the ledger, as flows do. A lane takes all items of a job or none.
+        // Catch-up runs need the ledger, as flows do. A lane takes all items of a job or none.
         let catchingUp = Set(request.items.filter { $0.catchUp != nil }.map(\.job))
         let rest = request.items.compactMap { item -> ClaimItem? in
             guard let job = found[item.job] else { return nil }
@@ -368,8 +371,7 @@ package struct DispatchMachine: Sendable {
 
     // MARK: Lanes of flows
 
-    /// Makes a part of the request `id` a claim of its lane, or adds it to the one that waits
-    /// there.
+    /// Queues `part` of the request `id` as a claim in its lane, or merges it into a waiting one.
     private mutating func enqueue(
         _ part: Request,
         of tenant: String,
@@ -393,10 +395,10 @@ package struct DispatchMachine: Sendable {
         return queue.isEmpty ? [.claim(aside, part.items, part.session)] : []
     }
 
-    /// Sends the next claim of `lane`, whose first is answered for good.
+    /// Sends the next claim of `lane` after its first has received a final response.
     private mutating func advance(_ lane: CommitLane, at now: Moment) -> [Action] {
         guard lanes[lane] != nil else { return [] }
-        // What it won could not be started.
+        // Drop the waiting claims if this node could not start the runs that they would win.
         let mayClaim = isTrusted(at: now.monotonic) && takesRuns
         let dropped = mayClaim ? [] : dropWaiting(in: lane, at: now)
         lanes[lane]?.removeFirst()
@@ -407,7 +409,8 @@ package struct DispatchMachine: Sendable {
         return dropped + [.claim(id, next.items, next.session)]
     }
 
-    /// Gives the claims that wait in `lane` back to the scheduler: their plans would grow old.
+    /// Returns the claims waiting in `lane` to the scheduler, because their plans would become
+    /// stale.
     private mutating func dropWaiting(in lane: CommitLane, at now: Moment) -> [Action] {
         guard let queue = lanes[lane] else { return [] }
         lanes[lane] = Array(queue.prefix(1))
@@ -425,7 +428,7 @@ package struct DispatchMachine: Sendable {
         openRuns[grant.run] = OpenRun(
             session: order.session,
             retries: order.spec.retries,
-            // An order does not tell whether other jobs follow.
+            // An order does not record whether its job has followers, so assume that it does.
             lane: .flows(tenant: order.name.tenant),
             timer: grant.cause.timer
         )
@@ -476,7 +479,7 @@ package struct DispatchMachine: Sendable {
         return grant
     }
 
-    /// Why what this node holds or trusts no longer permits a run that it has won.
+    /// Returns why this node cannot start a run that it has won, or `nil` if it can.
     private func refusal(of grant: Grant, at now: MonotonicInstant) -> Refusal? {
         guard let known = granted[grant.key.job] else { return .notInList }
         if case .part(let owner?) = grant.cause, owner != me { return .ownerAway }
@@ -491,8 +494,8 @@ package struct DispatchMachine: Sendable {
         _ why: Refusal,
         at now: Moment
     ) -> [Action] {
-        // No other node can run the shard of a node that is away, and `store_loss: skip` asks for
-        // no late start.
+        // No other node can run the shard of an unavailable node, and `store_loss: skip` forbids a
+        // late start.
         let skips = granted[grant.key.job]?.spec.storeLoss == .skip && grant.cause == .schedule
         let isFinal = why == .ownerAway || why == .untrusted && skips
         let report = RunReport(
@@ -506,7 +509,7 @@ package struct DispatchMachine: Sendable {
         return [.refuse(grant, why)] + end(report, at: now)
     }
 
-    /// Hands on how a run has ended, and gives its slot back.
+    /// Reports how a run ended, and frees its slot.
     mutating func end(_ report: RunReport, at now: Moment) -> [Action] {
         take(.ended([report]), at: now)
     }
@@ -527,9 +530,9 @@ package struct DispatchMachine: Sendable {
     }
 }
 
-/// Which jobs stay where they ran, among those that the scheduler is told of.
+/// Finds the jobs with a sticky route in the events that are passed to the scheduler.
 private struct StickyOutlines {
-    /// How many outlines the list that is being loaded has so far, and which of them are sticky.
+    /// The number of outlines loaded so far, and the indices of the sticky ones.
     private var count = 0
     private var places: Set<Int> = []
 

@@ -9,18 +9,18 @@ package import Vocabulary
 
 /// Races for runs on behalf of this node, and starts those it wins.
 package actor Dispatcher: ListHolder {
-    /// What the rest of the node is told.
+    /// A notification for the rest of the node.
     package enum Update: Sendable {
         case start(RunOrder)
         case settle([SettledNote])
-        /// Tell the others that this node has no slot for these.
+        /// Notify the other nodes that this node has no slot for these due runs.
         case pass([SettledNote])
-        /// Tell the others where these jobs have started.
+        /// Notify the other nodes of where these jobs have started.
         case place([LastNode])
         /// The replica of these jobs is behind the store.
         case refresh([UID])
         case finish(Completions.Item)
-        /// A claim has left triggers, for this node and the others.
+        /// A claim has created triggers, which this node or others can claim.
         case triggered
         /// The store has an order to end a timer's run here.
         case kill(KillOrder)
@@ -50,10 +50,10 @@ package actor Dispatcher: ListHolder {
     private var ends = EndBatch()
     private let work = Mailbox<Work>()
 
-    /// Nothing happens before ``run()``.
+    /// Creates a dispatcher, which is idle until ``run()`` is called.
     ///
-    /// `definitions` says what jobs are, those that can be read right now, and throws if the store
-    /// is away. `tell` is called on the loop, in order, and must not block.
+    /// `definitions` returns the job definitions that can currently be read, and throws if the
+    /// store is unavailable. `tell` is called on the loop, in order, and must not block.
     package init(
         loop: EventLoop,
         store: any LeaseStore,
@@ -94,7 +94,7 @@ package actor Dispatcher: ListHolder {
         handle(.heard(.load(page)))
     }
 
-    /// Plans anew by the time zones as they are now.
+    /// Recomputes schedules with the current time zone data.
     package func renewZones() {
         handle(.heard(.zonesRenewed))
     }
@@ -152,12 +152,12 @@ package actor Dispatcher: ListHolder {
         handle(.timers(event))
     }
 
-    /// Stops claiming; what runs goes on.
+    /// Stops or resumes claiming; active runs continue.
     package func drain(_ isDraining: Bool) {
         handle(.draining(isDraining))
     }
 
-    /// Whether this node claims runs, as far as its disk is concerned.
+    /// Whether the disk is writable, which this node requires to claim runs.
     var isDiskWritable: Bool { machine.isDiskWritable }
 
     func disk(isWritable: Bool) {
@@ -175,12 +175,12 @@ package actor Dispatcher: ListHolder {
         handle(.stopping)
     }
 
-    /// Runs of this node's former life are still under way, or their ends are about to be told.
+    /// Adopts the previous process's runs that are still active or about to report their ends.
     package func adopt(_ orders: [RunOrder]) {
         handle(.adopted(orders))
     }
 
-    /// A run has ended here; hands its completion on and gives its slot back, with others.
+    /// Handles a local run's end: forwards its completion and frees its slot, batched with others.
     package func ended(_ report: RunReport) {
         guard
             let wait = ends.add(
@@ -196,10 +196,10 @@ package actor Dispatcher: ListHolder {
         }
     }
 
-    /// Those of `open`, just read from the store, that no claim of this life has won.
+    /// Returns the runs in `open`, just read from the store, that no claim of this process has won.
     ///
-    /// A claim may be in the store whose answer is still on its way: so every claim that is under
-    /// way now is waited for, at most `limit`; then `nil` is answered rather than a guess.
+    /// A committed claim's response may still be in flight, so this first waits for all current
+    /// claims. After `limit` it returns `nil` rather than guess.
     package func unknown(
         among open: [RunRecord],
         within limit: Duration
@@ -213,7 +213,7 @@ package actor Dispatcher: ListHolder {
         return open.filter { !machine.isOpen($0.id) }
     }
 
-    /// Whether this process has asked for `run`, and has never heard that it won.
+    /// Whether this process claimed `run` but never received a response that it had won.
     func isUnanswered(_ run: RunID) -> Bool { machine.unanswered.contains(run) }
 
     /// The session, while it may be relied on.
@@ -225,18 +225,18 @@ package actor Dispatcher: ListHolder {
     }
 
     var isStopping: Bool { machine.isStopping }
-    /// Whether the answer to a claim may still start runs.
+    /// Whether the response to a pending claim may still start runs.
     var isClaiming: Bool { machine.isClaiming && isTrusted }
-    /// Whether timers may have to be given back that a claim without an answer has won.
+    /// Whether a claim without a response may have won timers that must be returned.
     var hasDoubts: Bool { machine.hasDoubts(at: now) && isTrusted }
 
     package var status: (jobs: Int, openRuns: Int, slots: Int, isDraining: Bool) {
         machine.status
     }
 
-    /// What the scheduler is busy with.
+    /// The scheduler's current status.
     package var scheduling: SchedulerStatus { machine.scheduling }
-    /// What this node has asked of the store, and what came of it.
+    /// The counts of this node's claims and their outcomes.
     package var claimCounts: ClaimCounts { claims }
 
     // MARK: The machine
@@ -315,7 +315,7 @@ package actor Dispatcher: ListHolder {
     private func start(_ order: RunOrder) {
         let grant = order.grant
         defer { tell(.start(order)) }
-        // They come by the thousand, and their timers keep all of this.
+        // Timer runs are not logged: they come by the thousand, and their records hold all of this.
         guard grant.cause.timer == nil else { return }
         log.info(
             "run.started",
@@ -400,7 +400,7 @@ package actor Dispatcher: ListHolder {
         }
     }
 
-    /// Looks up where a job last ran; if the store does not say, the job is free to go anywhere.
+    /// Looks up where a job last ran; if the store has no result, the job may run anywhere.
     private func readLastNode(_ uid: UID) async {
         var filter = RunFilter()
         filter.job = uid
@@ -433,7 +433,7 @@ package actor Dispatcher: ListHolder {
 }
 
 extension StoreError {
-    /// Whether the store may have done what it was asked for.
+    /// Whether the store may have applied the request despite the error.
     fileprivate var mayBeDone: Bool {
         switch self {
         case .unknown: true

@@ -1,19 +1,20 @@
-// How long the end of a run waits for others.
+// Batching of run completions.
 
 internal import Runner
 
-/// Gathers ends while a node has a backlog: slots that come free one by one cost two commits each.
+/// Batches completions while a node has a backlog, since a slot freed by itself costs two commits.
 struct EndBatch {
     static let patience = Duration.milliseconds(40)
 
     private var reports: [RunReport] = []
     private var isDue = false
-    /// Names the present batch.
+    /// The sequence number of the current batch.
     private(set) var round = 0
 
-    /// Answers after how long the batch is to be taken; `nil`: as was said before.
+    /// Adds `report`, and returns the delay before flushing, or `nil` if the earlier delay still
+    /// applies.
     ///
-    /// `waiting`: How many runs wait for one of the node's `slots`.
+    /// `waiting` is the number of runs that are waiting for one of the node's `slots`.
     mutating func add(_ report: RunReport, waiting: Int, slots: Int) -> Duration? {
         reports.append(report)
         guard !isDue else { return nil }
@@ -21,7 +22,7 @@ struct EndBatch {
         return isDue ? .zero : reports.count == 1 ? Self.patience : nil
     }
 
-    /// `nil` if that batch has been taken already.
+    /// Removes and returns the batch `round`; `nil` if it has already been taken.
     mutating func take(_ round: Int) -> [RunReport]? {
         guard round == self.round else { return nil }
         self.round += 1

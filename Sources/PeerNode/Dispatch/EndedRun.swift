@@ -4,16 +4,16 @@ package import LockLease
 package import Runner
 package import Vocabulary
 
-/// A run that has ended here, for the store to know.
+/// A run that has ended on this node and must be reported to the store.
 package struct EndedRun: Sendable {
     package let session: SessionID
     package let report: RunReport
     package let retries: RetryPolicy
     var lane = CommitLane.plain
-    /// The timer whose run it was.
+    /// The timer that started the run, if any.
     package var timer: TimerKey?
 
-    /// `chance`: In `[0, 1)`; spreads what is tried again.
+    /// Builds the completion; `chance` is a random number in `[0, 1)` for the retry jitter.
     package func completion(chance: Double) -> Completion {
         var completion = Completion(
             run: report.run,
@@ -42,15 +42,15 @@ package struct EndedRun: Sendable {
 }
 
 extension RetryPolicy {
-    /// How long to wait before `attempt`: doubling from ``backoff``, half of it jitter, bounded.
+    /// Returns the delay before `attempt`, which doubles from ``backoff`` up to a limit and is half
+    /// jitter.
     ///
-    /// `attempt`: The attempt to come, from 2.
-    /// `chance`: In `[0, 1)`.
+    /// `attempt` is the upcoming attempt, from 2. `chance` is a random number in `[0, 1)`.
     /// - SeeAlso: Brooker, "Exponential Backoff and Jitter", 2015.
     func delay(beforeAttempt attempt: Int, chance: Double) -> Duration {
         let doublings = min(max(0, attempt - 2), 30)
         let ceiling = min(backoffLimit, backoff * (1 << doublings))
-        // Half of it is certain, so that a failing task cannot be tried again at once.
+        // Half of the delay is fixed, so that a failing task is never retried immediately.
         return ceiling / 2 + ceiling / 2 * chance
     }
 }

@@ -1,13 +1,13 @@
-// Runs that cannot begin with what they were given.
+// The failure of runs whose inputs are invalid or missing.
 
 internal import LockLease
 internal import Runner
 internal import Vocabulary
 
 extension JobSpec {
-    /// How `grant` ends at once; `nil` if its inputs do not keep it from starting.
+    /// Returns a failure report if the inputs of `grant` prevent it from starting; otherwise `nil`.
     ///
-    /// No attempt follows, since it would get the same.
+    /// The run is not retried, since it would get the same inputs.
     func failure(ofInputsOf grant: Grant) -> RunReport? {
         guard !grant.inputs.isEmpty || !grant.withheld.isEmpty || grant.cause.timer != nil,
             let why = withheldInput(of: grant)

@@ -1,19 +1,20 @@
-// What a node looks up about the jobs of its open runs.
+// The data that a node looks up about the jobs of its open runs.
 
 package import JobList
 package import Vocabulary
 
-/// A question of the ``SuccessorForecast``, which the shell fills in and hands back.
+/// A query from the ``SuccessorForecast``, which the shell fills in and returns.
 package struct JobSurvey: Sendable {
-    /// The jobs that are asked about, each with the revision that the scheduler has.
+    /// The queried jobs, each with the revision that the scheduler has.
     package let revisions: [UID: Revision]
     let askedAt: Instant
-    /// Those jobs as they are now, and their ``upstream`` and ``downstream`` jobs.
+    /// The current definitions of the queried jobs and of their ``upstream`` and ``downstream``
+    /// jobs.
     package var definitions: [UID: JobDefinition] = [:]
-    /// Those of the ``upstream`` jobs that have an open run.
+    /// The ``upstream`` jobs that have an open run.
     package var running: Set<UID> = []
 
-    /// The jobs that come earlier in the chains of the asked ones, as far as `definitions` tell.
+    /// The jobs that precede the queried ones in their chains, according to `definitions`.
     package var upstream: Set<UID> { upstream(of: Array(revisions.keys)) }
 
     func upstream(of jobs: [UID]) -> Set<UID> {
@@ -26,7 +27,7 @@ package struct JobSurvey: Sendable {
         return found
     }
 
-    /// The jobs that wait for the asked ones, directly or not, as far as `definitions` tell.
+    /// The jobs that directly or indirectly wait for the queried ones, according to `definitions`.
     var downstream: Set<UID> { downstream(of: Array(revisions.keys)) }
 
     /// Whether another job starts when a run of `job` is recorded as lost.
