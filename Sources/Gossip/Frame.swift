@@ -1,8 +1,8 @@
-// What travels between peers: datagrams of frames, and questions and answers on streams.
+// The messages between peers: frames in datagrams, and requests and responses on streams.
 
 package import Vocabulary
 
-/// Who speaks, and how far its copy of the list is: the head that rides on every probe.
+/// The sender's identity and replica position, piggybacked on every probe.
 package struct Sender: Equatable, Sendable {
     package var name: NodeName
     package var bootEpoch: UInt64
@@ -22,14 +22,14 @@ package struct Sender: Equatable, Sendable {
     }
 }
 
-/// How a peer is at the moment: rides on its signs of life and is never passed on by others.
+/// A peer's current health, piggybacked on its own messages and never relayed by others.
 package struct Vitals: Equatable, Sendable {
     package var load: MemberLoad
-    /// How much it doubts its own health, from 0 to 8.
+    /// The peer's local health score, from 0 (healthy) to 8.
     package var burden: UInt8
-    /// A digest of who it believes is present; the same on two peers that believe the same.
+    /// A digest of the members it considers present; equal on peers with the same view.
     package var rosterDigest: UInt64
-    /// Its wall clock when it answered, in whole milliseconds; `nil` in what is no answer.
+    /// The wall clock time of a response, in whole milliseconds; `nil` in other messages.
     package var wallClock: Instant?
 
     package init(
@@ -45,12 +45,12 @@ package struct Vitals: Equatable, Sendable {
     }
 }
 
-/// A claim about one member.
+/// A membership update about one member.
 package struct Statement: Equatable, Sendable {
     package var member: Member
-    /// For how long this has been so, in whole seconds: clocks of two machines are not compared.
+    /// The state's age in whole seconds; an age avoids comparing two machines' clocks.
     package var ageInSeconds: UInt64
-    /// Who found out.
+    /// The member that observed this state.
     package var accuser: NodeName
 
     package init(_ member: Member, ageInSeconds: UInt64 = 0, by accuser: NodeName) {
@@ -62,30 +62,31 @@ package struct Statement: Equatable, Sendable {
 
 /// One part of a datagram.
 package enum Frame: Equatable, Sendable {
-    /// Asks `target` for an ``ack(_:from:)``; `nil` asks whoever lives at the address.
+    /// Asks `target` for an ``ack(_:from:)``; `nil` asks whichever peer is at the address.
     case ping(UInt64, target: NodeName?, from: Sender)
     case ack(UInt64, from: Sender)
-    /// Asks for a ping of `target` and for its answer to be passed on.
+    /// Asks the receiver to ping `target` and relay the response.
     case pingRequest(UInt64, target: NodeName, at: PeerAddress)
-    /// A helper got no answer either; without this its asker would doubt itself.
+    /// An indirect probe also timed out; without this, the requester would doubt its own health.
     case nack(UInt64)
     case statement(Statement)
     case batch(ChangeBatch)
-    /// There is something to fetch.
+    /// Announces the sender's position, so that peers that are behind can fetch changes.
     case have(Sender)
-    /// Asks for the changes after a revision, as many as go into a few datagrams: each as
-    /// ``given(_:)``, and ``gaveAll(_:)`` at the end.
+    /// Requests the changes after a revision, as many as fit in a few datagrams.
+    ///
+    /// The response is one ``given(_:)`` per change, followed by ``gaveAll(_:)``.
     case want(after: Revision)
-    /// A change that was asked for; it is not passed on by itself.
+    /// A requested change, which the receiver does not push on to others.
     case given(ChangeBatch)
     case gaveAll(Sender)
-    /// A number other than 0 asks for a ``signalAck(_:)``.
+    /// A signal, which requests a ``signalAck(_:)`` if its number is not 0.
     case signal(UInt64, Signal, from: NodeName)
     case signalAck(UInt64)
 }
 
 extension Frame {
-    /// Who speaks, where the frame says so of itself.
+    /// The sender's name, if the frame carries a `Sender`.
     package var speaker: NodeName? {
         switch self {
         case .ping(_, target: _, from: let sender), .ack(_, from: let sender), .have(let sender),
@@ -96,7 +97,7 @@ extension Frame {
     }
 }
 
-/// Everything one peer believes about everybody.
+/// One peer's view of the cluster's membership.
 package struct RosterSnapshot: Equatable, Sendable {
     package static let limit = 20_000
 
@@ -109,10 +110,10 @@ package struct RosterSnapshot: Equatable, Sendable {
     }
 }
 
-/// Whom one peer believes to be present, eight bytes each: enough to say where two differ.
+/// An eight-byte hash of each member that a peer considers present, for finding differences.
 package struct RosterDigest: Equatable, Sendable {
     package var sender: Sender
-    /// What the sender says of itself; it need not be known yet.
+    /// The sender's statement about itself, since the receiver may not know it yet.
     package var statement: Statement
     package var marks: [UInt64]
 
@@ -123,34 +124,35 @@ package struct RosterDigest: Equatable, Sendable {
     }
 }
 
-/// What one peer asks another on a stream.
+/// A request from one peer to another over a stream.
 package enum StreamRequest: Equatable, Sendable {
-    /// Take these statements, and answer with a sheet of those that are outdated.
+    /// Delivers statements; the response is a snapshot that corrects the outdated ones.
     case pushPull(RosterSnapshot)
-    /// Answer with ``StreamReply/difference(_:wanted:)``.
+    /// Compares rosters; the response is ``StreamReply/difference(_:wanted:)``.
     case compare(RosterDigest)
-    /// The batches after a revision, as many as fit an answer.
+    /// Requests the batches after a revision, as many as fit in one response.
     case pull(after: Revision)
-    /// All objects in key order after a key, as many answers as it takes; only from a copy that has
-    /// `base` in its history, if that is given.
+    /// Requests all objects after a key, in key order, in as many responses as needed.
+    ///
+    /// If `base` is given, only a replica with that position in its history may serve it.
     case snapshot(after: ObjectKey?, base: Position?)
     case audit(AuditQuestion)
-    /// Is `target` there? For when datagrams get lost.
+    /// Checks that `target` is alive, as a fallback when datagrams are lost.
     case ping(target: NodeName)
 }
 
-/// What the other answers.
+/// A peer's response to a stream request.
 package enum StreamReply: Equatable, Sendable {
-    /// What the asker has no mark of, and the marks that say nothing here.
+    /// The statements that the requester lacks, and its hashes that the responder does not know.
     case difference(RosterSnapshot, wanted: [UInt64])
     case sheet(RosterSnapshot)
     case batches([ChangeBatch])
-    /// Changes before `floor` are no longer kept there: ask for a snapshot.
+    /// The peer no longer has the changes before `floor`; request a snapshot instead.
     case compacted(floor: Revision)
     case chunk(SnapshotChunk)
-    /// As many as may are being served already: ask somebody else, or later.
+    /// The peer is at its concurrency limit; try another peer, or retry later.
     case busy
-    /// The batch of this revision does not fit an answer: the store has it.
+    /// The batch of this revision does not fit in a response, and must be read from the store.
     case tooLarge(Revision)
     case audit(AuditAnswer)
     case pong(Sender)

@@ -1,21 +1,21 @@
-// How full a machine is, for people and for the checks of simulations.
+// The sizes of a gossip machine's state, for operators and for checks in simulations.
 
-/// Counts of everything in a machine that grows; each is bounded.
+/// The sizes of a gossip machine's growable collections, all of which are bounded.
 package struct GossipGauges: Equatable, Sendable {
     /// Known members, those that are gone included.
     package var members: Int
     package var suspects: Int
-    /// At most one for each member and one for this peer.
+    /// Queued membership updates: at most one per member, and one for this peer.
     package var rumours: Int
     /// Newcomers that have not answered yet.
     package var guests: Int
-    /// Probes passed on for others.
+    /// Indirect probes being relayed for other peers.
     package var relays: Int
-    /// Streams asked for and not over yet.
+    /// Stream requests still in progress.
     package var exchanges: Int
     /// Kills not acknowledged yet.
     package var orders: Int
     package var contacts: Int
-    /// How much this peer doubts its own health, from 0 to 8.
+    /// This peer's local health score, from 0 (healthy) to 8.
     package var burden: Int
 }

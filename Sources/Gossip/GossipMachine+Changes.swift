@@ -4,10 +4,10 @@ package import Vocabulary
 
 extension GossipMachine {
     private static let shortPause = Duration.milliseconds(10)
-    /// After so many sources in a row that had nothing there is a longer pause.
+    /// The number of consecutive peers without the missing changes before a longer pause.
     private static let turnLimit = 4
 
-    /// How long a gap may stand: what fills it may wait for its push with somebody else.
+    /// How long to wait before repairing a gap, since a peer may be about to push the batch.
     private var gapPatience: Duration { Self.shortPause + changes.window }
 
     // Receiving.
@@ -20,7 +20,7 @@ extension GossipMachine {
         guard changes.isNew(batch.position.revision), !changes.isPoisoned else { return }
         let size = PacketCodec.size(of: .batch(batch))
         push(batch, size: size, from: address, at: now)
-        // What is not held is fetched later.
+        // A batch that does not fit in the buffer is fetched later.
         if changes.held.count < ChangeRelay.heldCount,
             changes.heldBytes + size <= tuning.heldLimit
         {
@@ -30,7 +30,7 @@ extension GossipMachine {
         changes.hasFresh = true
     }
 
-    /// All that came together is applied together.
+    /// Applies together all batches that arrived in the current event.
     mutating func applyFresh(at now: MonotonicInstant) {
         guard changes.hasFresh else { return }
         changes.hasFresh = false
@@ -82,7 +82,7 @@ extension GossipMachine {
         }
     }
 
-    /// What was fetched is applied: fetch on, stop, or ask somebody else.
+    /// After fetched batches are applied, decides whether to fetch more, stop or switch peers.
     mutating func settle(
         from source: PeerAddress,
         before: Revision,
@@ -102,7 +102,7 @@ extension GossipMachine {
         }
     }
 
-    /// The source had nothing that follows: somebody who is ahead may have.
+    /// Switches to another peer that is ahead, after `source` had no applicable batches.
     private mutating func turn(from source: PeerAddress, at now: MonotonicInstant) {
         guard isBehind else {
             changes.repair = .idle
@@ -116,7 +116,7 @@ extension GossipMachine {
     }
 
     private mutating func reach(_ position: Position) {
-        // A report may be overtaken by a batch that the list here got first.
+        // The result may be outdated by a batch that the local replica received first.
         guard position.revision > changes.applied.revision else { return }
         move(to: position)
         outbox.append(.advanced(position))
@@ -126,15 +126,15 @@ extension GossipMachine {
         changes.applied = position
         me.position = position
         changes.dropApplied()
-        // Any step is progress: members have another while before the store is asked.
+        // Any progress gives the members more time before the store is queried.
         changes.storeAsked = 0
         changes.barren = 0
         if !changes.isPoisoned { changes.storeDue = nil }
     }
 
-    // What only the store can settle.
+    // Falling back to the store.
 
-    /// Takes the batch of `revision` from no member any more; its successors have to wait for it.
+    /// Quarantines `revision`: no member's copy is accepted, and later batches must wait for it.
     private mutating func setAside(_ revision: Revision, at now: MonotonicInstant) {
         changes.poison(revision)
         changes.dropHeld(from: revision)
@@ -144,9 +144,9 @@ extension GossipMachine {
         changes.storeDue = min(changes.storeDue ?? soon, soon)
     }
 
-    /// Plans to ask the store in `patience` and some, unless that is planned already.
+    /// Schedules a store query after `patience` plus jitter, unless one is already scheduled.
     ///
-    /// The jitter keeps a cluster that is behind as one from asking the store as one.
+    /// The jitter prevents a thundering herd when the whole cluster is behind.
     private mutating func wantStore(after patience: Duration, at now: MonotonicInstant) {
         guard changes.storeDue == nil else { return }
         changes.storeDue = now + patience + jitter(below: tuning.storeJitter)
@@ -158,7 +158,7 @@ extension GossipMachine {
         guard isBehind || changes.isPoisoned else { return }
         changes.storeAsked += 1
         wantStore(after: backoff(after: changes.storeAsked + 1), at: now)
-        // A list on its way from a member is progress, and the store would send the same.
+        // A snapshot in transit from a member is progress, and the store would send the same.
         guard changes.repair != .installing else { return }
         outbox.append(.askStore)
     }
@@ -168,7 +168,7 @@ extension GossipMachine {
         min(.seconds(60), tuning.repairRetry * (1 << max(0, min(10, failures - 1))))
     }
 
-    /// How far those members are that are there, or have been within `span`.
+    /// The replica positions of members that are present, or that failed within `span`.
     package func positionsSeen(
         within span: Duration,
         at now: MonotonicInstant
@@ -208,7 +208,7 @@ extension GossipMachine {
         wantRepair(patience, from: address, at: now)
     }
 
-    /// Plans to fetch what is missing in about `patience`, unless it arrives by itself.
+    /// Schedules a fetch of the missing batches after about `patience`, unless they arrive first.
     private mutating func wantRepair(
         _ patience: Duration,
         from address: PeerAddress?,
@@ -259,7 +259,7 @@ extension GossipMachine {
         )
     }
 
-    /// Somebody who should have what is missing.
+    /// Picks a peer that is likely to have the missing batches.
     private mutating func helper(preferring preferred: PeerAddress?) -> PeerAddress? {
         if let preferred, preferred != changes.avoided { return preferred }
         let present = roster.present
@@ -287,7 +287,7 @@ extension GossipMachine {
             changes.source = source
             install(at: now)
         case (.pull, .tooLarge(let revision)):
-            // Nobody could send it; whoever has applied it had it from the store.
+            // No peer can send this batch; those that applied it read it from the store.
             setAside(revision, at: now)
         case (.pull(let source), _), (.install(let source), _): retry(without: source, at: now)
         case (.pushPull, _), (.probe, _), (.knock, _): break
@@ -314,7 +314,7 @@ extension GossipMachine {
         changes.repair = .settling(from: source, before: changes.applied.revision)
         applyNext()
         guard !changes.isApplying else { return }
-        // Nothing of it follows, or a push brought it meanwhile.
+        // None of the batches is applicable, or a push delivered them in the meantime.
         if isBehind { retry(without: source, at: now) } else { changes.repair = .idle }
     }
 
@@ -325,7 +325,7 @@ extension GossipMachine {
         applyNext()
     }
 
-    /// Replaces the copy by that of whoever has another history, or one too far ahead.
+    /// Requests a snapshot from a peer whose history differs or is too far ahead.
     private mutating func install(at now: MonotonicInstant) {
         guard let source = changes.source ?? helper(preferring: nil) else {
             changes.repair = .idle

@@ -1,4 +1,4 @@
-// Joining, comparing rosters, finding back, leaving.
+// Joining, comparing rosters, reconnecting and leaving.
 
 internal import Vocabulary
 
@@ -20,7 +20,7 @@ extension GossipMachine {
         prober.due = now + jitter(below: tuning.probeInterval)
     }
 
-    /// Takes in addresses where others may be, and asks there at once.
+    /// Adds addresses of possible members, and starts a join attempt immediately.
     mutating func meet(_ addresses: [PeerAddress], at now: MonotonicInstant) {
         let known = Set(contacts)
         let others = addresses.filter { $0 != me.address && !known.contains($0) }
@@ -48,17 +48,18 @@ extension GossipMachine {
 
     // Comparing rosters.
 
-    /// What everybody who believes the same has the same.
+    /// A digest that is equal on all peers with the same view of the membership.
     package var rosterDigest: UInt64 { roster.digest &+ me.mark }
 
-    /// Compares whole rosters with a member whose digest is another, but not while news may
-    /// explain the difference, and not at every packet.
+    /// Compares full rosters with a member whose digest differs.
+    ///
+    /// Comparisons are rate-limited, more so while pending updates may explain the difference.
     mutating func compareIfDifferent(
         _ sender: Sender,
         at address: PeerAddress,
         _ now: MonotonicInstant
     ) {
-        // 0 says nothing: it comes with what is no sign of life.
+        // 0 means no digest, as in messages that are not liveness signals.
         guard sender.vitals.rosterDigest != 0, sender.vitals.rosterDigest != rosterDigest,
             !isLeaving
         else { return }
@@ -73,7 +74,7 @@ extension GossipMachine {
         pushPull(with: address, at: now)
     }
 
-    /// Asks where our rosters differ; what either lacks is exchanged after that.
+    /// Asks a peer how the two rosters differ; the missing entries are exchanged afterwards.
     mutating func pushPull(with address: PeerAddress, at now: MonotonicInstant) {
         let marks = RosterDigest(
             sender: sender,
@@ -87,7 +88,7 @@ extension GossipMachine {
         let sheet = RosterSnapshot(sender: theirs.sender, statements: [theirs.statement])
         _ = mergeRoster(sheet, at: now)
         let known = Set(theirs.marks)
-        // Whoever knows nobody yet hears of those that are gone too.
+        // A peer that knows no members yet also receives the failed and departed ones.
         let isNew = known.count <= 1
         var statements: [Statement] = known.contains(me.mark) ? [] : [Statement(me, by: me.name)]
         var own: Set<UInt64> = [me.mark]
@@ -104,7 +105,7 @@ extension GossipMachine {
         outbox.append(.answer(request, .difference(lacking, wanted: wanted)))
     }
 
-    /// Takes what we lacked, and gives what they lack.
+    /// Merges the statements that this peer lacked, and sends those that the other lacks.
     mutating func mergeRoster(
         _ theirs: RosterSnapshot,
         wanted: [UInt64],
@@ -133,7 +134,7 @@ extension GossipMachine {
         outbox.append(.answer(request, .sheet(sheet)))
     }
 
-    /// - Returns: What its teller should hear instead, where it is outdated.
+    /// - Returns: Corrections for the sender's outdated statements.
     @discardableResult
     mutating func mergeRoster(
         _ theirs: RosterSnapshot,
@@ -151,19 +152,19 @@ extension GossipMachine {
             return better
         }
         var sender = theirs.sender
-        // It has just been compared.
+        // The rosters were just compared, so avoid triggering another comparison.
         sender.vitals.rosterDigest = 0
         hear(sender, from: place, at: now)
         return better
     }
 
-    // Finding back.
+    // Reconnecting.
 
-    /// Knocks, for ever, where a member should be: a partition heals only if somebody asks.
+    /// Pings addresses of missing members indefinitely, since a partition cannot heal otherwise.
     mutating func redialIfDue(at now: MonotonicInstant) {
         guard let due = calendar.redial, due <= now, !isLeaving else { return }
         let failed = sample(Self.failedPerRedial, of: roster.gone.filter { $0.state == .failed })
-        // Those that left are asked too: they may be back where we have not heard of it.
+        // Include members that left, since they may have rejoined unnoticed.
         let strangers = contacts.filter { address in
             !roster.isPresent(at: address) && !failed.contains { $0.address == address }
         }
@@ -180,10 +181,9 @@ extension GossipMachine {
         }
     }
 
-    /// Has it done again after the interval or up to half of it less or more: members that started
-    /// together must not ask together, or a partition lasts until they do.
+    /// Schedules the next redial with ±50% jitter, since synchronized redials prolong a partition.
     ///
-    /// In small clusters, where nobody else does, sooner, as far as few packets come of it.
+    /// Small clusters have fewer members dialing, so they redial sooner if that costs few packets.
     private mutating func planRedial(asking count: Int = 1, at now: MonotonicInstant) {
         let share = tuning.probeInterval * (roster.presentCount + 1)
         let interval = min(
@@ -199,7 +199,7 @@ extension GossipMachine {
         let reaped = roster.reap(at: now)
         guard !reaped.isEmpty else { return }
         hasNews = true
-        // Forgotten as members, not as addresses: one of them may be the only way back.
+        // Keep the addresses of reaped members: one may be the only way to rejoin.
         for member in reaped where member.state == .failed {
             guard !contacts.contains(member.address) else { continue }
             if reapedContacts >= Self.reapedContacts {
@@ -219,13 +219,13 @@ extension GossipMachine {
         guard calendar.pushPull != nil else { return outbox.append(.left) }
         me.flags.insert(.draining)
         me.standing.state = .left
-        // Nothing else is due any more; what stayed due would have us woken all the time.
+        // Clear the other timers, since one left overdue would wake the machine constantly.
         calendar.joins = []
         calendar.pushPull = now + tuning.leaveLimit * 2
         calendar.redial = nil
         calendar.reap = nil
         prober.due = nil
-        // A newcomer that we still ask may have let us in already.
+        // A newcomer that we are still probing may already have admitted us.
         let guests = newcomers.guests.map(\.statement.member.address)
         newcomers = NewcomerProbes()
         let isAlone = roster.presentCount == 0 && guests.isEmpty

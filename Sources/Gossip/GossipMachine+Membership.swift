@@ -1,4 +1,4 @@
-// Hearing about others and about oneself.
+// Handles membership updates about other members and about this peer.
 
 internal import Vocabulary
 
@@ -47,7 +47,7 @@ extension GossipMachine {
         if !corrections.isEmpty { send(corrections, to: address) }
     }
 
-    /// Whether this is not ourselves; another process of our name is worth a complaint.
+    /// Whether `sender` is a different member; reports another process that uses this peer's name.
     private mutating func isOther(
         _ sender: Sender,
         at address: PeerAddress,
@@ -60,7 +60,7 @@ extension GossipMachine {
         return false
     }
 
-    /// Notes a sign of life and how far its sender's copy of the list is.
+    /// Records that `sender` is alive, along with its replica position.
     mutating func hear(
         _ sender: Sender,
         from address: PeerAddress,
@@ -77,7 +77,7 @@ extension GossipMachine {
             now,
             isAnnouncement: isAnnouncement
         )
-        // Somebody we do not count as present talks to us: compare what each of us believes.
+        // If we do not consider the sender present, compare rosters regardless of its digest.
         if let record, record.member.state != .failed,
             record.member.bootEpoch >= sender.bootEpoch
         {
@@ -88,10 +88,10 @@ extension GossipMachine {
         pushPull(with: address, at: now)
     }
 
-    /// Weighs one claim, and returns what its teller should hear instead, if it is outdated.
+    /// Applies a membership update, and returns a correction for its sender if it is outdated.
     ///
-    /// That somebody is there is not told on if it comes from comparing rosters: whoever else
-    /// lacks it compares too, and a cluster that starts at once would tell everything to all.
+    /// A join learned from a roster comparison is not rebroadcast: other peers compare too, and a
+    /// cluster starting all at once would send every update to every member.
     mutating func weigh(
         _ statement: Statement,
         at now: MonotonicInstant,
@@ -108,13 +108,13 @@ extension GossipMachine {
         switch roster.weigh(statement, at: now) {
         case .known: return nil
         case .news(let isAppearance):
-            // Who passes on that somebody lives vouches for it.
+            // A peer that relays an alive statement vouches for it.
             let accuser = isAlive ? me.name : statement.accuser
             if isRumour || !isAppearance {
                 broadcasts.add(name, by: accuser, isUrgent: !isAppearance)
             }
             hasNews = true
-            // It may have to hear much; its own calendar may leave us waiting for seconds.
+            // The new member may need many updates, and its own probe may be seconds away.
             if isAppearance { queueForProbe(name) }
             if statement.member.state == .suspect { confirmSoon(name) }
             return nil
@@ -125,22 +125,23 @@ extension GossipMachine {
         }
     }
 
-    /// Objects to claims that this peer is gone, or was never restarted.
+    /// Refutes statements that this peer is gone, or that predate its restart.
     ///
-    /// A living process of our name elsewhere is not fought: the later boot epoch has the name,
-    /// or the one that a member met first, until that one is gone. Both are told to people.
+    /// A live process with the same name elsewhere is not refuted, but reported to operators. The
+    /// later boot epoch, or else the process that a member saw first, keeps the name until it is
+    /// gone.
     private mutating func hearAboutMyself(
         _ claimed: Member,
         at now: MonotonicInstant
     ) -> Frame? {
         let isElsewhere = claimed.address != me.address
         if claimed.bootEpoch > me.bootEpoch {
-            // An epoch near the end of what can be written is no clock's.
+            // An epoch near the encodable maximum cannot have come from a clock.
             guard !isElsewhere || !claimed.isPresent, claimed.bootEpoch < Self.lastEpoch else {
                 complain(about: claimed.address, at: now)
                 return nil
             }
-            // A former process of ours had a clock further on, and its last epoch was not kept.
+            // Our previous process had a clock that was ahead, and its last epoch was not saved.
             me.standing.bootEpoch = claimed.bootEpoch + 1
             me.standing.incarnation = 0
             outbox.append(.adoptBootEpoch(me.bootEpoch))
@@ -159,7 +160,7 @@ extension GossipMachine {
         return object()
     }
 
-    /// Speaks later than `incarnation`, in a new epoch if there is no later one in this.
+    /// Advances past `incarnation`, starting a new boot epoch if the counter would overflow.
     private mutating func raiseIncarnation(above incarnation: UInt32) {
         guard incarnation == .max else {
             me.standing.incarnation = incarnation + 1
@@ -182,7 +183,7 @@ extension GossipMachine {
         outbox.append(.note(.nameTaken(by: address)))
     }
 
-    /// Has everybody believe that a failed member has left; one that lives after all objects.
+    /// Broadcasts that a failed member has left; if it is actually alive, it refutes this.
     mutating func dismiss(_ name: NodeName, at now: MonotonicInstant) {
         guard var member = roster[name]?.member, member.state == .failed else { return }
         member.standing.state = .left

@@ -1,11 +1,11 @@
-// How changes go out: pushed at once while there are few, together when there are more, and
-// announced, to be fetched, when there are many.
+// Disseminates changes: pushed immediately at low volume, batched at higher volume, and only
+// announced for fetching at high volume.
 
 internal import Vocabulary
 
 extension GossipMachine {
     mutating func publish(_ batch: ChangeBatch, at now: MonotonicInstant) {
-        // The list may have told us of it already, as of something that came another way.
+        // The replica may already have reported this batch as one that arrived another way.
         guard batch.position.revision > changes.pushedThrough else { return }
         if batch.position.revision > changes.applied.revision { move(to: batch.position) }
         let size = PacketCodec.size(of: .batch(batch))
@@ -15,25 +15,25 @@ extension GossipMachine {
 
     mutating func advance(to position: Position, at now: MonotonicInstant) {
         guard position.revision > changes.applied.revision else { return }
-        // What is being applied was pushed on when it came.
+        // The batches being applied were already forwarded when they arrived.
         let isNews = changes.applyingThrough.map { position.revision > $0 } ?? true
         move(to: position)
-        // Whoever brought it may be about to publish it.
+        // Delay the announcement, since the batch's source may be about to publish it.
         if isNews { oweAnnouncement(by: now + tuning.announceDelay) }
         applyNext()
     }
 
-    /// Has `batch` handed to enough members that, each doing the same once, hardly one is left out.
+    /// Queues `batch` for enough peers that nearly all members get it if each forwards it once.
     mutating func push(
         _ batch: ChangeBatch,
         size: Int,
         from source: PeerAddress?,
         at now: MonotonicInstant
     ) {
-        // The announcement that is owed covers this one too.
+        // The pending announcement covers this batch too.
         guard !changes.mustAnnounce else { return }
         guard size <= tuning.payloadLimit, changes.outgoingBytes + size <= tuning.pushLimit else {
-            // Whoever lacks it fetches it, and with it all that came before.
+            // Peers that lack the batch will fetch it, along with all earlier ones.
             changes.turnToAnnouncing(tuning)
             return oweAnnouncement(by: changes.nextTurn(after: now))
         }
@@ -52,10 +52,9 @@ extension GossipMachine {
         startTail(at: now)
     }
 
-    /// Some by chance, who spread it fast, and whoever comes next by name, who misses it only if
-    /// we do: in a ring of all members everybody comes next after somebody.
+    /// Picks random peers for speed, plus the next member by name, which forms a ring of all.
     ///
-    /// Three by chance alone would leave out one in twenty; the ring makes up for them.
+    /// Three random peers alone would miss one member in twenty; the ring covers those.
     private mutating func pushTargets(but source: PeerAddress?) -> [PeerAddress] {
         let next = roster.successor(of: me.name)?.address
         let count = max(3, RoughLogarithm.naturalCeiling(roster.presentCount + 1) - 1)
@@ -66,19 +65,19 @@ extension GossipMachine {
 
     // Announcing.
 
-    /// Has the head announced at `due`.
+    /// Schedules an announcement of the head no later than `due`.
     mutating func oweAnnouncement(by due: MonotonicInstant) {
         changes.announceDue = min(changes.announceDue ?? due, due)
     }
 
     mutating func announceIfDue(at now: MonotonicInstant) {
         guard let due = changes.announceDue, due <= now else { return }
-        // Nobody need fetch what is being pushed.
+        // Batches that are being pushed need no announcement.
         let isNews = changes.mustAnnounce || changes.pushedThrough < changes.applied.revision
         let isMore = changes.applied.revision > changes.announcedThrough
         if isNews, isMore { announce(at: now) }
         changes.turnedAt = now
-        // What is dropped from the pushes and not applied yet is announced once it is.
+        // A batch dropped from the pushes but not yet applied is announced once it is applied.
         changes.mustAnnounce = changes.mustAnnounce && changes.isApplying
         changes.announceDue = changes.mustAnnounce ? now + changes.window : nil
     }

@@ -1,22 +1,22 @@
-// Asking for missing changes by datagram: no connection to make, no other thread to wake.
+// Requests missing changes by datagram, which needs no connection and wakes no other thread.
 
 package import Vocabulary
 
 extension GossipMachine {
-    /// So many changes are looked for to answer one question by datagrams.
+    /// The maximum number of changes read for one datagram request.
     package static let giftCount = 96
-    /// And so many packets they may take.
+    /// The maximum number of packets in one response.
     private static let giftPackets = 24
-    /// How long an answer may take; then the same is asked on a stream.
+    /// The response timeout, after which the request is repeated over a stream.
     private static let giftPatience = Duration.milliseconds(250)
-    /// So many members in a row may have nothing for us before a stream shows why.
+    /// The number of consecutive empty responses before using a stream, which reveals the cause.
     private static let barrenLimit = 3
 
-    // Answering.
+    // Responding.
 
-    /// Notes who wants what; all who want the same in one event are sent the same packets.
+    /// Records a request for changes; identical requests in one event share the same packets.
     mutating func receiveWant(after revision: Revision, from address: PeerAddress) {
-        // One short question makes a long answer: only who is known at the address gets it.
+        // A short request yields a long response, so respond only to known members' addresses.
         guard roster.isPresent(at: address) else { return }
         if let place = changes.wants.firstIndex(where: { $0.revision == revision }) {
             guard !changes.wants[place].addresses.contains(address) else { return }
@@ -34,9 +34,9 @@ extension GossipMachine {
         changes.wants = []
     }
 
-    /// The packets that give away `batches`; the last one says that there are no more.
+    /// Packs `batches` into response packets, the last of which carries the end marker.
     ///
-    /// What is too long for a packet ends the gift: it has to be fetched on a stream.
+    /// A batch too large for a packet ends the response, and must be fetched over a stream.
     package func gift(of batches: [ChangeBatch]) -> [[Frame]] {
         let end = Frame.gaveAll(sender)
         let room = tuning.packetLimit - 1
@@ -59,9 +59,10 @@ extension GossipMachine {
         return packets
     }
 
-    // Asking.
+    // Requesting.
 
-    /// Whether it makes sense to ask by datagram: a copy that has nothing yet wants everything.
+    /// Whether a datagram request is worthwhile; it is not for an empty replica, which needs
+    /// everything.
     func canWant(from source: PeerAddress) -> Bool {
         changes.barren < Self.barrenLimit && changes.mute != source
             && changes.applied.revision > .zero && roster.isPresent(at: source)
@@ -89,11 +90,11 @@ extension GossipMachine {
             changes.hasFresh = true
             return
         }
-        // The rest comes soon; all of it is applied together.
+        // Wait for the rest of the response, so that all of it is applied together.
         changes.repair = .wanting(from: address, before: before, until: now + Self.giftPatience)
     }
 
-    /// Nothing more comes of what was asked: apply it, and go on with whoever has more.
+    /// Applies a completed response, and continues with any peer that has more.
     mutating func receiveEnd(from address: PeerAddress, at now: MonotonicInstant) {
         guard case .wanting(address, let before, _) = changes.repair else { return }
         changes.mute = nil
@@ -103,7 +104,7 @@ extension GossipMachine {
         settle(from: address, before: before, at: now)
     }
 
-    /// No end has come: perhaps the source is of a release that knows no such question.
+    /// Falls back to a stream after a timeout; the peer's release may lack datagram requests.
     mutating func giveUpWanting(from source: PeerAddress) {
         changes.mute = source
         applyNext()

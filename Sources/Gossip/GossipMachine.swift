@@ -1,52 +1,52 @@
-// The protocol of one peer: what it hears, and what it does about it.
+// The gossip state machine of one peer, with its events and actions.
 
 package import Vocabulary
 
-/// What a peer hears.
+/// An input to the gossip state machine.
 package enum GossipEvent: Equatable, Sendable {
-    /// First of all, once.
+    /// Starts the machine; sent once, before any other event.
     case start
-    /// The instant asked for by ``GossipAction/wake(at:)`` has come; early and late are harmless.
+    /// The timer set by ``GossipAction/wake(at:)`` fired; firing early or late is harmless.
     case wake
-    /// A datagram, opened and decoded.
+    /// A decrypted and decoded datagram.
     case packet([Frame], from: PeerAddress)
-    /// Several of them, in order; what they lead to goes out together.
+    /// Several datagrams in order, whose resulting messages are sent together.
     case packets([ReceivedPacket])
-    /// Somebody asks to compare rosters; answered under the same number.
+    /// A peer sent statements to compare; the response uses the same request number.
     case sheet(RosterSnapshot, request: UInt64)
-    /// Somebody asks where rosters differ; answered under the same number.
+    /// A peer asks how the rosters differ; the response uses the same request number.
     case marks(RosterDigest, request: UInt64)
     case answered(UInt64, StreamReply)
-    /// The other host took the stream; nothing is known of the process yet.
+    /// The other host accepted the connection, which does not prove that its process is running.
     case connected(UInt64)
-    /// No answer, and there will be none.
+    /// A stream request failed, and no response will arrive.
     case exchangeFailed(UInt64)
-    /// What came of ``GossipAction/apply(_:)``.
+    /// The result of ``GossipAction/apply(_:)``.
     case applied(ListOutcome)
-    /// What came of ``GossipAction/install(_:from:above:)``: the copy stands here.
+    /// The result of ``GossipAction/install(_:from:above:)``, with the replica's new position.
     case installed(UInt64, Position)
-    /// The list here got a new batch first; it is applied already.
+    /// The local replica was the first to receive this batch, and has already applied it.
     case published(ChangeBatch)
-    /// The list here moved without us.
+    /// The local replica advanced by means other than gossip.
     case advanced(Position)
-    /// Tell `to`, or everybody who is present.
+    /// Sends a signal to the member `to`, or to all present members.
     case tell(Signal, to: NodeName?)
-    /// This peer says so of itself from now on.
+    /// Sets the flags that this peer advertises.
     case flags(MemberFlags)
-    /// This peer is so busy from now on; told with the next signs of life.
+    /// Sets this peer's load, which is piggybacked on its next messages.
     case load(MemberLoad)
-    /// This peer's time zone data is of this release from now on, and lacks zones that jobs name.
+    /// Sets this peer's time zone data version, and the zones that jobs use but it lacks.
     case zoneData(String, missing: [String] = [])
     /// All tags of this member, at most 32.
     case tags([String: String])
-    /// Others may be at these addresses.
+    /// Adds addresses at which other members may be found.
     case meet([PeerAddress])
-    /// This member is gone for good: say its goodbye for it.
+    /// Marks a permanently failed member as having left.
     case dismiss(NodeName)
     case leave
 }
 
-/// What one datagram said.
+/// The contents and origin of one datagram.
 package struct ReceivedPacket: Equatable, Sendable {
     package let frames: [Frame]
     package let address: PeerAddress
@@ -57,82 +57,82 @@ package struct ReceivedPacket: Equatable, Sendable {
     }
 }
 
-/// What came of applying batches to the copy of the list.
+/// The result of applying batches to the replica.
 package enum ListOutcome: Equatable, Sendable {
     /// All applied or known already.
     case applied(Position)
     /// An earlier batch is missing.
     case gap(have: Position)
-    /// Their history contradicts the copy's.
+    /// The batches' history conflicts with the replica's.
     case diverged(have: Position)
-    /// The batch of this revision was set aside: it contradicts itself, or did before.
+    /// The batch of this revision was quarantined as inconsistent, now or earlier.
     case refused(have: Position, batch: Revision)
-    /// The copy could not be written.
+    /// The replica could not be written.
     case failed(have: Position)
 }
 
-/// What a peer does.
+/// An output of the gossip state machine, for its driver to perform.
 package enum GossipAction: Equatable, Sendable {
     case send([Frame], to: PeerAddress)
-    /// Ask on a stream; report ``GossipEvent/answered(_:_:)`` or the failure within seconds.
+    /// Send a stream request; report ``GossipEvent/answered(_:_:)`` or a failure within seconds.
     case exchange(UInt64, StreamRequest, with: PeerAddress)
     case answer(UInt64, StreamReply)
-    /// Apply to the copy of the list and report; there is never more than one of these open.
+    /// Apply the batches to the replica and report the result; at most one is outstanding.
     case apply([ChangeBatch])
-    /// Send ``GossipMachine/gift(of:)`` of the changes after a revision, as many as can be told at
-    /// once up to ``GossipMachine/giftCount``, to each of these.
+    /// Send each address the ``GossipMachine/gift(of:)`` packets for the immediately available
+    /// changes after a revision, up to ``GossipMachine/giftCount``.
     case supply(after: Revision, to: [PeerAddress])
-    /// Fetch all pages and replace the copy, if theirs is at a later revision than `above`.
+    /// Fetch a full snapshot and replace the replica, if the peer's revision exceeds `above`.
     case install(UInt64, from: PeerAddress, above: Revision)
     /// Catch up with the store itself, and report by ``GossipEvent/advanced(_:)``.
     case askStore
     case deliver(Signal, from: NodeName)
-    /// The copy of the list stands here.
+    /// The replica has reached this position.
     case advanced(Position)
     case membersChanged
-    /// Somebody believes in a later process of our name: be later than that, also next time.
+    /// Persist this boot epoch, raised because a peer knows of a later process with our name.
     case adoptBootEpoch(UInt64)
     case note(GossipNote)
-    /// Enough others know that we leave, or none will.
+    /// Leaving is complete: enough peers have acknowledged it, or none will.
     case left
     case wake(at: MonotonicInstant)
 }
 
-/// What an operator should see.
+/// A gossip event that an operator should see.
 package enum GossipNote: Equatable, Sendable {
-    /// Another live process calls itself as we do.
+    /// Another live process uses this peer's name.
     case nameTaken(by: PeerAddress)
     /// We were not running for this long.
     case stalled(Duration)
     /// Our wall clock jumped by this much, ahead if positive.
     case clockStepped(Duration)
-    /// A peer says that it is there, and does not answer there over datagrams and streams.
+    /// A peer does not respond over both datagrams and streams at its advertised address.
     case unreachable(NodeName, at: PeerAddress)
     /// A peer at our revision, or its batch, has another history; `mine` is ours.
     case historiesDiffer(mine: Position, theirs: Position)
-    /// A batch of this revision is not taken from members any more; the store decides.
+    /// This revision's batch is no longer accepted from members, only from the store.
     case quarantined(Revision)
     /// A kill was not acknowledged; the store still has it.
     case killUnanswered(RunID, by: NodeName)
 }
 
-/// One peer's gossip, pure: membership, the spreading of changes, signals.
+/// One peer's pure gossip state machine for membership, change dissemination and signals.
 ///
 /// - SeeAlso: GOSSIP in the documentation for where each number comes from.
 package struct GossipMachine: Sendable {
-    /// What an exchange under way is for.
+    /// The purpose of a stream request in progress.
     enum Purpose: Equatable, Sendable {
         case pushPull(with: PeerAddress)
         case probe(UInt64)
         case pull(from: PeerAddress)
         case install(from: PeerAddress)
-        /// Of the guest that was asked under this number.
+        /// Verifies the newcomer that was probed with this number.
         case knock(UInt64)
     }
 
     let tuning: GossipTuning
     var me: Member
-    /// Given addresses and those of members of an earlier life, dialled until somebody is there.
+    /// Configured addresses and those known to the previous process, dialed until a peer responds.
     var contacts: [PeerAddress]
     var chance: SeededGenerator
     var roster: Roster
@@ -142,16 +142,16 @@ package struct GossipMachine: Sendable {
     var orders = KillDelivery()
     var newcomers = NewcomerProbes()
     var budget = SuspicionBudget()
-    /// How many of the last contacts are members that were forgotten.
+    /// The number of entries at the end of `contacts` that come from reaped members.
     var reapedContacts = 0
     var calendar = Calendar()
     var purposes: [UInt64: Purpose] = [:]
     var lastNumber: UInt64
     var isLeaving = false
     var outbox: [GossipAction] = []
-    /// Told once per event, however many members it is about.
+    /// Whether membership changed; reported once per event, however many members are affected.
     var hasNews = false
-    /// What the wall clock says during this event.
+    /// The wall clock time of the current event.
     var wallClock: Instant?
     var load = MemberLoad()
     var skew = ClockSkew()
@@ -169,9 +169,9 @@ package struct GossipMachine: Sendable {
         /// When we last compared rosters because digests differed, and what ours was.
         var compared: MonotonicInstant?
         var comparedDigest: UInt64 = 0
-        /// Not before this do we compare rosters with somebody who turned up unannounced.
+        /// The earliest time for the next roster comparison with an unexpected sender.
         var greeting: MonotonicInstant?
-        /// Not before this do we complain again about who has our name.
+        /// The earliest time for the next report of a name conflict.
         var complaint: MonotonicInstant?
 
         var next: MonotonicInstant? {
@@ -192,10 +192,10 @@ package struct GossipMachine: Sendable {
 
     /// - Parameters:
     ///   - me: This peer, alive, at incarnation 0 of a boot epoch above all earlier ones.
-    ///   - contacts: Where others may be; this peer's own address among them is harmless.
-    ///   - position: How far the copy of the list is.
-    ///   - tuning: The protocol's numbers.
-    ///   - seed: Different in every process, or peers act in step.
+    ///   - contacts: Addresses of possible members; including this peer's own is harmless.
+    ///   - position: The replica's position.
+    ///   - tuning: The protocol's parameters.
+    ///   - seed: A random seed, which must differ per process or peers act in lockstep.
     package init(
         me: Member,
         contacts: [PeerAddress],
@@ -217,7 +217,7 @@ package struct GossipMachine: Sendable {
         lastNumber = chance.next() >> 16
     }
 
-    /// Everybody known, this peer included, by name.
+    /// All known members, including this peer, sorted by name.
     package var members: [Member] {
         var mine = me
         mine.load = load
@@ -227,7 +227,7 @@ package struct GossipMachine: Sendable {
 
     package var presentCount: Int { roster.presentCount + (isLeaving ? 0 : 1) }
 
-    /// How full everything is that grows.
+    /// The current sizes of the machine's growable collections.
     package var gauges: GossipGauges {
         GossipGauges(
             members: roster.records.count,
@@ -242,26 +242,26 @@ package struct GossipMachine: Sendable {
         )
     }
 
-    /// How far the copy of the list is, as far as gossip knows.
+    /// The replica's position, as last reported to gossip.
     package var position: Position { changes.applied }
 
-    /// Whether a change of this revision would be news; any other need not be read.
+    /// Whether the batch of `revision` is new; other batches need not be decoded.
     package func isNew(_ revision: Revision) -> Bool { changes.isNew(revision) }
 
-    /// How far the wall clocks of the others are ahead of ours: the median of our last 15 probes,
-    /// whoever they were of; `nil` before the third answer.
+    /// How far other members' wall clocks are ahead of ours, or `nil` before the third response.
     ///
-    /// A peer whose own clock is wrong sees it here, and not its peers.
+    /// This is the median of the last 15 probes of any members, so a wrong clock shows up on its
+    /// own peer rather than on the others.
     package var clockOffset: Duration? { skew.median }
 
-    /// Takes in one event and says what to do, in order.
+    /// Processes one event.
     ///
     /// - Parameters:
-    ///   - event: What happened.
-    ///   - now: When, by a clock that counts suspended time; never earlier than before.
-    ///   - wallClock: When, by the wall clock; without it no offsets are measured, and none by
-    ///     others of us. It decides nothing.
-    /// - Returns: What to do, in order.
+    ///   - event: The event to process.
+    ///   - now: The time on a monotonic clock that includes suspended time.
+    ///   - wallClock: Used only to measure clock offsets; without it, neither side can measure
+    ///     them.
+    /// - Returns: The actions to perform, in order.
     package mutating func handle(
         _ event: GossipEvent,
         at now: MonotonicInstant,
@@ -304,13 +304,14 @@ package struct GossipMachine: Sendable {
         return outbox
     }
 
-    /// A timer that rounds down must not be our last.
+    /// Rearms the timer if it fired slightly early from rounding, since no other wake-up would
+    /// come.
     private mutating func noticeEarlyWake(at now: MonotonicInstant) {
         guard let due = wakeDue, due > now, now.duration(to: due) < .milliseconds(1) else { return }
         wakeDue = nil
     }
 
-    /// If we wake much too late, nobody's silence in the meantime counts against them.
+    /// Detects a stall of this process, so that peers are not blamed for silence during it.
     private mutating func noticeStall(at now: MonotonicInstant) {
         guard let due = wakeDue else { return }
         let delay = due.duration(to: now)
@@ -364,7 +365,7 @@ package struct GossipMachine: Sendable {
 
     // Shared by all parts of the protocol.
 
-    /// This peer as it signs what it says.
+    /// This peer's identity and state, as attached to its messages.
     package var sender: Sender {
         Sender(
             name: me.name,
@@ -378,7 +379,7 @@ package struct GossipMachine: Sendable {
         )
     }
 
-    /// This peer as it signs answers: with the time.
+    /// The `sender` value for responses, which includes the wall clock time.
     var answerer: Sender {
         var answerer = sender
         answerer.vitals.wallClock = wallClock
@@ -390,14 +391,14 @@ package struct GossipMachine: Sendable {
         return lastNumber
     }
 
-    /// Sends `frames`, and what broadcasts fit beside them.
+    /// Sends `frames`, piggybacking as many broadcasts as fit.
     mutating func send(_ frames: [Frame], to address: PeerAddress) {
         send(frames, to: [address])
     }
 
-    /// Sends the same to each of `addresses`.
+    /// Sends `frames` to each of `addresses`.
     ///
-    /// Where nothing is added it is one array for all, which is encoded and sealed but once.
+    /// If nothing is piggybacked, all share one array, which is encoded and encrypted only once.
     mutating func send(_ frames: [Frame], to addresses: [PeerAddress]) {
         var used = 1
         if frames.count > 1 || !broadcasts.isEmpty {
@@ -414,7 +415,7 @@ package struct GossipMachine: Sendable {
         }
     }
 
-    /// Rumours that fit beside `used` bytes.
+    /// Returns the broadcasts that fit in a packet that already holds `used` bytes.
     private mutating func rumoursBeside(_ used: Int) -> [Frame] {
         guard !broadcasts.isEmpty else { return [] }
         let roster = self.roster
@@ -429,7 +430,7 @@ package struct GossipMachine: Sendable {
         }
     }
 
-    /// Sends what is too long together one by one, and leaves out what is too long alone.
+    /// Sends each frame in its own packet, dropping any that is too large even alone.
     private mutating func sendApart(_ frames: [Frame], to address: PeerAddress) {
         for frame in frames where 1 + PacketCodec.size(of: frame) <= tuning.packetLimit {
             outbox.append(.send([frame], to: address))
@@ -442,9 +443,9 @@ package struct GossipMachine: Sendable {
         outbox.append(.exchange(number, request, with: address))
     }
 
-    /// Where up to `count` present members are that are wanted, chosen by chance.
+    /// The addresses of up to `count` random present members that satisfy `isWanted`.
     ///
-    /// - Complexity: O(`count`) if most are wanted, O(members) if hardly any is.
+    /// - Complexity: O(`count`) if most members qualify, O(members) if few do.
     mutating func somePeers(
         _ count: Int,
         where isWanted: (Member) -> Bool = { _ in true }
@@ -464,7 +465,7 @@ package struct GossipMachine: Sendable {
         return sample(count, of: wanted).map { roster.records[$0].member.address }
     }
 
-    /// Up to `count` of `items`, chosen by chance.
+    /// Returns up to `count` of `items`, chosen at random.
     mutating func sample<Item>(_ count: Int, of items: [Item]) -> [Item] {
         var rest = items
         let wanted = min(count, rest.count)
@@ -474,12 +475,12 @@ package struct GossipMachine: Sendable {
         return Array(rest.prefix(wanted))
     }
 
-    /// Any duration below `limit`.
+    /// Returns a random duration below `limit`.
     mutating func jitter(below limit: Duration) -> Duration {
         .microseconds(Int64.random(in: 0..<max(1, limit.milliseconds * 1_000), using: &chance))
     }
 
-    /// How often each piece of news is told.
+    /// The number of times each membership update is transmitted.
     private var timesTold: Int {
         RoughLogarithm.naturalCeiling(roster.presentCount + 2) + 4
     }

@@ -1,93 +1,93 @@
-// How eager gossip is: every period, count and limit of the protocol in one place.
+// All intervals, counts and limits of the gossip protocol.
 
-/// The protocol's numbers; the defaults are for a local network.
+/// The gossip protocol's parameters, with defaults for a local network.
 package struct GossipTuning: Equatable, Sendable {
-    /// How often one member is probed; detection takes about six of these.
+    /// The interval between probes; failure detection takes about six intervals.
     package var probeInterval = Duration.milliseconds(500)
-    /// When others are asked to probe too, while it is not known how long answers take.
+    /// The timeout before indirect probes start, used until round-trip times are known.
     package var probeTimeout = Duration.milliseconds(200)
-    /// Later it is four times the longest of the last round trips, within these bounds.
+    /// The bounds of the adaptive probe timeout, which is four times the longest recent round trip.
     package var shortestTimeout = Duration.milliseconds(80)
     package var longestTimeout = Duration.milliseconds(250)
-    /// A member whose host takes streams while its process is silent has this much longer: it
-    /// was stopped, and did not die.
+    /// The extra time given to a silent member whose host still accepts connections, since its
+    /// process is suspended rather than dead.
     package var stopPatience = Duration.seconds(3)
-    /// How many others are asked.
+    /// The number of peers asked to probe indirectly.
     package var indirectProbes = 3
-    /// A suspect has at least this × max(1, log10 of the members) × `probeInterval` to object.
+    /// A suspect has at least this × max(1, log10 of the members) × `probeInterval` to refute.
     package var suspicionFactor = 4
-    /// Without confirmation by others it has this many times as long.
+    /// The factor by which the suspicion timeout grows if no other member confirms it.
     package var suspicionStretch = 6
-    /// How often rumours are sent while there are any.
+    /// The interval between gossip rounds while membership updates are queued.
     package var gossipInterval = Duration.milliseconds(100)
-    /// To how many members each time.
+    /// The number of members contacted in each gossip round.
     package var gossipFanOut = 3
-    /// How often a peer that is alone asks others what they believe, and at most how often two
-    /// members whose digests differ compare everything though nothing has changed since.
+    /// The interval at which an isolated peer requests rosters, and the minimum interval between
+    /// comparisons of differing rosters when nothing has changed.
     package var pushPullInterval = Duration.seconds(5)
-    /// At most how often they do so otherwise.
+    /// The minimum interval between roster comparisons after a change.
     package var comparePause = Duration.milliseconds(500)
-    /// Whether newcomers are asked where they say they are before others hear of them.
+    /// Whether newcomers are probed at their advertised address before being announced.
     package var knocks = true
-    /// How long they have to answer, five times.
+    /// The timeout for each of a newcomer's five probes.
     package var knockInterval = Duration.milliseconds(400)
-    /// When a peer that has just started does so, counted from its start.
+    /// The times of a new peer's join attempts, measured from its start.
     package var joinDelays: [Duration] = [.zero, .seconds(1), .seconds(3), .seconds(10)]
-    /// How often addresses that should be members are tried, for ever.
+    /// The interval at which the addresses of missing members are redialed, indefinitely.
     package var redialInterval = Duration.seconds(10)
-    /// In small clusters more often, with this much time for each address.
+    /// The time per redialed address, which bounds the shorter interval of small clusters.
     package var redialPause = Duration.seconds(4)
     /// How long a failed member is remembered and redialled.
     package var failedKept = Duration.seconds(72 * 3_600)
     /// How long a member that left is remembered.
     package var leftKept = Duration.seconds(24 * 3_600)
-    /// Members that are gone are at most this, or twice those present if that is more.
+    /// The most failed or departed members kept, or twice the present count if that is more.
     package var goneLimit = 64
-    /// The largest packet, unsealed: 1,232 bytes (the least an IPv6 path must carry, less its
-    /// headers) without our own header and seal.
+    /// The largest packet before encryption: 1,232 bytes (IPv6's minimum MTU less its headers),
+    /// minus our own header and encryption overhead.
     package var packetLimit = 1_190
     /// The largest batch that is pushed; longer ones are announced and fetched.
     package var payloadLimit = 1_024
-    /// The least time between two pushes; what comes in between goes out together.
+    /// The minimum interval between pushes; changes that arrive in between are sent together.
     package var pushWindow = Duration.milliseconds(2)
-    /// That time while changes come without end.
+    /// The interval between pushes under sustained load.
     package var longestPushWindow = Duration.milliseconds(30)
-    /// Pushes that are less than this apart, or of more than one change, mean that they do.
+    /// Pushes closer together than this, or with more than one change, indicate sustained load.
     package var streamPause = Duration.milliseconds(15)
-    /// That time when there is too much to push, so that it is announced.
+    /// The longest interval between announcements, used when there is too much to push.
     package var longestAnnounceWindow = Duration.milliseconds(50)
-    /// What one window pushes at most, in encoded bytes; more is announced and fetched.
+    /// The most encoded bytes pushed per window; anything more is announced and fetched.
     package var pushLimit = 4_700
-    /// How long a change that the list got by itself waits for its publication before it is
+    /// How long a change that reached the replica directly awaits publication before it is
     /// announced.
     package var announceDelay = Duration.milliseconds(5)
-    /// How long a head above ours may stand before it is fetched: a push may be on its way.
+    /// The delay before fetching from a peer that is ahead, since a push may be on its way.
     package var headPatience = Duration.milliseconds(50)
     /// How soon a repair without progress is tried with another peer.
     package var repairRetry = Duration.seconds(1)
-    /// And how much later, so that a herd does not ask in step.
+    /// The maximum jitter added to `repairRetry`, to avoid a thundering herd.
     package var repairJitter = Duration.milliseconds(200)
-    /// How long members have to bring what is missing before the store is asked.
+    /// How long to wait for members to supply missing changes before querying the store.
     package var storePatience = Duration.seconds(2)
-    /// And how much longer, each at its own time.
+    /// The maximum jitter added to `storePatience`.
     package var storeJitter = Duration.seconds(2)
-    /// Batches held back while an earlier one is missing, in encoded bytes.
+    /// The most encoded bytes of batches buffered while an earlier one is missing.
     package var heldLimit = 4 << 20
-    /// A batch is announced this often again, `tailInterval` apart, to `tailFanOut` members.
+    /// How many times a batch is re-announced, `tailInterval` apart, to `tailFanOut` members.
     package var tailTicks = 1
     package var tailInterval = Duration.milliseconds(100)
     package var tailFanOut = 2
-    /// When a kill is sent again, counted from its first sending, unless acknowledged.
+    /// The resend times for an unacknowledged kill, measured from its first transmission.
     package var killResends: [Duration] = [
         .milliseconds(50), .milliseconds(100), .milliseconds(200), .milliseconds(400),
     ]
-    /// Kills under way at once; the oldest is given up beyond that.
+    /// The maximum number of kills in flight; beyond it, the oldest is abandoned.
     package var killLimit = 1_024
-    /// Waking this much late means that we, not the others, were away.
+    /// The wake-up delay that indicates that this process, rather than its peers, was stalled.
     package var stallTolerance = Duration.milliseconds(300)
-    /// Waking this much late is a sign that we are short of time.
+    /// The wake-up delay that indicates that this process is overloaded.
     package var lagTolerance = Duration.milliseconds(80)
-    /// How long a leaving peer waits for three others to know.
+    /// How long a leaving peer waits for three others to acknowledge.
     package var leaveLimit = Duration.seconds(2)
 
     package init() {}
@@ -106,7 +106,7 @@ enum RoughLogarithm {
         return exponent
     }
 
-    /// log10, by a straight line between powers of two; at most 0.03 too small.
+    /// Approximates log10 by interpolating between powers of two; at most 0.03 too small.
     static func decimal(_ count: Int) -> Double {
         guard count > 1 else { return 0 }
         let value = Double(count)

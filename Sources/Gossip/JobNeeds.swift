@@ -1,10 +1,10 @@
-// What a job asks of the node that is to run it.
+// A job's requirements for the node that runs it.
 
 package import Vocabulary
 
-/// Whom a job admits, and what their release must be able to do.
+/// A job's node eligibility terms, and the features that a node's release must support.
 ///
-/// An edit is refused while a member lacks what it needs, but such a member may join later.
+/// An edit is refused while a member lacks a required feature, but such a member may join later.
 package struct JobNeeds: Hashable, Sendable {
     package let terms: Eligibility.Terms
     private let features: [ClusterFeature]
@@ -14,7 +14,7 @@ package struct JobNeeds: Hashable, Sendable {
         features = ClusterFeature.allCases.filter { $0.isNeeded(by: spec) }
     }
 
-    /// Those of `members` whose release is too old for the job, each with words that say so.
+    /// The `members` whose release is too old for the job, each with an explanation.
     package func outdated(among members: [Member]) -> [NodeName: Reason] {
         var words: [NodeName: Reason] = [:]
         for feature in features.sorted(by: { $0.since < $1.since }) {
@@ -26,7 +26,7 @@ package struct JobNeeds: Hashable, Sendable {
         return words
     }
 
-    /// Whether one of `candidates` may run the job; `members` tell their releases.
+    /// Whether any of `candidates` may run the job, given their releases in `members`.
     package func areMet(byOneOf candidates: [Candidate], among members: [Member]) -> Bool {
         let outdated = outdated(among: members)
         return Eligibility(of: terms, among: candidates).eligible.contains {
@@ -36,7 +36,7 @@ package struct JobNeeds: Hashable, Sendable {
 }
 
 extension ClusterFeature {
-    /// Whether a node without it cannot run `job` as it is written.
+    /// Whether a node needs this feature to run `job` as specified.
     package func isNeeded(by job: JobSpec) -> Bool {
         switch self {
         case .flows: job.needsFlows

@@ -1,8 +1,8 @@
-// Signals: kills until they are acknowledged, hints once.
+// Delivers signals: kills are resent until acknowledged, and hints are sent once.
 
 internal import Vocabulary
 
-/// Orders not acknowledged yet, and those already carried out here.
+/// Tracks sent kill orders that are unacknowledged, and received ones already handled.
 struct KillDelivery: Equatable, Sendable {
     struct Order: Equatable, Sendable {
         let number: UInt64
@@ -22,7 +22,7 @@ struct KillDelivery: Equatable, Sendable {
 
     var open: [Order] = []
     private var heard: [Heard] = []
-    /// Our goodbyes by number, who answered, and how many answers are wanted.
+    /// The leave messages sent by number, the peers that acknowledged, and how many must.
     var farewells: [UInt64: PeerAddress] = [:]
     var answered: [PeerAddress] = []
     var farewellsWanted = 0
@@ -43,7 +43,7 @@ struct KillDelivery: Equatable, Sendable {
         open.removeAll { $0.number == number }
     }
 
-    /// Whether an order is heard for the first time; from now on it is not.
+    /// Records an order, and returns whether this is the first time it was received.
     mutating func isFirst(_ number: UInt64, by teller: NodeName) -> Bool {
         let order = Heard(number: number, teller: teller)
         guard !heard.contains(order) else { return false }
@@ -55,7 +55,7 @@ struct KillDelivery: Equatable, Sendable {
 
 extension GossipMachine {
     private static let settledPerFrame = 100
-    /// Two names and a number each.
+    /// The number of last-node entries per frame, each with two names and a number.
     private static let lastNodesPerFrame = 10
 
     mutating func tell(_ signal: Signal, to name: NodeName?, at now: MonotonicInstant) {
@@ -123,7 +123,7 @@ extension GossipMachine {
             }
             guard let place = orders.open.firstIndex(of: order) else { continue }
             orders.open[place].resends += 1
-            // It may have moved since.
+            // The target's address may have changed.
             let address = roster[order.target]?.member.address ?? order.address
             send([.signal(order.number, .kill(order.kill), from: me.name)], to: address)
         }

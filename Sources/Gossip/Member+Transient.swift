@@ -1,9 +1,9 @@
 // Members that come and go, as the replicas of a StatefulSet do.
 
 extension Member {
-    /// The tag of a member that nobody misses once it has said goodbye.
+    /// The tag of a member that is not reported as missing after it leaves gracefully.
     package static let transientTag = "rota.transient"
 
-    /// Whether lists and checks leave it out; one that has failed is still missed.
+    /// Whether listings and checks omit this member; a failed one is still reported.
     package var isForgotten: Bool { state == .left && tags[Self.transientTag] != nil }
 }

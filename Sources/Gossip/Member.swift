@@ -1,4 +1,4 @@
-// Who is in the cluster, as one peer believes it.
+// Cluster members, as seen by one peer.
 
 package import Vocabulary
 
@@ -14,35 +14,35 @@ package struct PeerAddress: Hashable, Comparable, Sendable, CustomStringConverti
     package var description: String { text }
 }
 
-/// What a member is.
+/// The role of a member.
 package enum MemberRole: UInt8, CaseIterable, Sendable {
     /// Runs jobs.
     case node = 0
-    /// Edits the list and serves people.
+    /// Edits the job list and serves users.
     case master = 1
 }
 
-/// What is believed of a member; at equal epoch and incarnation the later case wins.
+/// A member's presumed state; at equal epoch and incarnation, the later case wins.
 package enum MemberState: UInt8, CaseIterable, Comparable, Sendable {
     case alive = 0
-    /// Somebody got no answer from it; it has time to object.
+    /// A peer's probe went unanswered, and the member still has time to refute.
     case suspect = 1
-    /// It did not object in time.
+    /// The member did not refute the suspicion in time.
     case failed = 2
-    /// It said goodbye.
+    /// The member left gracefully.
     case left = 3
 
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
 
-/// How claims about one member are ordered: the greatest is believed.
+/// The version that orders statements about one member; the greatest wins.
 ///
-/// - SeeAlso: Das, Gupta and Motivala, "SWIM", 2002, section 4.2; the boot epoch is ours, so that
-///   a restarted process beats every accusation of its former life.
+/// - SeeAlso: Das, Gupta and Motivala, "SWIM", 2002, section 4.2; Rota adds the boot epoch, so that
+///   a restarted process overrides every suspicion of its previous process.
 package struct Standing: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// Greater in every later process of this name.
+    /// A number that increases with each new process of this member.
     package var bootEpoch: UInt64
-    /// Raised by the member alone: to object, or because its description changed.
+    /// A counter that only the member raises, to refute a suspicion or publish new metadata.
     package var incarnation: UInt32
     package var state: MemberState
 
@@ -56,7 +56,7 @@ package struct Standing: Hashable, Comparable, Sendable, CustomStringConvertible
         (lhs.bootEpoch, lhs.incarnation, lhs.state) < (rhs.bootEpoch, rhs.incarnation, rhs.state)
     }
 
-    /// Whether this speaks of a later description of the member than `other`, not just its state.
+    /// Whether this version has newer member metadata than `other`, not just a different state.
     package func isNewerDescription(than other: Self) -> Bool {
         (bootEpoch, incarnation) > (other.bootEpoch, other.incarnation)
     }
@@ -64,11 +64,11 @@ package struct Standing: Hashable, Comparable, Sendable, CustomStringConvertible
     package var description: String { "\(state) \(bootEpoch).\(incarnation)" }
 }
 
-/// How busy a member is, by its own word.
+/// A member's self-reported load.
 package struct MemberLoad: Hashable, Sendable {
-    /// Runs under way there.
+    /// The number of runs in progress on the member.
     package var running: UInt32
-    /// How many it would have under way at once; 0 if it does not say.
+    /// The maximum number of concurrent runs, or 0 if not reported.
     package var slots: UInt32
 
     package init(running: UInt32 = 0, slots: UInt32 = 0) {
@@ -77,38 +77,38 @@ package struct MemberLoad: Hashable, Sendable {
     }
 }
 
-/// One peer: what it says of itself, and what is believed of it.
+/// One peer's advertised metadata and presumed state.
 package struct Member: Equatable, Sendable {
     package var name: NodeName
     package var role: MemberRole
     package var address: PeerAddress
     /// Where it serves HTTP, `host:port`; empty if it does not.
     package var httpAddress: String
-    /// At most 32, with their keys at most 480 bytes together.
+    /// The member's tags: at most 32, and at most 480 bytes in total including keys.
     package var tags: [String: String]
     package var flags: MemberFlags
     package var standing: Standing
-    /// How far its copy of the list is, from its last sign of life; not part of claims.
+    /// The replica position in the member's last direct message; not included in statements.
     package var position: Position
-    /// Whether only others have told of this life of it, so that ``position`` says nothing.
+    /// Whether the member's current process is known only indirectly, so ``position`` is unknown.
     package var isHearsay = false
-    /// The release of its software, for people.
+    /// The member's software release, in human-readable form.
     package var release: String
     /// The newest wire format it reads.
     package var wireVersion: UInt8
-    /// The release of its time zone data, such as `2026a`; empty if it does not say.
+    /// The version of its time zone data, such as `2026a`; empty if not reported.
     package var zoneData: String
     /// Time zones that jobs name and its host lacks, the first few by name.
     package var missingZones: [String] = []
-    /// From its last sign of life; not part of claims.
+    /// The load in the member's last direct message; not included in statements.
     package var load = MemberLoad()
-    /// How much it doubted its own health at its last sign of life, from 0 to 8.
+    /// The local health score in the member's last direct message, from 0 (healthy) to 8.
     package var burden: UInt8 = 0
     /// How far its wall clock is ahead of ours: the median of our last probes of it.
     ///
     /// Good to about half of ``roundTrip`` and a millisecond; `nil` before the first answer.
     package var clockOffset: Duration?
-    /// The time from our last answered probe to its answer.
+    /// The round-trip time of our last successful probe of the member.
     package var roundTrip: Duration?
 
     package init(
@@ -141,7 +141,7 @@ package struct Member: Equatable, Sendable {
     package var bootEpoch: UInt64 { standing.bootEpoch }
     package var incarnation: UInt32 { standing.incarnation }
 
-    /// Whether it may still be there: alive, or suspect and not yet given up.
+    /// Whether the member is alive, or suspect but not yet declared failed.
     package var isPresent: Bool {
         switch state {
         case .alive, .suspect: true
@@ -151,6 +151,6 @@ package struct Member: Equatable, Sendable {
 }
 
 extension Sequence<Member> {
-    /// Those that can be given work, or asked about it.
+    /// The live nodes, which can be given work or queried about it.
     package var aliveNodes: [Member] { filter { $0.state == .alive && $0.role == .node } }
 }

@@ -1,29 +1,29 @@
-// What a member says is amiss with it.
+// The problems that a member reports about itself.
 
-/// What keeps a member out of the race for runs, and what else is wrong with it.
+/// Conditions that stop a member from claiming runs, and its other problems.
 ///
-/// The raw value goes over the wire. A member passes over the bits that its release does not know.
+/// The raw value goes over the wire. A member ignores bits that its release does not know.
 package struct MemberFlags: OptionSet, Sendable {
-    /// It takes no new runs.
+    /// The member accepts no new runs.
     package static let draining = Self(rawValue: 1)
-    /// Its copy of the list is too old to decide by.
+    /// The member's replica is too stale to base decisions on.
     package static let stale = Self(rawValue: 2)
-    /// Its wall clock is off by more than the bound.
+    /// The member's wall clock skew exceeds the limit.
     package static let clockOff = Self(rawValue: 4)
-    /// Its disk has no room for output any more.
+    /// The member's disk has no room left for output.
     package static let diskFull = Self(rawValue: 8)
-    /// Runs have ended on it that the store has not taken for a while.
+    /// The member has finished runs that the store has not recorded for a while.
     package static let endsLate = Self(rawValue: 16)
-    /// Its runner does not answer, so that it could start nothing.
+    /// The member's runner is unresponsive, so it cannot start runs.
     package static let runnerSilent = Self(rawValue: 32)
-    /// The store has not renewed its session for a while, so that it starts nothing.
+    /// The store has not renewed the member's session for a while, so it starts no runs.
     package static let sessionLost = Self(rawValue: 64)
 
     package let rawValue: UInt8
 
     package init(rawValue: UInt8) { self.rawValue = rawValue }
 
-    /// Whether it has `flag`.
+    /// Whether `flag` is set.
     package subscript(flag: Self) -> Bool {
         get { contains(flag) }
         set { self = newValue ? union(flag) : subtracting(flag) }
@@ -31,6 +31,6 @@ package struct MemberFlags: OptionSet, Sendable {
 }
 
 extension Member {
-    /// Whether its tasks may be going on while it hears nothing from the cluster or the store.
+    /// Whether the member may still be running tasks while cut off from the cluster or the store.
     package var mayBeCutOff: Bool { state != .left && (state != .alive || flags[.sessionLost]) }
 }

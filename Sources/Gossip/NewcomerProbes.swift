@@ -1,14 +1,14 @@
-// Who says that it is there, and has not shown it yet.
+// Verifies that new members are reachable.
 
 internal import Vocabulary
 
-/// Newcomers, asked at the address that they advertise before anybody hears of them.
+/// Newcomers being probed at their advertised address before they are announced to others.
 ///
-/// A peer that can speak but not be spoken to would be suspected and object for ever.
+/// A peer that can send but not receive would be suspected and refute it forever.
 struct NewcomerProbes: Equatable, Sendable {
     struct Guest: Equatable, Sendable {
         let statement: Statement
-        /// Of the datagram and of the stream that ask for it.
+        /// The number shared by the newcomer's datagram probe and stream probe.
         let number: UInt64
         var hasAnswered = false
         var hasAnsweredStream = false
@@ -16,7 +16,7 @@ struct NewcomerProbes: Equatable, Sendable {
         var due: MonotonicInstant
     }
 
-    /// At once; others ask again, or somebody else lets them in.
+    /// The most newcomers probed at once; others retry, or are admitted by another member.
     static let limit = 512
     static let tries = 5
 
@@ -28,7 +28,7 @@ struct NewcomerProbes: Equatable, Sendable {
 }
 
 extension GossipMachine {
-    /// Whether a claim is a newcomer's own word, or of one that says it has moved.
+    /// Whether `statement` is a member's own claim to be new or to have a new address.
     func isUnproved(_ statement: Statement) -> Bool {
         guard tuning.knocks, statement.accuser == statement.member.name,
             statement.member.isPresent
@@ -38,7 +38,7 @@ extension GossipMachine {
             && statement.member.standing > held.standing
     }
 
-    /// Asks a newcomer where it says it is, over both ways, unless that is being done.
+    /// Probes a newcomer's advertised address by datagram and stream, unless already doing so.
     mutating func knock(_ statement: Statement, at now: MonotonicInstant) {
         if let place = newcomers.guests.firstIndex(where: {
             $0.statement.member.name == statement.member.name
@@ -88,7 +88,7 @@ extension GossipMachine {
         }
     }
 
-    /// A newcomer answered one of the two; if it is the second, it is a member.
+    /// Records a newcomer's response, and admits it once both probes have succeeded.
     mutating func guestAnswered(
         _ number: UInt64,
         _ answerer: Sender,
