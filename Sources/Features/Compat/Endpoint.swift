@@ -1,4 +1,4 @@
-// What all compatible endpoints have.
+// Types shared by all compatibility endpoints.
 
 internal import Synchronization
 internal import Documents
@@ -10,11 +10,11 @@ internal import Membership
 internal import Operations
 internal import Vocabulary
 
-/// One foreign protocol.
+/// An implementation of another scheduler's protocol.
 protocol Endpoint: Sendable {
     func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse
 
-    /// `problem` in the form that its clients understand.
+    /// Renders `problem` in the protocol's own error format.
     func refusal(_ problem: Problem) -> HTTPResponse
 }
 
@@ -22,9 +22,9 @@ protocol Endpoint: Sendable {
 struct ForeignCall: Sendable {
     let request: HTTPRequest
     let open: OpenAnswer
-    /// The client's own path, behind the endpoint's name and the key.
+    /// The rest of the path, after the endpoint's name and the key.
     var path: [String]
-    /// The token in the address.
+    /// The token in the URL, if any.
     var key: String?
     let account = FieldAccount()
 
@@ -34,22 +34,22 @@ struct ForeignCall: Sendable {
         }
     }
 
-    /// A parameter of its query, which from now on counts as obeyed.
+    /// Reads a query parameter and marks it as used.
     func parameter(_ name: String) -> String? {
         account.obey([name])
         return request.parameter(name)
     }
 
-    /// Without the key, which must not come back in an answer.
+    /// The error for an unknown call; it omits the key, which must not be echoed in a response.
     var unknown: Problem {
         let shown = String(path.joined(separator: "/").prefix(100)).plain
         return Refusals.compat.noSuchCall(request.method, shown)
     }
 }
 
-/// What one call has sent and is not obeyed.
+/// Tracks the fields of one request that are ignored.
 ///
-/// A parameter that nobody has read is part of that.
+/// A query parameter that is never read counts as ignored.
 final class FieldAccount: Sendable {
     private let names = Mutex<(obeyed: Set<String>, leftOut: [String])>(([], []))
 
@@ -57,7 +57,7 @@ final class FieldAccount: Sendable {
 
     func leaveOut(_ fields: [String]) { names.withLock { $0.leftOut += fields } }
 
-    /// Each name once: those of the body, and then those of the query.
+    /// The ignored names without duplicates: body fields first, then query parameters.
     func leftOut(of request: HTTPRequest) -> [String] {
         let (obeyed, fields) = names.withLock { $0 }
         let unread = Set(request.query.map(\.name)).subtracting(obeyed).sorted()
@@ -67,7 +67,7 @@ final class FieldAccount: Sendable {
 }
 
 extension Value {
-    /// The names of its members that say something, and are not among `known`.
+    /// The names of the non-empty fields that are not in `known`.
     func fields(besides known: [String]) -> [String] {
         (object ?? [:]).filter { !known.contains($0) && $1 != "" && $1 != [] && $1 != [:] }.keys
             .sorted()
@@ -83,7 +83,7 @@ struct CompatMember: Sendable {
     let authorizer: Authorizer
     let admit: @Sendable (Call) throws(Problem) -> Void
 
-    /// Who makes `call`, by its key or its bearer token; they act in their token's tenant.
+    /// Authenticates `call` by its key or bearer token; the caller acts in the token's tenant.
     func caller(of call: ForeignCall) async throws(Problem) -> Caller {
         guard let header = call.key.map({ "Bearer " + $0 }) ?? call.request.header("authorization")
         else {
@@ -107,7 +107,7 @@ struct CompatMember: Sendable {
         return principal.caller(in: principal.home, from: peer, at: name)
     }
 
-    /// The same for calls that can see every job of the tenant.
+    /// Authenticates a call that needs read access to every job of the tenant.
     func reader(of call: ForeignCall) async throws(Problem) -> Caller {
         let caller = try await caller(of: call)
         guard caller.role >= .reader, caller.app == nil else {
@@ -140,7 +140,7 @@ struct CompatMember: Sendable {
 }
 
 extension Problem {
-    /// All of it in one text, for protocols that have no more.
+    /// The whole problem as one string, for protocols without structured errors.
     var sentence: String {
         let places = faults.filter { !detail.contains($0.detail) }.map {
             "\($0.pointer): \($0.detail)"
@@ -150,7 +150,7 @@ extension Problem {
 }
 
 extension HTTPResponse {
-    /// With a header that names the first of the `fields` that were accepted and are not obeyed.
+    /// Adds a header that names the first of the `fields`, which were accepted but ignored.
     func leavingOut(_ fields: [String]) -> Self {
         guard !fields.isEmpty else { return self }
         let names = fields.prefix(20).map {

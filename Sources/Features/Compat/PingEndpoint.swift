@@ -1,4 +1,4 @@
-// The pings of Healthchecks.
+// The Healthchecks-compatible ping API.
 
 internal import API
 internal import HTTPService
@@ -8,13 +8,14 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `/ping/UUID` and `/ping/KEY/SLUG`, each with `/start`, `/fail`, `/log` or an exit code behind.
+/// Serves `/ping/UUID` and `/ping/KEY/SLUG`, optionally followed by `/start`, `/fail`, `/log` or an
+/// exit code.
 ///
 /// - SeeAlso: Healthchecks 4.3, "Pinging API".
 struct PingEndpoint: Endpoint {
     let member: CompatMember
 
-    /// Pages may ping too, and no cache may answer in Rota's place.
+    /// Headers that allow pings from web pages and prevent caching.
     private static let headers = [
         (name: "Access-Control-Allow-Origin", value: "*"),
         (name: "Cache-Control", value: "no-store"),
@@ -43,7 +44,8 @@ struct PingEndpoint: Endpoint {
         return response
     }
 
-    /// The signal and its `rid`; a malformed one is counted for its job, if the caller may ping.
+    /// Parses the signal and `rid`; a malformed ping is counted for its job if the caller may ping
+    /// it.
     private func read(
         _ call: ForeignCall,
         for name: String
@@ -83,12 +85,12 @@ struct PingEndpoint: Endpoint {
         }
     }
 
-    /// Whoever knows the UUID may ping.
+    /// Looks up a job by its ping UUID, which is also the only credential needed.
     private func job(
         uuid: String,
         _ call: ForeignCall
     ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
-        // Whose job it is, only the store can tell.
+        // The job's owner is unknown until the store is read, so the call counts as anonymous.
         try call.open.place.take(for: .anonymous(address: call.request.peer))
         guard let digits = PingTask.digits(of: uuid),
             let job = try await member.operations.pingedJob(digits)
@@ -118,7 +120,7 @@ struct PingEndpoint: Endpoint {
         if call.parameter("create") == "1",
             try await member.operations.editor.current(key) == nil
         {
-            // Without a uuid of its own, every reader could ping it.
+            // Without its own uuid, the job could be pinged by every reader.
             let spec: Value = ["ping": ["uuid": .string(RandomUUID.text())]]
             do {
                 return (

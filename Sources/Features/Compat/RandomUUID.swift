@@ -2,9 +2,9 @@
 
 internal import Sealing
 
-/// Makes UUIDs that nobody can guess.
+/// Generates unguessable UUIDs.
 enum RandomUUID {
-    /// A new one of version 4, as `uuidgen` prints it.
+    /// A new version 4 UUID, formatted as `uuidgen` prints it.
     ///
     /// - SeeAlso: RFC 9562, section 5.4.
     static func text() -> String {

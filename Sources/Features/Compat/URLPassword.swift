@@ -1,4 +1,4 @@
-// A password in a client's URL, which no job may show.
+// Extracts a password from a client's URL, so that it never appears in a job.
 
 internal import HTTPService
 internal import Imports
@@ -7,11 +7,11 @@ internal import Vocabulary
 
 /// Turns `user:password@` into `credentials`, and a secret that belongs to the job.
 struct URLPassword {
-    /// The URL without user and password, and as clients get it back.
+    /// The URL without credentials; `masked` is the form returned to clients.
     let bare: String
     let masked: String
     private let user: String
-    /// `nil` for the mask, which keeps the secret as it is.
+    /// The password, or `nil` if the client sent the mask, which leaves the secret unchanged.
     let text: String?
 
     /// `nil` if `text` has no password.
@@ -28,7 +28,7 @@ struct URLPassword {
         masked = url.text
     }
 
-    /// `spec`, whose request goes to ``bare``, with the credentials.
+    /// Adds the credentials to `spec`, whose URL is ``bare``.
     func completing(_ spec: Value) -> Value {
         let credentials: Value = [
             "user": .escapingBraces(user), "password": .string(URLSecret.template),

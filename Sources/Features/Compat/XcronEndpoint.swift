@@ -16,7 +16,7 @@ internal import Vocabulary
 /// - SeeAlso: xcron's `README_CN.md`, section 5.
 final class XcronEndpoint: Endpoint {
     private let member: CompatMember
-    /// When each tenant was last rid of older ones.
+    /// The time of each tenant's last sweep of old tasks.
     private let swept = Mutex<[String: MonotonicInstant]>([:])
 
     init(member: CompatMember) { self.member = member }
@@ -46,7 +46,9 @@ final class XcronEndpoint: Endpoint {
         }
     }
 
-    /// xcron answers 200 whatever happens; it has no tokens, so those are refused by status too.
+    /// Renders an error with status 200, as xcron always does.
+    ///
+    /// xcron has no tokens, so token errors get a real HTTP status as well.
     func refusal(_ problem: Problem) -> HTTPResponse {
         var response = Self.reply([
             "code": problem.extra["code"] ?? 1004, "message": .string(problem.sentence),
@@ -91,7 +93,7 @@ final class XcronEndpoint: Endpoint {
             guard due >= SystemClock.wall.unixSeconds else {
                 throw Self.wrong(1002, Refusals.compat.xcronTimePast(schedule))
             }
-            // A job is not due for a time before it was made.
+            // A job never fires for a time before its creation.
             schedule = "@at \(max(due, SystemClock.wall.unixSeconds + 2))"
         } else if schedule.split(separator: " ").count != 5 {
             throw Self.wrong(
@@ -143,7 +145,7 @@ final class XcronEndpoint: Endpoint {
         return XcronID(id)
     }
 
-    /// `nil` for a task that is no job of its own.
+    /// The task's dedicated job, or `nil` if it has none.
     private func job(_ id: XcronID, _ caller: Caller) async throws(Problem) -> ObjectRecord? {
         do throws(Problem) {
             return try await member.operations.editor.job("xcron/" + id.text, tenant: caller.tenant)
@@ -164,7 +166,7 @@ final class XcronEndpoint: Endpoint {
         ]
     }
 
-    /// Once an hour, and beside the request.
+    /// Deletes the tenant's expired one-time jobs in the background, at most once an hour.
     private func sweep(as caller: Caller) {
         let now = SystemClock.monotonic
         let isDue = swept.withLock { times in
@@ -178,7 +180,7 @@ final class XcronEndpoint: Endpoint {
         let bound =
             SystemClock.wall.advanced(by: .zero - XcronTimers.keeping).unixMilliseconds / 1_000
         Task { [operations = member.operations] in
-            // What is beyond the limit is left to the next sweep.
+            // Jobs beyond the limit are left for the next sweep.
             let over = try await operations.firstJobs(in: caller.tenant) { name, spec in
                 guard name.hasPrefix("xcron/") else { return false }
                 let time = spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) }

@@ -8,10 +8,10 @@ internal import Operations
 internal import Sealing
 internal import Vocabulary
 
-/// The id of a task that is a timer: four digits for its period, four for its URL, ten by chance.
+/// The id of a timer-backed task: four digits for its period, four for its URL, ten random.
 ///
-/// Tasks with one URL that are due in the same four weeks share a job. No time that is past is
-/// accepted, so the job of a past period gets no more timers, and is deleted without a race.
+/// Tasks with the same URL that are due in the same four weeks share a job. Past times are
+/// rejected, so the job of a past period gets no more timers, and is deleted without a race.
 struct XcronID: Equatable {
     private static let periodSeconds: Int64 = 28 * 86_400
     private static let firstPeriod: Int64 = 1_000
@@ -19,7 +19,7 @@ struct XcronID: Equatable {
 
     let text: String
 
-    /// `turn`: How many jobs were found to be those of other URLs.
+    /// Creates an id; `turn` is the number of collisions so far with the jobs of other URLs.
     init(due: Int64, url: String, turn: Int, chance: UInt64) {
         let slot = Hashing.digest(Array("\(turn) \(url)".utf8)).low % 10_000
         let rest = 100_000_000_000_000 + slot * 10_000_000_000 + chance % 10_000_000_000
@@ -40,12 +40,12 @@ struct XcronID: Equatable {
     }
 }
 
-/// Makes, shows and deletes the tasks that are timers.
+/// Creates, queries and deletes timer-backed tasks.
 struct XcronTimers {
-    /// A task that ran once can be asked about for so long.
+    /// How long a one-time task can still be queried after it has run.
     static let keeping = Duration.seconds(7 * 86_400)
     private static let turns = 4
-    /// What xcron says of a task, and a timer does not know.
+    /// Parameters that hold the xcron task fields that a timer lacks.
     private static let notes: Value = [
         "created": ["type": "integer", "default": 0], "kind": ["type": "integer", "default": 1],
     ]
@@ -53,13 +53,14 @@ struct XcronTimers {
     let operations: Operations
     let caller: Caller
 
-    /// Answers the id of a new task, or `nil` if it has to be a job of its own.
+    /// Creates a timer-backed task and returns its id, or `nil` if the task needs its own job.
     func create(_ task: XcronTask, due: Int64, at now: Instant) async throws(Problem) -> String? {
         var request = TimerRequest()
         request.at = Instant(unixSeconds: due)
         request.payload = task.body
         request.parameters = ["created": .of(Int(now.unixSeconds)), "kind": task.type]
-        // Checked before the shared job is made, so that a task that does not fit leaves none.
+        // Check before creating the shared job, so that a task that does not fit leaves none
+        // behind.
         guard caller.may(.editJob), request.fitsTimer(ofJob: Self.spec(for: task), at: now) else {
             return nil
         }
@@ -76,7 +77,7 @@ struct XcronTimers {
         return nil
     }
 
-    /// What `queryTask` says of `id`.
+    /// The `queryTask` response for `id`.
     func query(_ id: XcronID) async throws(Problem) -> Value {
         let timer = try await timer(id)
         let notes = timer.plan.data.parameters
@@ -90,10 +91,10 @@ struct XcronTimers {
         ]
     }
 
-    /// Keeps `id` from starting, and from being found.
+    /// Prevents the task `id` from starting, and hides it from queries.
     func delete(_ id: XcronID) async throws(Problem) {
         _ = try await timer(id)
-        // A cancel alone leaves one that is done as it is.
+        // Set the timer again first, because cancelling has no effect on a finished timer.
         var again = TimerRequest()
         again.delay = Self.keeping
         again.existing = Word(.replace)
@@ -115,7 +116,7 @@ struct XcronTimers {
         return task.spec(sending: nil).with(["timers": timers, "parameters": notes])
     }
 
-    /// Makes the job `name` unless it is there; answers whether it calls the URL of `task`.
+    /// Creates the job `name` if it is missing, and returns whether it calls the URL of `task`.
     private func makeSure(ofJob name: String, for task: XcronTask) async throws(Problem) -> Bool {
         if let known = try await url(ofJob: name) { return known == task.url }
         do throws(Problem) {
@@ -127,8 +128,8 @@ struct XcronTimers {
             )
             return true
         } catch {
-            // Another request may have made it meanwhile. If not, older members know no timers, or
-            // the task is wrong, which the attempt at a job of its own will say.
+            // Another request may have created it concurrently. Otherwise older members lack
+            // timers, or the task is invalid, which the fallback to a dedicated job will report.
             return try await url(ofJob: name) == task.url
         }
     }
@@ -139,13 +140,13 @@ struct XcronTimers {
     }
 }
 
-/// What xcron's client has asked for, apart from the time.
+/// An xcron task as requested, apart from its time.
 struct XcronTask {
     let type: Value
     let url: String
     let body: Value
 
-    /// A job that calls as xcron does; without `body` it sends its timers' payloads.
+    /// A job spec that makes xcron's callback; without `body` it sends its timers' payloads.
     func spec(sending body: Value?) -> Value {
         var http: [String: Value] = [
             "url": .escapingBraces(ForeignURL(url).ascii), "method": "POST",

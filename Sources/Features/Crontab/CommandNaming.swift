@@ -2,10 +2,11 @@
 
 internal import Vocabulary
 
-/// Makes job names out of command lines, and never out of their places: whoever deletes the first
-/// line of a crontab must not find its job doing the work of the second.
+/// Derives job names from commands, never from line positions.
+///
+/// Deleting a crontab's first line must not give its job the second line's work.
 enum CommandNaming {
-    /// What is named: a command, and when it runs.
+    /// The input to naming: a command and its schedule.
     struct Line: Hashable, Sendable {
         let command: String
         let schedule: String
@@ -14,10 +15,10 @@ enum CommandNaming {
     private static let nameLength = 127
     private static let tailLength = 40
 
-    /// A valid name for each line, no two the same.
+    /// A valid, unique name for each line.
     ///
-    /// A program that stands in one line gives it its name; of several lines with one program each
-    /// has what it is told as well, and where that is not enough, a digest of its text.
+    /// A line is named after its program. Lines that share a program also get their arguments or,
+    /// if those are not enough, a digest of their text.
     ///
     /// - Complexity: O(bytes of all lines).
     static func names(for lines: [Line], prefix: String) -> [String] {
@@ -27,7 +28,7 @@ enum CommandNaming {
         var names = zip(stems, readings).map { stem, reading in
             programs[stem] == 1 ? stem : joined(stem, valid(reading.subject, orElse: ""))
         }
-        // The command alone first: it stays when the schedule changes.
+        // Try a digest of the command alone first, so that the name survives a schedule change.
         let texts: [(Line) -> String] = [{ $0.command }, { $0.command + "\n" + $0.schedule }]
         for text in texts {
             let taken = counts(names)
@@ -35,7 +36,7 @@ enum CommandNaming {
                 names[index] = joined(stems[index], digest(of: text(lines[index])))
             }
         }
-        // What is left are lines that are the same altogether, so that any order is right.
+        // The remaining duplicates are identical lines, so they can be numbered in any order.
         var seen: [String: Int] = [:]
         var used: Set<String> = []
         return names.map { name in
@@ -48,7 +49,7 @@ enum CommandNaming {
         }
     }
 
-    /// `name` with something behind it that no other name has.
+    /// `name` with a digest of `line` appended to make it unique.
     static func name(_ name: String, toldApartBy line: Line) -> String {
         joined(name, digest(of: line.command + "\n" + line.schedule))
     }
@@ -69,7 +70,7 @@ enum CommandNaming {
         return String(String(hash.value, radix: 16).suffix(6))
     }
 
-    /// Lower case, other characters as hyphens, none of them doubled or at an end.
+    /// Lowercases `text` and turns invalid characters into hyphens, never doubled or at either end.
     static func valid(_ text: String, orElse standard: String = "job") -> String {
         var name = ""
         for character in text.lowercased() {
@@ -86,7 +87,7 @@ enum CommandNaming {
     }
 }
 
-/// What a command line is about: its program, and what that is told.
+/// The main program of a command line, and its distinguishing arguments.
 struct CommandReading {
     private static let tests: Set = [
         "cd", "test", "[", "[[", ":", "true", "sleep", "export", "set", "source", ".", "umask",
@@ -105,12 +106,12 @@ struct CommandReading {
         "bin", "sbin", "usr", "local", "etc", "home", "lib", ".",
     ]
 
-    /// So many words are looked at: each wrapper among them is a level of recursion.
+    /// The maximum number of words examined, which bounds the recursion through wrappers.
     private static let wordLimit = 256
 
-    /// The program's file, after its folder where that says something.
+    /// The program's file name, prefixed with its directory if that is informative.
     let program: String
-    /// What tells this use of it from others; may be empty.
+    /// The arguments that distinguish this use of the program; may be empty.
     let subject: String
 
     init(of command: String) {
@@ -132,7 +133,7 @@ struct CommandReading {
         }.filter { !$0.isEmpty }
     }
 
-    /// The first words that are no options; options, if there is nothing else.
+    /// The first non-option arguments, or the options if there is nothing else.
     private static func subject(in arguments: ArraySlice<String>) -> String {
         let words = arguments.prefix { !$0.contains(">") && !$0.contains("<") }
         let plain = words.filter { !$0.hasPrefix("-") }
@@ -161,7 +162,7 @@ struct CommandReading {
         return base
     }
 
-    /// What follows a wrapper's options and their values.
+    /// The words after a wrapper's options and their values.
     private static func afterOptions(
         _ words: ArraySlice<String>,
         of wrapper: String
@@ -193,7 +194,7 @@ struct CommandReading {
         return rest
     }
 
-    /// The program's file without its suffix, after its folder where that says something.
+    /// The file name without its extension, prefixed with its directory if that is informative.
     private static func shortened(_ program: String) -> String {
         var parts = program.split(separator: "/").map(String.init)
         guard var file = parts.popLast() else { return "job" }

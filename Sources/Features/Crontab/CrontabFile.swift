@@ -2,40 +2,41 @@
 
 package import Vocabulary
 
-/// What each line of a crontab says.
+/// A parsed crontab.
 ///
 /// - SeeAlso: crontab(5) of Debian's cron 3.0pl1; cronie's for `CRON_TZ` and `RANDOM_DELAY`.
 package struct CrontabFile: Equatable, Sendable {
     /// How the lines are laid out.
     package enum Layout: Equatable, Sendable {
-        /// A user's own, as `crontab -l` prints it.
+        /// A per-user crontab, as `crontab -l` prints it.
         case user
         /// With a user before each command, as in `/etc/crontab` and `/etc/cron.d`.
         case system
     }
 
     package struct Line: Equatable, Sendable {
-        /// From 1.
+        /// The 1-based line number.
         package let number: Int
         package let text: String
         package let content: Content
     }
 
     package enum Content: Equatable, Sendable {
-        /// An assignment that later lines are read under, and what comes of it.
+        /// An assignment that applies to later lines, with a note on its effect.
         case variable(name: String, value: String, note: String)
         case entry(CrontabEntry)
         case refused(String)
     }
 
-    /// Every line that says something; comments and blank lines are left out.
+    /// All lines except comments and blank lines.
     package let lines: [Line]
 
-    /// Reads a whole file, saved in any way; a line that is no text is refused by itself.
+    /// Parses a whole file, however it was saved; a line that is not valid text is refused on its
+    /// own.
     ///
-    /// Reading ends before the first line that `isTaken` turns down.
+    /// Parsing stops before the first line that `isTaken` rejects.
     ///
-    /// - Throws: ``SavedTextError/cutUTF16`` alone.
+    /// - Throws: Only ``SavedTextError/cutUTF16``.
     /// - Complexity: O(bytes).
     package init(
         reading bytes: some Collection<UInt8>,
@@ -48,7 +49,7 @@ package struct CrontabFile: Equatable, Sendable {
         var found: [Line] = []
         for line in try SavedText.eachLine(of: bytes) {
             var text = line.text[...]
-            // Files that were put together have marks in the middle.
+            // Concatenated files have byte order marks in the middle.
             if text.unicodeScalars.first == "\u{FEFF}" { text.unicodeScalars.removeFirst() }
             if text.last == "\r" { text.removeLast() }
             let body = text.drop { $0 == " " || $0 == "\t" }
@@ -75,24 +76,24 @@ package struct CrontabFile: Equatable, Sendable {
     }
 }
 
-/// One command of a crontab with all that was in force on its line.
+/// One command of a crontab, with the settings in effect on its line.
 package struct CrontabEntry: Equatable, Sendable {
-    /// In Rota's words.
+    /// The schedule in Rota's syntax.
     package let schedule: String
-    /// As the shell gets it, its percent signs resolved.
+    /// The command as the shell receives it, with percent signs resolved.
     package let command: String
-    /// What follows the first percent sign.
+    /// The standard input, which is the text after the first percent sign.
     package let input: String?
-    /// As whom a system crontab runs it.
+    /// The user to run as, in a system crontab.
     package let user: String?
     package let settings: CrontabSettings
-    /// The comment right above it; may be empty.
+    /// The comment directly above the line; may be empty.
     package let description: String
-    /// What its reader should know.
+    /// Remarks to show to the user who imports the line.
     package let notes: [String]
 }
 
-/// The machine that a crontab is read on, as far as it helps to tell a user from a command.
+/// Lookups on the local machine that help to distinguish a user name from a command.
 package struct CrontabHost: Sendable {
     package let isUser: @Sendable (String) -> Bool
     /// Whether a file is at this path.
@@ -109,7 +110,7 @@ package struct CrontabHost: Sendable {
     }
 }
 
-/// Why a line is not taken over, as a sentence.
+/// The reason why a line is not imported, as a sentence.
 struct CrontabRefusal: Error {
     let reason: String
 
@@ -118,13 +119,13 @@ struct CrontabRefusal: Error {
     }
 }
 
-/// The comments right above a line, by which people know a job.
+/// Collects the comments directly above a line, which become the job's description.
 struct CrontabComments {
     private static let limit = 5
 
     private var lines: [String] = []
 
-    /// The last ones, as one text.
+    /// The last few comment lines, joined into one string.
     var description: String {
         let text = lines.suffix(Self.limit).joined(separator: " ")
         guard text.utf8.count > JobSpec.Limits.descriptionBytes else { return text }
@@ -133,10 +134,10 @@ struct CrontabComments {
 
     mutating func forget() { lines = [] }
 
-    /// Keeps a sentence; a heading, a drawing or a line that was switched off begins anew.
+    /// Adds a line of prose; a heading, a drawing or a commented-out entry clears the collection.
     mutating func append(_ comment: Substring) {
         var text = String(comment.drop { $0 == "#" }.trimmed)
-        // Ansible finds its jobs by such a line.
+        // Ansible marks its jobs with this prefix.
         let mark = "Ansible: "
         if text.hasPrefix(mark) { text.removeFirst(mark.count) }
         if Self.isSentence(text) { lines.append(text) } else { forget() }

@@ -1,10 +1,10 @@
-// Plans for crontabs from strangers: each job gets its own copy of all variables above its line.
+// Size limits for untrusted crontabs, since each job copies all the variables above its line.
 
 package import CronEval
 package import Vocabulary
 
 extension CrontabPlan {
-    /// How large a crontab may be, and its jobs.
+    /// The size limits for a crontab and the jobs generated from it.
     package struct Bounds: Sendable {
         let lines: Int
         let bytes: Int
@@ -18,7 +18,7 @@ extension CrontabPlan {
         }
     }
 
-    /// What a line costs besides its texts: the fields of a manifest, or the words about it.
+    /// The fixed overhead per line, for a manifest's fields or the line's report.
     private static let bytesOfLine = 256
 
     /// Plans the import of `text`, or stops at the first line that takes it beyond `bounds`.
@@ -32,7 +32,7 @@ extension CrontabPlan {
         zones: ZoneCatalog,
         within bounds: Bounds
     ) throws(Problem) {
-        // The end of the last line begins no further one.
+        // A trailing newline does not begin another line.
         guard text.utf8.dropLast().count(where: { $0 == 0x0A }) < bounds.lines else {
             throw Refusals.crontabs.crontabTooLong(bounds.lines).at("#/text")
         }
@@ -63,10 +63,10 @@ extension CrontabPlan {
 }
 
 extension CrontabEntry {
-    /// What an entry in a mapping costs besides its name and value.
+    /// The overhead of one variable, beyond its name and value.
     private static let bytesOfVariable = 32
 
-    /// About how much its job gets from the lines above it.
+    /// The approximate number of bytes that the job inherits from the lines above it.
     fileprivate var inheritedBytes: Int {
         let variables = settings.environment.reduce(0) { sum, variable in
             sum + variable.key.utf8.count + variable.value.utf8.count + Self.bytesOfVariable

@@ -1,18 +1,18 @@
-// What becomes of each line of a crontab: a job, a note, or the reason why not.
+// Plans a crontab import: each line becomes a job, a note, or a refusal.
 
 package import CronEval
 internal import Fields
 internal import Manifests
 package import Vocabulary
 
-/// What is asked of an import besides the crontab itself.
+/// The options of a crontab import.
 package struct CrontabOptions: Equatable, Sendable {
-    /// Of lines that no `CRON_TZ` precedes; `nil`: UTC.
+    /// The time zone for lines without a preceding `CRON_TZ`; `nil` means UTC.
     package var zone: String?
     package var prefix = ""
-    /// As whom the lines of a user's own crontab run; `nil`: as the nodes' own user.
+    /// The user that a per-user crontab's lines run as; `nil` means the nodes' own user.
     package var user: String?
-    /// Members of every job's spec, such as `where` and `overlap`.
+    /// Fields added to every job's spec, such as `where` and `overlap`.
     package var members: [String: Value] = [:]
 
     package init() {}
@@ -21,7 +21,7 @@ package struct CrontabOptions: Equatable, Sendable {
     package var label: String { prefix.isEmpty ? "crontab" : "crontab:\(prefix)" }
 }
 
-/// The jobs that a crontab comes to, and what is to be said of its lines.
+/// The jobs generated from a crontab, and the outcome of each line.
 package struct CrontabPlan: Sendable {
     package struct Line: Sendable {
         package let number: Int
@@ -30,19 +30,19 @@ package struct CrontabPlan: Sendable {
     }
 
     package enum Outcome: Equatable, Sendable {
-        /// A variable, and what it does.
+        /// A variable assignment, with a description of its effect.
         case noted(String)
-        /// The job's name, its schedule in words, and what its reader should know.
+        /// A job, with its name, a description of its schedule, and remarks for the user.
         case job(name: String, words: String, notes: [String])
         case refused(String)
     }
 
-    /// A job that is to be, and the line that it comes from.
+    /// A planned job, and the line that it comes from.
     package struct Job: Sendable {
         package fileprivate(set) var name: String
         let entry: CrontabEntry
         package let spec: Value
-        /// The line's place among ``CrontabPlan/lines``.
+        /// The line's index in ``CrontabPlan/lines``.
         fileprivate let place: Int
 
         var naming: CommandNaming.Line {
@@ -54,7 +54,7 @@ package struct CrontabPlan: Sendable {
     package private(set) var lines: [Line] = []
     package private(set) var jobs: [Job] = []
 
-    /// As `apply` takes them.
+    /// The jobs as manifests for `apply`.
     package var manifests: [Value] {
         jobs.map { ["kind": "job", "name": .string($0.name), "spec": $0.spec] }
     }
@@ -69,7 +69,7 @@ package struct CrontabPlan: Sendable {
     package init(_ file: CrontabFile, _ options: CrontabOptions, zones: ZoneCatalog) {
         self.options = options
         var writer = CrontabSpecWriter(options)
-        /// Where `CRON_TZ` names no zone, and what it names.
+        /// The line number and value of the last `CRON_TZ` that named an unknown zone.
         var unknown: (number: Int, zone: String)?
         for line in file.lines {
             let outcome: Outcome
@@ -123,7 +123,8 @@ package struct CrontabPlan: Sendable {
         return .job(name: "", words: words, notes: who + entry.notes)
     }
 
-    /// Of a schedule with `H` nobody knows the times before there is a job; `nil` for others.
+    /// Describes a schedule with `H`, whose times are unknown until the job exists; `nil` for
+    /// others.
     private static func words(of text: String) -> String? {
         let names = ["minute", "hour", "day of the month", "month", "day of the week"]
         let own = zip(names, text.split(separator: " ")).filter { $0.1.contains("H") }.map(\.0)
@@ -141,7 +142,7 @@ package struct CrontabPlan: Sendable {
         }
     }
 
-    /// Takes jobs back that cannot be, by their places in ``jobs``.
+    /// Removes the jobs at the given indexes of ``jobs``, and marks their lines as refused.
     package mutating func refuse(_ reasons: [Int: String]) {
         for (index, reason) in reasons where jobs.indices.contains(index) {
             lines[jobs[index].place].outcome = .refused(reason)
@@ -150,13 +151,14 @@ package struct CrontabPlan: Sendable {
     }
 }
 
-/// Writes the spec under which a line behaves as under cron.
+/// Builds the spec that makes a line behave as it does under cron.
 private struct CrontabSpecWriter {
     private static let path = "/usr/bin:/bin"
 
     private let options: CrontabOptions
-    /// The environment of the last job: crontabs have many lines under the same variables, and a
-    /// copy for each would cost lines times variables.
+    /// The previous job's environment, cached for reuse.
+    ///
+    /// Many lines share the same variables, and a copy for each would cost lines times variables.
     private var last: (source: [String: String], user: String, value: Value)?
 
     init(_ options: CrontabOptions) {

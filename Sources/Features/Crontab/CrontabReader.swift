@@ -1,10 +1,11 @@
-// One line of a crontab after the other, under what those before have set.
+// Parses crontab lines in order, applying the variables set by earlier lines.
 
 internal import Vocabulary
 
-/// Tells commands from users, flags and further fields, so that no other layout becomes nonsense.
+/// Distinguishes commands from users, flags and extra fields, so other layouts are not misparsed.
 struct CrontabReader {
-    /// Users that have no program of their name, for crontabs of other machines.
+    /// Common user names, recognized even in another machine's crontab, and taken not to be
+    /// programs.
     private static let systemUsers: Set = [
         "root", "www-data", "nobody", "postgres", "apache", "nginx", "daemon",
     ]
@@ -15,11 +16,11 @@ struct CrontabReader {
     private let layout: CrontabFile.Layout
     private let host: CrontabHost
     private var settings = CrontabSettings()
-    /// Name services can be slow, and crontabs long.
+    /// A cache of user lookups, because name services can be slow and crontabs long.
     private var knownUsers: [String: Bool] = [:]
     /// Variables that have become settings, such as `MAILTO`; cron hands them to commands as well.
     private var settingVariables: [String: String] = [:]
-    /// Those whose last assignment was refused.
+    /// The variables whose last assignment was refused.
     private var refusedVariables: Set<String> = []
 
     init(layout: CrontabFile.Layout, host: CrontabHost) {
@@ -52,7 +53,7 @@ struct CrontabReader {
         return .refused(reason)
     }
 
-    /// What is in force for a command with these `texts`.
+    /// The settings for a command, including the variables that its `texts` reference.
     private func settings(for texts: [String]) throws(CrontabRefusal) -> CrontabSettings {
         var own = settings
         for name in VariableUses(in: texts.joined(separator: "\n")).all {
@@ -117,7 +118,7 @@ struct CrontabReader {
         return String(word)
     }
 
-    /// OpenBSD has flags before the command; no program's name begins with a dash.
+    /// Skips OpenBSD's flags before the command; no program name begins with a dash.
     private func takeFlags(
         _ rest: inout Substring,
         _ notes: inout [String]
@@ -131,7 +132,7 @@ struct CrontabReader {
         }
     }
 
-    /// Refuses what cannot be, or is hardly, the beginning of a command.
+    /// Rejects a first word that cannot be, or is unlikely to be, the start of a command.
     private mutating func doubt(
         _ rest: Substring,
         _ schedule: CrontabSchedule
@@ -157,7 +158,7 @@ struct CrontabReader {
         return isUser
     }
 
-    /// cron refuses a command that begins with a star for the same reason.
+    /// Rejects extra schedule fields, just as cron rejects a command that begins with a star.
     private func checkFields(
         _ word: Substring,
         _ schedule: CrontabSchedule,
@@ -187,7 +188,7 @@ struct CrontabReader {
     private static func resolvePercent(_ text: Substring) -> (String, String?) {
         var parts = [""]
         var isEscaped = false
-        // By scalars: cron does not know that an accent belongs to the sign before it.
+        // Iterate by scalar, because cron does not combine an accent with the preceding character.
         for character in text.unicodeScalars {
             if character == "%" {
                 if isEscaped {

@@ -1,4 +1,4 @@
-// Why a crontab is not imported.
+// Error messages for crontab imports.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Refusals {
     package static let crontabs = CrontabRefusals()
 }
 
-/// The bounds of an import.
+/// The errors for an import that exceeds its size limits.
 package final class CrontabRefusals: Catalogue {
     package let crontabTooLong = Refusal<Int>(
         "crontab-too-long",

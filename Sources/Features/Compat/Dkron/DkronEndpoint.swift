@@ -1,4 +1,4 @@
-// The `/v1` of Dkron.
+// The Dkron-compatible `/v1` API.
 
 internal import API
 internal import Documents
@@ -13,13 +13,13 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// Shows the tenant's shell and HTTP jobs as Dkron's, and takes Dkron's jobs.
+/// Presents the tenant's shell and HTTP jobs as Dkron jobs, and accepts jobs in Dkron's format.
 ///
 /// - SeeAlso: Dkron 4.0, "REST API".
 struct DkronEndpoint: Endpoint {
     typealias Entry = (record: ObjectRecord, job: Job)
 
-    /// Dkron keeps as many executions of a job.
+    /// The number of executions per job that Dkron retains.
     static let keptRuns = 100
     static let outputBytes = 65_536
 
@@ -27,7 +27,7 @@ struct DkronEndpoint: Endpoint {
 
     func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
         let caller = try await member.reader(of: call)
-        // It only asks for white space.
+        // `pretty` only affects whitespace, so do not report it as ignored.
         call.account.obey(["pretty"])
         if call.path == ["health"] { return .json(["status": "healthy"]) }
         guard call.path.first == "v1" else { throw call.unknown }
@@ -41,7 +41,7 @@ struct DkronEndpoint: Endpoint {
         case ("GET", ["leader"]):
             let own = member.services.gossip.members.first { $0.name == member.name }
             return .json(own.map { Self.view($0, for: caller) } ?? [:])
-        // Any member takes edits.
+        // Every member accepts edits.
         case ("GET", ["isleader"]): return .json("I am a leader")
         case ("GET", ["pause"]), ("POST", ["unpause"]): return .json(["paused": false])
         case ("POST", ["pause"]): throw Refusals.compat.dkronPauseUnsupported()
@@ -70,7 +70,7 @@ struct DkronEndpoint: Endpoint {
         about title: String,
         _ caller: Caller
     ) async throws(Problem) -> HTTPResponse {
-        // None of these calls has a use for a body.
+        // None of these calls uses a body.
         call.account.leaveOut(JSON.parseIfValid(call.request.body)?.fields(besides: []) ?? [])
         let operations = member.operations
         let name = ForeignName.standing(for: title)
@@ -156,7 +156,7 @@ struct DkronEndpoint: Endpoint {
             replacing: DkronJob.specFields,
             isPaused: job.isPaused,
             original: with(url: password?.masked),
-            // The lack of tags is no field that the client could take out.
+            // Do not report absent tags as ignored: the client has no field to remove.
             leftOut: job.leftOut.filter { $0 != "tags" || !document.pairs("tags").isEmpty },
             password: password?.text,
             as: caller
@@ -164,7 +164,7 @@ struct DkronEndpoint: Endpoint {
         return (entry, job.leftOut)
     }
 
-    /// As in Dkron, each job is taken by itself, and the answer is a JSON list inside a text.
+    /// Imports each job independently and returns a JSON list inside a string, as Dkron does.
     private func restore(
         _ call: ForeignCall,
         _ caller: Caller
@@ -201,7 +201,7 @@ struct DkronEndpoint: Endpoint {
         let wanted = metadata.map {
             (key: String($0.name.dropFirst("metadata[".count).dropLast()), value: $0.value)
         }
-        // A longer entry is only in the document that the job came as.
+        // Longer metadata entries are not labels; they exist only in the job's original document.
         let labels = wanted.map { "\($0)=\($1)" }.filter { $0.utf8.count <= Limits.labelBytes }
         let text = call.parameter("q") ?? ""
         let (wantedStatus, disabled) = (call.parameter("status"), call.parameter("disabled"))
@@ -221,7 +221,7 @@ struct DkronEndpoint: Endpoint {
         return Self.list(Self.page(of: all, call, order: "ASC") { $0 }, of: all.count)
     }
 
-    /// What `_sort`, `_order`, `_start` and `_end` ask for; `items` are in ascending order.
+    /// Applies `_sort`, `_order`, `_start` and `_end` to `items`, which are in ascending order.
     private static func page<Item>(
         of items: [Item],
         _ call: ForeignCall,

@@ -1,4 +1,4 @@
-// What XXL-JOB's executors call at their admin.
+// The admin API that XXL-JOB executors call.
 
 internal import Gossip
 internal import HTTPClient
@@ -13,7 +13,7 @@ internal import Vocabulary
 ///
 /// - SeeAlso: XXL-JOB 2.2 to 3.4, "RESTful API".
 struct XXLJobEndpoint: Endpoint {
-    /// Those of registrations and callbacks; `logDateTim` is XXL-JOB's own spelling.
+    /// The known fields of registrations and callbacks; `logDateTim` is XXL-JOB's own spelling.
     private static let protocolFields = [
         "registryGroup", "registryKey", "registryValue", "logId", "logDateTim", "logDateTime",
         "handleCode", "handleMsg", "executeResult",
@@ -50,12 +50,13 @@ struct XXLJobEndpoint: Endpoint {
         .json(["code": 500, "msg": .string(problem.sentence)])
     }
 
-    /// What was asked for is `content` up to 3.2, and `data` since.
+    /// A success response, with the result in both `content` (up to 3.2) and `data` (later
+    /// versions).
     static func reply(_ content: Value = .null) -> HTTPResponse {
         .json(["code": 200, "msg": .null, "content": content, "data": content])
     }
 
-    /// Refuses what is no executor's address.
+    /// Throws unless `address` is a valid executor address.
     static func check(_ address: String, in field: String) throws(Problem) {
         guard address.hasPrefix("http://") || address.hasPrefix("https://"),
             address.utf8.count <= 255,
@@ -63,7 +64,7 @@ struct XXLJobEndpoint: Endpoint {
         else { throw .field(field, Refusals.compat.executorAddressInvalid()) }
     }
 
-    /// Java wraps what a handler throws; this is what it has thrown, with causes and no frames.
+    /// Unwraps a handler's exception from Java's wrapper, keeping its causes but no stack frames.
     private static func causeFirst(in message: String) -> String {
         guard message.hasPrefix("java.lang.reflect.InvocationTargetException") else {
             return message
@@ -87,7 +88,8 @@ struct XXLJobEndpoint: Endpoint {
         try await member.operations.apps.register(address, token: token, of: app, as: caller)
     }
 
-    /// Hands each end to the node of its run; one that came before, or too late, is done with.
+    /// Forwards each result to its run's node; duplicate or late callbacks are accepted and
+    /// dropped.
     private func end(_ body: Value, _ caller: Caller) async throws(Problem) {
         guard let items = body.array ?? body["callbackList"]?.array else {
             throw Refusals.compat.callbacksMalformed()

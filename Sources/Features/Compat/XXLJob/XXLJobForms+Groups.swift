@@ -1,4 +1,4 @@
-// `/jobgroup`: the apps of executors, by number.
+// `/jobgroup`: executor apps, identified by number.
 
 internal import HTTPService
 internal import Imports
@@ -6,7 +6,7 @@ internal import Operations
 internal import Vocabulary
 
 extension XXLJobForms {
-    /// The number of each app; that of imported jobs stays.
+    /// The group number of each app; imported jobs keep their original number.
     func groups(
         _ jobs: [Entry],
         _ caller: Caller
@@ -95,7 +95,7 @@ extension XXLJobForms {
             group.addresses = Set(written.map { String($0.trimmed) }).sorted()
             for address in group.addresses {
                 try XXLJobEndpoint.check(address, in: "addressList")
-                // Every reader would see a password.
+                // Reject credentials in the address, because every reader could see them.
                 guard ForeignURL(address).userInfo == nil else {
                     throw .field("addressList", Refusals.compat.executorAddressInvalid())
                 }

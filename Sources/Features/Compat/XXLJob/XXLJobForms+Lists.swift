@@ -1,4 +1,4 @@
-// The lists of jobs, runs and coming times, as the admin pages them.
+// The paged lists of jobs, runs and next fire times, in the XXL-JOB admin's format.
 
 internal import CronEval
 internal import Fields
@@ -12,7 +12,7 @@ internal import Platform
 internal import Vocabulary
 
 extension XXLJobForms {
-    /// So many of the newest runs are looked through.
+    /// The number of most recent runs that are searched.
     private static let runLimit = 1_000
 
     func listJobs(
@@ -95,7 +95,7 @@ extension XXLJobForms {
         return Self.page(rows, form, filters: ["jobGroup", "jobId", "logStatus", "filterTime"])
     }
 
-    /// The next five times of a schedule, on the wall of the tenant's zone.
+    /// The next five times of a schedule, in the tenant's time zone.
     func nextTimes(_ form: Value, _ caller: Caller) async throws(Problem) -> HTTPResponse {
         let zones = member.operations.editor.zones
         var job = XXLJob.translate(form.with(["executorHandler": "any"]), app: "any")
@@ -122,7 +122,8 @@ extension XXLJobForms {
         fields.allSatisfy { form.text($0).isEmpty || row.text($0).contains(form.text($0)) }
     }
 
-    /// In the form that goes with the fields that asked for it; `filters` have been applied.
+    /// Pages `rows`, already filtered by `filters`, in the format that matches the request's
+    /// fields.
     static func page(_ rows: [Value], _ form: Value, filters: [String]) -> HTTPResponse {
         let page = Value.array(Array(rows[shown(of: rows.indices, form)]))
         let total = Value.of(rows.count)
@@ -141,7 +142,7 @@ extension XXLJobForms {
         return all.dropFirst(Int(start)).prefix(Int(length))
     }
 
-    /// In a filter by number, zero and less stand for all.
+    /// Whether `number` passes a numeric filter, in which zero or less matches everything.
     private static func admits(_ form: Value, _ field: String, _ number: Int?) -> Bool {
         Int(form.text(field)).map { $0 <= 0 || $0 == number } ?? true
     }

@@ -1,4 +1,4 @@
-// What scripts send to the web pages of XXL-JOB's admin.
+// The form endpoints of XXL-JOB's admin UI, as called by scripts.
 
 internal import HTTPService
 internal import Imports
@@ -17,7 +17,7 @@ struct XXLJobForms: Sendable {
 
     func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
         let form = Self.form(of: call.request)
-        // The query is part of the form, of which each answer names what it leaves out.
+        // The query is part of the form, whose ignored fields each response reports itself.
         call.account.obey(call.request.query.map(\.name))
         let path = call.path.joined(separator: "/")
         if ["logout", "auth/logout"].contains(path) {
@@ -37,7 +37,7 @@ struct XXLJobForms: Sendable {
         case _ where call.path[0] == "jobgroup":
             return try await answerOfGroups(call, form, jobs, caller)
         case "jobinfo/add", "jobinfo/insert":
-            // Far from the numbers of imported jobs.
+            // Pick an id far above those of imported jobs.
             let id = 1 << 30 + Int(SecureRandom.seed() >> 34)
             let left = try await put(form.with(["id": .of(id)]), over: nil, among: jobs, caller)
             return XXLJobEndpoint.reply(.string("\(id)")).leavingOut(left)
@@ -69,7 +69,7 @@ struct XXLJobForms: Sendable {
         switch call.path[1] {
         case "remove", "delete": try await operations.removeAdopted(entry.record, as: caller)
         case "start":
-            // The answer has no other place to say that the job still does not run.
+            // An error is the only way for the response to say that the job is still paused.
             if let other = try await operations.setDisabled(false, job: name, as: caller) {
                 throw Refusals.compat.pausedByOthers(name, other.summary)
             }
@@ -90,7 +90,7 @@ struct XXLJobForms: Sendable {
 
     // MARK: Who asks, and what
 
-    /// The password is a token, unless the address has one.
+    /// Logs in with the token in the URL, or else treats the password as a token.
     private func logIn(_ call: ForeignCall, _ form: Value) async throws(Problem) -> HTTPResponse {
         var signed = call
         signed.key = call.key ?? form.text("password")
@@ -108,7 +108,9 @@ struct XXLJobForms: Sendable {
         return response
     }
 
-    /// A page of any site must not act by the cookie; scripts send neither of these headers.
+    /// The token in the login cookie, unless the request comes from a browser.
+    ///
+    /// No web page may act with the cookie, and scripts send neither `Origin` nor `Sec-Fetch-Site`.
     private static func token(inCookiesOf request: HTTPRequest) -> String? {
         guard request.header("origin") == nil, request.header("sec-fetch-site") == nil else {
             return nil
@@ -151,7 +153,7 @@ struct XXLJobForms: Sendable {
         }
     }
 
-    /// Answers the fields that are left out.
+    /// Creates or updates a job from `form`, and returns the ignored fields.
     private func put(
         _ form: Value,
         over entry: Entry?,
@@ -169,7 +171,7 @@ struct XXLJobForms: Sendable {
             throw .field("childJobId", Refusals.compat.childJobsUnsupported())
         }
         var job = XXLJob.translate(form, app: app)
-        // XXL-JOB passes over unknown fields of a form, and most forms have an address for alarms.
+        // XXL-JOB ignores unknown form fields, and most forms include an alarm address.
         job.accepted = [.unknown, .alerts]
         if let refusal = job.objection { throw Problem(.badRequest, .relaying(refusal)) }
         let leftOut = job.leftOut + (form.text("triggerStatus").isEmpty ? [] : ["triggerStatus"])
