@@ -1,31 +1,30 @@
-// The life of one run from its grant to its report: every way to end it is the same ladder.
+// The state machine of one run, from grant to report, with one escalation for every kind of stop.
 
 internal import Platform
 package import Vocabulary
 
 /// Starts a run and ends it, once.
 ///
-/// Timeout, kill, lost session and shutdown all end a run the same way: TERM to every process,
-/// grace, KILL, and a report only when every process is gone, so that a kill that has been
-/// reported is true. All waiting is bounded. A run that ends by itself ends with its main process:
-/// what that left behind may print for a short while and is then ended too, unless the job wants it
-/// waited for or left alone.
+/// Timeout, kill, lost session and shutdown all end a run the same way: TERM to every process, a
+/// grace period, then KILL. The report comes only when every process is gone, so a reported kill
+/// can be relied on. All waiting is bounded. Otherwise a run ends with its main process: leftover
+/// processes may print briefly and are then ended, unless the job waits for or leaves them.
 package struct RunMachine: Equatable, Sendable {
     private enum Phase: Equatable {
         case idle
         case starting
         case running
-        /// The task is over or is being ended; the step is done at its deadline.
+        /// The task has ended or is being ended; the current step lasts until its deadline.
         case closing(Step, until: MonotonicInstant)
         case finished
     }
 
     private enum Step: Equatable {
-        /// The main process ended by itself; others of its session or its pipe are left.
+        /// The main process exited by itself, but others remain in its session or hold its pipe.
         case lingering
         case terminating
         case killing
-        /// Every process is gone; somebody outside the session still holds the pipe.
+        /// The run's processes are gone, but one outside the session still holds the pipe.
         case flushing
     }
 
@@ -40,9 +39,9 @@ package struct RunMachine: Equatable, Sendable {
 
     private let rules: Rules
     private var phase = Phase.idle
-    /// The first cause; set only while the main process was still there.
+    /// The first reason to stop the run; set only if the main process was still running.
     private var stop: Stop?
-    /// Whether a kill or a timeout has come, also behind another cause.
+    /// Whether a kill or a timeout has occurred, even if another cause came first.
     private(set) var isUnwanted = false
     /// How long the task was given between TERM and KILL.
     private var givenGrace: Duration?
@@ -52,7 +51,7 @@ package struct RunMachine: Equatable, Sendable {
     private var shutdownAt: MonotonicInstant?
     private var nextPoll: MonotonicInstant?
     private var ending: Ending?
-    /// Whether its Pod may have been let start.
+    /// Whether the run's Pod may have been allowed to start.
     package var isGateOpened = false
     /// Whether it has finished with no Pod for another node to take over.
     package private(set) var hasNoPod = false
@@ -60,7 +59,7 @@ package struct RunMachine: Equatable, Sendable {
     private var isOutputClosed = false
     private var ignoredTerm = false
     private var survivedKill = false
-    /// What is said of processes that were left behind.
+    /// The message about processes that were left behind.
     private var leftoverNote: String?
 
     package init(_ rules: Rules) {
@@ -69,7 +68,7 @@ package struct RunMachine: Equatable, Sendable {
 
     package var isFinished: Bool { phase == .finished }
 
-    /// Why Rota is ending the run, and how long it gives it.
+    /// Why Rota is ending the run, and the grace period that it allows.
     var cancellation: (reason: String, grace: Duration)? {
         stop.map { (reason(for: $0).text, givenGrace ?? rules.grace) }
     }
@@ -103,7 +102,7 @@ package struct RunMachine: Equatable, Sendable {
             isOutputClosed = true
             return settle(at: now)
         case .treeGone:
-            // Before the main process has exited, the answer is to an older question.
+            // If the main process has not exited, this responds to an outdated check.
             guard ending != nil else { return [] }
             isTreeGone = true
             return settle(at: now)
@@ -128,7 +127,7 @@ package struct RunMachine: Equatable, Sendable {
         return [.note(why.text), .finish(.returned, nil, RunEnding(why))]
     }
 
-    /// Lets go of a task that outlives this node, if `event` would end another.
+    /// Stops watching a task that outlives this node, on an event that would end any other task.
     private mutating func leave(at event: Event) -> [Action]? {
         guard rules.outlivesNode else { return nil }
         let cause: Reason
@@ -180,7 +179,7 @@ package struct RunMachine: Equatable, Sendable {
         }
     }
 
-    /// Until when what is left behind may go on within the run.
+    /// The time until which leftover processes may continue as part of the run.
     private func lingeringEnd(from now: MonotonicInstant) -> MonotonicInstant {
         guard rules.leftovers == .wait else { return now.advanced(by: rules.lingering) }
         return [timeoutAt, shutdownAt].compactMap(\.self).min() ?? now.advanced(by: Self.ever)
@@ -217,7 +216,7 @@ package struct RunMachine: Equatable, Sendable {
         case .running:
             return terminate(grace: grace, at: now)
         case .closing(.lingering, _):
-            // The outcome stands already; only what was left behind goes sooner.
+            // The outcome is already decided; only the leftover processes end sooner.
             return terminate(grace: grace, at: now)
         case .closing(.terminating, let until):
             let sooner = now.advanced(by: grace)
@@ -245,7 +244,7 @@ package struct RunMachine: Equatable, Sendable {
         return [.end(.kill), .wake(at: until)] + poll(at: now)
     }
 
-    /// Asks for the next look at the processes.
+    /// Schedules the next check of the run's processes.
     private mutating func poll(at now: MonotonicInstant) -> [Action] {
         let next = now.advanced(by: rules.poll)
         nextPoll = next
@@ -267,7 +266,7 @@ package struct RunMachine: Equatable, Sendable {
         case .closing(let step, let until):
             guard now < until else { return finishStep(step, at: now) }
             guard let nextPoll, now >= nextPoll, !isTreeGone else { return [] }
-            // A process that was being born during the last KILL is caught by the next one.
+            // A process that was being forked during the last KILL is caught by the next one.
             let again: [Action] = step == .killing ? [.end(.kill)] : []
             return again + (ending == nil ? [] : [.checkTree]) + poll(at: now)
         }
@@ -304,7 +303,7 @@ package struct RunMachine: Equatable, Sendable {
         }
     }
 
-    /// Says what is ended, in the log and in what is reported of the run.
+    /// Names the leftover processes that are being ended, in the log and in the run's report.
     private mutating func noteLeftovers(_ names: [String]) -> [Action] {
         guard !names.isEmpty else { return [] }
         let count = names.count == 1 ? "a process" : "\(names.count) processes"
@@ -363,7 +362,7 @@ extension RunMachine {
         }
     }
 
-    /// Why work on another machine may go on.
+    /// Why the work may still be running on another machine, if it may.
     private var remoteDoubt: UnconfirmedEnd? {
         switch ending {
         case .told(let state, _): state == .lost ? .handlerSilent : nil
@@ -372,7 +371,7 @@ extension RunMachine {
         }
     }
 
-    /// Whether an application has said that its handler is over, however that went.
+    /// Whether the application has confirmed that its handler ended, with any outcome.
     private var hasHandlerStopped: Bool {
         switch ending {
         case .cancelled, .judged: true
@@ -383,7 +382,7 @@ extension RunMachine {
     }
 
     private var verdict: (RunState, Reason?) {
-        // Neither what never began is lost with its node, nor what a handler has completed.
+        // A run is not lost with its node if it never began, or if its handler completed it.
         if case .told(let told, let why) = ending,
             told == .returned || told.wentWell && !isUnwanted,
             stop.map(state) == .lost
@@ -431,7 +430,7 @@ extension RunMachine {
     private func reason(for stop: Stop) -> Reason {
         switch stop {
         case .timeout(let limit): Reasons.endings.timedOut(limit)
-        // An answer ends the wait of an approval as a kill does.
+        // A decision on an approval ends its wait in the same way as a kill.
         case .killed(let author) where rules.unanswered != nil:
             Reasons.endings.waitEnded(author)
         case .killed(let author): Reasons.endings.killed(author)

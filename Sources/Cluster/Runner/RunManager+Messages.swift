@@ -1,4 +1,4 @@
-// What a manager does for messages.
+// The run manager's support for sending messages.
 
 internal import Vocabulary
 
@@ -12,12 +12,12 @@ extension RunManager {
         return Sender(host: host, mailer: mailer)
     }
 
-    /// The runs that wait for their messages.
+    /// The message orders of runs that are waiting for delivery.
     var messageOrders: [MessageOrder] {
         runs.values.compactMap { ($0.task as? MessageRun)?.waiting }
     }
 
-    /// The node says what has become of the messages of `run`.
+    /// Passes on the delivery outcome that the node reported for the messages of `run`.
     func settle(_ run: RunID, _ outcome: CallbackOutcome) {
         (runs[run]?.task as? MessageRun)?.settle(outcome)
     }

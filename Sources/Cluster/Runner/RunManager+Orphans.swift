@@ -1,32 +1,32 @@
-// Ends what a previous life of this node left running.
+// Ends the processes that a previous runner of this node left running.
 
 internal import Platform
 internal import Vocabulary
 internal import Workers
 
 extension RunManager {
-    /// Between TERM and KILL, and again until the kernel is given up on.
+    /// The delay between TERM and KILL, and the timeout for KILL to take effect.
     private static let orphanGrace = Duration.seconds(2)
     private static let orphanPatience = Duration.seconds(10)
 
     static let survivorNote = "the runner was started again meanwhile; some output may be missing"
 
-    /// The last line of the log of a run that a previous life began.
+    /// The last log line of a run that a previous runner process started.
     static func orphanNote(for ending: RunEnding) -> String {
         "the runner was started again; "
             + (ending.doubt?.note?.text ?? "what was left of this run has been ended")
     }
 
-    /// Takes over what a previous life left: makes its reports again, ends every process of its
-    /// runs, removes their cgroups and folders, reports runs without a report as `lost`, and has
-    /// the open logs closed with a note, which may take until after the return.
+    /// Recovers the runs of a previous runner process.
     ///
-    /// A run in a worker is reported only once its handler has been cancelled.
+    /// It repeats their reports, ends their processes, removes their cgroups and folders, and
+    /// reports the remaining runs as `lost`. Open logs are closed with a note, possibly after it
+    /// returns. A run in a worker is reported only once its handler has been cancelled.
     ///
-    /// Call it once, before the first ``start(_:)``. Takes no time if no process is left, 12 s at
-    /// most.
+    /// Call it once, before the first ``start(_:)``. It returns at once if no process is left, and
+    /// within 12 s otherwise.
     ///
-    /// - Returns: How many runs, and cgroups of runs that are not noted, had processes left.
+    /// - Returns: How many runs, and cgroups without a journal entry, had processes left.
     @discardableResult
     package func adoptOrphans() async -> Int {
         defer {
@@ -47,8 +47,8 @@ extension RunManager {
         }
         let open = entries.filter { $0.report == nil }
         let orphans = Orphans(
-            // A run that was reported as ended may have left what no KILL had ended by then.
-            // A Pod on this very machine has the mark of its run too, and goes on.
+            // Include reported runs, whose processes may have survived KILL. Exclude Pods: one on
+            // this machine also carries its run's mark, and must keep running.
             runs: entries.filter { $0.order?.spec.pod == nil },
             groups: groups.map(\.folder),
             journal: journal
@@ -68,7 +68,7 @@ extension RunManager {
     }
 
     private func conclude(_ entry: RunJournal.Entry, hasSurvivors: Bool) {
-        // A note without an order was cut short: nothing was started by it.
+        // An entry without an order was truncated, so nothing was started for it.
         guard let order = entry.order else { return journal.forget(entry.run) }
         guard order.spec.pod == nil else {
             let reason = Reasons.endings.runnerEnded().adding(note: Reasons.endings.podUnwatched())
@@ -91,7 +91,7 @@ extension RunManager {
         endLog(leftOpenBy: order, saying: Self.orphanNote(for: ending))
     }
 
-    /// Who may go on with `task` when its runner and all its processes are gone.
+    /// Why `task` may still be running elsewhere after its runner and local processes are gone.
     private static func doubt(ofOrphan task: TaskSpec) -> UnconfirmedEnd? {
         switch task {
         case .worker, .executor: .handlerSilent

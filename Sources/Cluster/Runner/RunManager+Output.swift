@@ -1,4 +1,4 @@
-// From a task's pipe to the log: batches, one write at a time, and no more than fits.
+// Moves task output to the log in batches, one write at a time and with bounded memory.
 
 internal import LockLease
 internal import LogSink
@@ -6,12 +6,12 @@ internal import Platform
 internal import Vocabulary
 
 extension RunManager {
-    /// How long a line may wait for company.
+    /// How long a line may wait to be batched with others.
     static let flushDelay = Duration.milliseconds(50)
-    /// How much output of all runs may wait in memory while the sink fails, and of each at least.
+    /// The output buffered for all runs while the sink fails, and the minimum share per run.
     private static let outageBytes = 32 << 20
     private static let smallestShare = 16_384
-    /// How many logs that were given up are remembered, and ended together when the sink is back.
+    /// How many abandoned logs are remembered, and how many are closed at a time after recovery.
     private static let remnantLimit = 10_000
     private static let remnantStep = 16
 
@@ -47,7 +47,7 @@ extension RunManager {
         Task { await writeShortLogs() }
     }
 
-    /// Ends the log that another life has left open, if it has, with `text` as its last line.
+    /// Closes a log that a previous process left open, if it did, with `text` as its last line.
     func endLog(leftOpenBy order: RunOrder, saying text: String) {
         let run = order.grant.run
         logs[run] = RunLog(
@@ -77,7 +77,7 @@ extension RunManager {
         if logs.values.contains(where: \.hasUnnotedFacts) { armFlush() }
     }
 
-    /// Writes until there is nothing to do, unless somebody is at it.
+    /// Performs the log's pending writes, unless a write is already in progress.
     func write(_ run: RunID) {
         guard logs[run]?.isWriting == false, let work = logs[run]?.next(at: SystemClock.monotonic)
         else { return }
@@ -97,7 +97,7 @@ extension RunManager {
                 if case .append = work { isSinkDoubted = false }
                 endRemnants()
             } catch {
-                // The first failure of an outage; hundreds more say no more.
+                // Log only the first failure of an outage.
                 let isFirst = logs[run]?.isFailing == false
                 logs[run]?.failed(work, error, at: SystemClock.monotonic, SystemClock.wall)
                 if isFirst, logs[run]?.isComplete == false {
@@ -110,7 +110,7 @@ extension RunManager {
         stopWriting(run)
     }
 
-    /// Waits for what comes next, or for the next try, or forgets what is complete.
+    /// Ends a series of writes: forgets a complete log, or schedules a retry or flush if needed.
     private func stopWriting(_ run: RunID) {
         logs[run]?.isWriting = false
         if logs[run]?.isComplete == true {
@@ -123,7 +123,7 @@ extension RunManager {
         releaseStopWaiters()
     }
 
-    /// Answers where the log ends, if that is known by it.
+    /// Performs `work` on the sink, and returns the log's end offset if the call yields it.
     private func carryOut(_ work: RunLog.Work, of run: RunID) async throws(LogError) -> Int64? {
         guard let entry = logs[run] else { return nil }
         switch work {
@@ -156,7 +156,7 @@ extension RunManager {
         forgetNote(of: run)
     }
 
-    /// The sink answers: so the logs that were given up can be ended.
+    /// Closes some abandoned logs; called when the sink responds again.
     func endRemnants() {
         for (run, entry) in remnants.prefix(Self.remnantStep) {
             remnants[run] = nil

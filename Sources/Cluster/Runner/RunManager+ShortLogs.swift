@@ -5,15 +5,15 @@ internal import Platform
 internal import Vocabulary
 
 extension RunManager {
-    /// Between two commits, in which more logs gather; the first after a quiet time does not wait.
+    /// The pause between commits, in which logs accumulate; the first after idling does not wait.
     private static let commitPause = Duration.milliseconds(3)
     private static let commitLimit = 256
-    /// How long a report waits for its log; those of later runs then wait no more.
+    /// How long a report waits for its log; after a timeout, later runs' reports do not wait.
     private static let reportPatience = Duration.milliseconds(100)
 
-    /// Whether the log of a run that begins now should wait for that run's end, for a moment.
+    /// Whether a run that starts now should briefly hold its log, to store it whole at its end.
     ///
-    /// A lone run has nobody to share a commit with, so its first line is written at once.
+    /// A lone run has no others to share a commit with, so its first line is written at once.
     func beginsAmongOthers() -> Bool {
         let now = SystemClock.monotonic
         guard let last = exchange(&lastBegin, with: now), !isSinkDoubted else { return false }
@@ -44,7 +44,7 @@ extension RunManager {
         }
     }
 
-    /// Makes a report once its log is there: whoever hears of the end may read that at once.
+    /// Sends a report once its log is stored, so that the log is readable as soon as the run ends.
     func reportBehindLog(_ made: RunReport) {
         guard let log = shortLogs.last, log.run == made.run, !log.lines.isEmpty else {
             return report(made)

@@ -5,7 +5,7 @@ internal import Platform
 internal import Vocabulary
 
 extension RunManager {
-    /// `nil` for a run in a worker.
+    /// Starts the task of `order`; returns `nil` for a run in a worker.
     func makeTask(
         _ order: RunOrder,
         at tenantHost: TenantHost,
@@ -99,14 +99,14 @@ extension RunManager {
         )
     }
 
-    /// Whether the Pod of `order` may start now; if so, its run is never again reported as unbegun.
+    /// Whether the Pod of `order` may start now; if so, its run is never reported as unstarted.
     private func letPodStart(_ order: RunOrder) -> Bool {
         guard isTrusted(order), runs[order.grant.run] != nil else { return false }
         runs[order.grant.run]?.machine.isGateOpened = true
         return true
     }
 
-    /// Where the end of asynchronous work can be told, if the node has told its own address.
+    /// Creates the callback URL for asynchronous work, if the node's address is known.
     private func makeCallback(of run: RunID) -> CallbackAddress? {
         guard let nodeAddress else { return nil }
         let token = CallbackAddress.makeToken()

@@ -1,11 +1,11 @@
-// The shell around `OutageRule`: which runs may start, and which may go on.
+// Applies `OutageRule` to decide which runs may start and which may continue.
 
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
 extension RunManager {
-    /// How often runs are looked at during an outage, since the wall clock may be set.
+    /// How often runs are rechecked during an outage, since the wall clock may jump.
     private static let outageCheckInterval = Duration.milliseconds(250)
 
     /// Lets the runs of a session start and go on, and ends all others as `lost`.
@@ -41,7 +41,7 @@ extension RunManager {
         }
     }
 
-    /// `grace`: The most there is between TERM and KILL.
+    /// Ends the runs that have no time left; `grace` caps the delay between TERM and KILL.
     private func endOverdueRuns(grace: Duration?) {
         let overdue = runs.values.filter { !$0.isOverdue && timeLeft(for: $0.order) == .zero }
         guard !overdue.isEmpty else { return }

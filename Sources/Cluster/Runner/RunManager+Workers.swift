@@ -1,4 +1,4 @@
-// The shell around the leases of runs in workers.
+// Manages the leases of runs that execute in workers.
 
 internal import LockLease
 internal import LogSink
@@ -17,9 +17,9 @@ extension RunManager {
         armLeaseCheck()
     }
 
-    /// Keeps a run of a former life open until its handler has stopped, or its lease has run out.
+    /// Keeps a previous process's run open until its handler stops or its lease expires.
     ///
-    /// Closed at once, it would make room for a successor beside that handler.
+    /// Closing it at once would let a successor overlap with that handler.
     func inherit(
         _ order: RunOrder,
         _ task: WorkerTask,
@@ -40,7 +40,8 @@ extension RunManager {
         armLeaseCheck()
     }
 
-    /// Answers for every run of `report`; an end is in the journal before it is answered.
+    /// Handles a worker's report and responds for each run; an end is journaled before the
+    /// response.
     func hear(_ report: WorkReport) -> WorkAnswer {
         let now = SystemClock.monotonic
         var answer = WorkAnswer()
@@ -80,7 +81,7 @@ extension RunManager {
         return answer
     }
 
-    /// A lease cannot be taken back, so it is too short to outlast the takeover of a dead node.
+    /// The lease to grant; it cannot be recalled, so it must not outlast a dead node's takeover.
     private func leaseLength(for order: RunOrder) -> Duration {
         guard let trust else { return .zero }
         let trusted = max(SystemClock.monotonic.duration(to: trust.until), trust.grace)
@@ -88,9 +89,11 @@ extension RunManager {
         return timeLeft(for: order, atMost: limit)
     }
 
-    /// Called before a worker is answered, which then forgets `output` and hears of a kill.
+    /// Journals that a restarted runner must not accept this run's success, if necessary.
+    ///
+    /// Call it before responding: the worker then discards `output` and learns of any kill.
     private func barSuccessIfNeeded(of run: RunID, after output: [UInt8]) {
-        // A line that is cut may become a result.
+        // An unfinished line may turn out to be a result.
         if runs[run]?.hasResults == false, let last = output.last {
             runs[run]?.hasResults =
                 last != LogLine.newline || output.firstRange(of: Array("::set ".utf8)) != nil
@@ -114,7 +117,7 @@ extension RunManager {
         entry.task?.end(signal, in: snapshotOfThisTurn())
         runs[run]?.lease?.cancel(because: reason, grace: grace)
         let isGivenUp = signal == .kill && (isStopping || timeLeft(for: entry.order) == .zero)
-        // A worker may not have heard yet: its run ends with its lease.
+        // The worker may not have received the cancellation, so its run ends with its lease.
         if isGivenUp { runs[run]?.lease?.revoke() }
         let endsNow = isGivenUp && entry.lease == nil
         loop.call { [weak self] in

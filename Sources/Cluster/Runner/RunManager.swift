@@ -6,29 +6,29 @@ package import Platform
 package import Vocabulary
 internal import Workers
 
-/// Runs what it is ordered to and reports every run exactly once.
+/// Executes run orders and reports every run exactly once.
 ///
-/// Everything happens on one loop; a thousand runs cost no thread each. A report comes when every
-/// process of the run's session has ended (or would not end after KILL), so it may be passed on as
-/// proof; it is noted on the disk first, and kept until ``recorded(_:)``. Output reaches the sink
-/// within 50 ms or 192 KB; a task that prints faster than the sink takes is held up by its pipe.
+/// Everything happens on one loop, with no thread per run. A report is sent once every process of
+/// the run's session has ended (or survived KILL), so it can serve as proof. It is written to disk
+/// first, and kept until ``recorded(_:)``. Output reaches the sink within 50 ms or 192 KB; a task
+/// that prints faster than the sink accepts blocks on its pipe.
 ///
-/// Runs start only while the session that claimed them is trusted, and go on as the ``OutageRule``
-/// allows. No node has to be there to end them.
+/// Runs start only while the session that claimed them is trusted, and continue as ``OutageRule``
+/// allows. Ending them does not require a node.
 package actor RunManager {
-    /// A class, since a dictionary moves a value of this size out and back for every change.
+    /// An active run's state; a class, since a dictionary would move a large struct on each change.
     final class Active {
         var order: RunOrder
         var machine: RunMachine
         var task: (any RunningTask)?
         var isPaused = false
-        /// Whether the ``OutageRule`` has ended it.
+        /// Whether ``OutageRule`` has ended the run.
         var isOverdue = false
-        /// Of a run in a worker, which has no task here.
+        /// The lease of a run in a worker, which has no local task.
         var lease: WorkerLease?
         /// Whether its worker may have set results.
         var hasResults = false
-        /// Whether the journal bars its success in a next life, and whether a former life has.
+        /// Whether this process has journaled a bar on success, and whether a previous one did.
         var isBarNoted = false
         var isSuccessBarred = false
         var retry: Duration?
@@ -41,7 +41,7 @@ package actor RunManager {
         }
     }
 
-    /// Kills and reports that are remembered for runs that are not here.
+    /// How many early kills and finished runs are remembered.
     private static let memory = 1_024
 
     let loop: EventLoop
@@ -57,33 +57,34 @@ package actor RunManager {
     private let reapsStrays: Bool
     private let takeSnapshot: @Sendable () -> ProcessSnapshot
     let takeOrphanSnapshot: @Sendable () -> ProcessSnapshot
-    /// What all share that end runs in this turn of the loop.
+    /// The process snapshot shared by all runs that are ended in this turn of the loop.
     private var turnSnapshot: ProcessSnapshot?
     var runs: [RunID: Active] = [:]
     var logs: [RunID: RunLog] = [:]
-    /// What is left of logs that were given up.
+    /// The final writes still pending for abandoned logs.
     var remnants: [RunID: RunLog] = [:]
-    /// Those that wait for the next commit.
+    /// Complete short logs that wait for the next commit.
     var shortLogs: [WholeLog] = []
     /// Whether the sink has failed or been slow, and taken no lines since.
     var isSinkDoubted = false
     var logStoreHealth: LogStoreHealth
     var lastBegin: MonotonicInstant?
     var isWritingShortLogs = false
-    /// Noted on the disk, and not made before their logs are stored.
+    /// Reports that are journaled but held back until their logs are stored.
     var heldReports: [RunID: (report: RunReport, until: MonotonicInstant)] = [:]
     var isReportWatchArmed = false
     var isFlushArmed = false
     var isLeaseCheckArmed = false
-    /// By when workers have cancelled their handlers, if this runner answers no more.
+    /// The time by which workers will have cancelled their handlers if this runner stops
+    /// responding.
     var cancelledBy: MonotonicInstant?
-    /// Processes of sendmail, whose ends are waited for.
+    /// The ids of sendmail processes whose exit is being awaited.
     var mailers: Set<Int32> = []
-    /// Passes what a run wants sent to the node.
+    /// Passes a run's messages to the node for sending.
     var handMessages: @Sendable (MessageOrder) -> Void = { _ in }
     private var alarm: MonotonicInstant?
     private var unchecked: Set<RunID> = []
-    /// Not before then are the processes looked at again.
+    /// The earliest time for the next process snapshot.
     private var nextCheck: MonotonicInstant?
     private var waiting: ArraySlice<RunOrder> = []
     private var nextReaping: MonotonicInstant?
@@ -102,19 +103,18 @@ package actor RunManager {
     }
 
     /// - Parameters:
-    ///   - loop: Where everything happens; starting a child blocks it for about half a millisecond.
-    ///   - sink: Where output goes. A sink that fails costs output, never a run.
+    ///   - loop: Runs everything; starting a child blocks it for about half a millisecond.
+    ///   - sink: Receives the output. A failing sink loses output, never a run.
     ///   - http: Sends the requests of HTTP tasks.
-    ///   - host: What tasks are allowed and given here.
-    ///   - dataFolder: The node's own folder; the manager uses `runs` in it.
-    ///   - reapsStrays: Whether every child of this process that ends is the manager's.
-    ///   - takeSnapshot: Says which processes there are; none is used for longer than a turn of the
-    ///     loop.
-    ///   - takeOrphanSnapshot: Finds what a previous life left.
+    ///   - host: The permissions and resources of tasks on this host.
+    ///   - dataFolder: The node's own folder, in which the manager keeps `runs.journal`.
+    ///   - reapsStrays: Whether the manager may reap every child of this process.
+    ///   - takeSnapshot: Lists the processes; a snapshot is used for one turn of the loop at most.
+    ///   - takeOrphanSnapshot: Lists the processes that a previous runner may have left.
     ///   - log: The node's log.
-    ///   - report: Called on the loop, once per order that was not a repetition, and once for what
-    ///     a previous life left.
-    /// - Throws: ``SystemError`` if the folder cannot be made.
+    ///   - report: Called on the loop, once per distinct order, and once for the runs that a
+    ///     previous process left.
+    /// - Throws: ``SystemError`` if the folder cannot be created.
     package init(
         loop: EventLoop,
         sink: any LogSink,
@@ -150,25 +150,24 @@ package actor RunManager {
 
     /// The runs that have not been reported, in no order.
     package var active: [RunID] { Array(runs.keys) + waiting.map(\.grant.run) }
-    /// Their orders.
+    /// The orders of the runs that have not been reported.
     package var activeOrders: [RunOrder] { runs.values.map(\.order) + waiting }
     /// Whether a log is still being written.
     package var isWriting: Bool { !logs.isEmpty }
-    /// What has been reported, and not recorded yet.
+    /// The runs that have been reported but are not yet recorded in the store.
     package var reported: [(order: RunOrder, report: RunReport)] { Array(unrecorded.values) }
-    /// Whether a takeover would call a run lost that is known to have ended otherwise.
+    /// Whether a takeover would mark as lost a run that is known to have ended otherwise.
     var hasEndsToLose: Bool { unrecorded.values.contains { $0.report.state != .lost } }
 
-    /// Whether a takeover would start `run` again, whose end is not recorded yet.
+    /// Whether `run` has an unrecorded end, and a takeover would start it again.
     func isRepeatedIfLost(_ run: RunID) -> Bool {
         unrecorded[run].map { $0.order.spec.nodeLoss != .lost } ?? false
     }
 
-    /// Starts a run, if the session is trusted; an order for a run that is known already changes
-    /// nothing.
+    /// Starts a run if the session is trusted; a repeated order is ignored.
     ///
-    /// A turn of the loop starts runs for half a millisecond: what says how long the session is
-    /// trusted must not wait behind a thousand starts.
+    /// Each turn of the loop starts runs for only half a millisecond, so that renewals of trust do
+    /// not wait behind a thousand starts.
     package func start(_ order: RunOrder) {
         // Its worker may be asking for it already.
         if case .worker = order.spec.task { return begin(order) }
@@ -176,7 +175,7 @@ package actor RunManager {
         if waiting.count == 1 { startNextSoon() }
     }
 
-    /// As ``start(_:)``, for an order whose note is encoded already.
+    /// Like ``start(_:)``, for an order whose journal entry is already encoded.
     func start(_ order: RunOrder, noting intent: RunJournal.Intent?) {
         if let intent, finished[intent.run] == nil { journal.prepare(intent) }
         start(order)
@@ -215,7 +214,7 @@ package actor RunManager {
         }
     }
 
-    /// Ends a run; one that is not here yet will not be started, one that is over is left alone.
+    /// Kills a run; one that has not arrived yet will not start, and a finished one is unaffected.
     package func kill(_ order: KillOrder) {
         if runs[order.run] != nil {
             if let grace = order.grace { (runs[order.run]?.task as? PodRun)?.set(grace: grace) }
@@ -234,28 +233,29 @@ package actor RunManager {
         }
     }
 
-    /// The store has the end of `run`: nothing of it need be kept.
+    /// Drops the report of `run`, whose end the store has now recorded.
     package func recorded(_ run: RunID) {
         unrecorded[run] = nil
         forgetNote(of: run)
     }
 
-    /// Forgets the note of a run that is recorded, and whose log is closed: the next life looks
-    /// after what a note is left of.
+    /// Removes a run from the journal once it is recorded and its log is closed.
+    ///
+    /// A restarted runner recovers any run that is still in the journal.
     func forgetNote(of run: RunID) {
         guard runs[run] == nil, unrecorded[run] == nil, logs[run] == nil, remnants[run] == nil
         else { return }
         journal.forget(run)
     }
 
-    /// Lets runs start and go on for `grace`, ends the rest, and returns when all are reported
-    /// and their logs closed; orders that come later are given back.
+    /// Lets runs start and continue for `grace`, ends the rest, and returns when all are reported
+    /// and their logs closed; later orders are given back.
     ///
-    /// Takes at most `grace`, the longest grace between TERM and KILL, and half a minute.
-    /// Logs that are not closed by then are left to the next life.
+    /// Takes at most `grace`, plus the longest delay between TERM and KILL, plus half a minute.
+    /// Logs that are still open then are left to the next runner process.
     package func stopAll(grace: Duration) async {
         let end = SystemClock.monotonic.advanced(by: grace)
-        // What waits is claimed, and no other node will start it.
+        // Queued runs are already claimed, so no other node will start them.
         while !waiting.isEmpty, SystemClock.monotonic < end { await pause() }
         isStopping = true
         while !waiting.isEmpty { startNext() }
@@ -267,19 +267,19 @@ package actor RunManager {
         }
     }
 
-    /// The processes that wait for statements, and those of them that are being ended.
+    /// The ids of the idle SQL helper processes, including those being ended.
     package nonisolated var spareIDs: Set<Int32> { sqlChildren.spareIDs }
 
-    /// Ends the processes that wait for statements, and returns when their cgroups are removed.
+    /// Ends the idle SQL helper processes, and returns when their cgroups are removed.
     package func dismissSpares() async { await sqlChildren.dismissSpares() }
 
-    /// Returns when the folders of ended runs are removed, or leaves them to the next life in 5 s.
+    /// Waits up to 5 s for ended runs' folders to be removed; the next runner removes the rest.
     package func awaitRemovals() async {
         let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
         while folders.isRemoving, SystemClock.monotonic < deadline { await pause() }
     }
 
-    /// Ends what podman keeps between runs; removals that take over 5 s are left to the next life.
+    /// Ends podman's background processes; removals that take over 5 s are left to the next runner.
     package func dismissPodman() async {
         let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
         while !containers.processIDs.isEmpty, SystemClock.monotonic < deadline { await pause() }
@@ -289,7 +289,7 @@ package actor RunManager {
         cgroup.remove()
     }
 
-    /// Lets a moment pass, between two looks at what tells nobody of its end.
+    /// Sleeps briefly between polls of a condition that has no notification.
     func pause() async {
         await withCheckedContinuation { continuation in
             let due = SystemClock.monotonic.advanced(by: .milliseconds(20))
@@ -297,14 +297,14 @@ package actor RunManager {
         }
     }
 
-    /// The node is here, and serves at `host:port`, or at `https://host:port`.
+    /// Handles the connection of the node, which serves at `host:port` or `https://host:port`.
     package func nodeCame(servingAt address: String) {
-        // Its greeting has them all, and none is to come twice.
+        // The handshake includes all reports, so release the held ones now to avoid duplicates.
         for run in heldReports.keys { releaseReport(of: run) }
         nodeAddress = address.isEmpty ? nil : address
     }
 
-    /// Tells a run's machine what happened, and does what it says.
+    /// Passes `event` to a run's state machine and performs the resulting actions.
     func handle(_ event: RunMachine.Event, for run: RunID) {
         guard let actions = runs[run]?.machine.handle(event, at: SystemClock.monotonic) else {
             return
@@ -345,7 +345,7 @@ package actor RunManager {
         do throws(SystemError) {
             try journal.intend(order)
         } catch {
-            // Without a note its processes could outlive us unknown.
+            // Without a journal entry, the run's processes could outlive the runner undetected.
             return handle(.declined(Reasons.endings.journalUnwritable("\(error)")), for: run)
         }
         let tenantHost: TenantHost
@@ -370,7 +370,7 @@ package actor RunManager {
         }
     }
 
-    /// The end of asynchronous work, told by whoever did it; answers whether the token is known.
+    /// Handles a callback that reports the end of asynchronous work; false for an unknown token.
     package func callback(_ run: RunID, token: String, outcome: CallbackOutcome) -> Bool {
         if token == CallbackAddress.vouched, let task = runs[run]?.task as? ExecutorRun {
             task.settle(outcome)
@@ -385,7 +385,7 @@ package actor RunManager {
         do throws(SystemError) {
             try journal.record(run, leader: leader)
         } catch {
-            // The first note stands; the next life finds the processes by their environment.
+            // The intent is journaled, so the next runner finds the processes by their environment.
             log.warning("run.unrecorded", ["run": run.text, "error": "\(error)"])
         }
     }
@@ -418,7 +418,7 @@ package actor RunManager {
             report.results = results.travelling
             report.dropped = results.dropped
         }
-        // That results do not travel matters only where a job follows, which the store knows.
+        // Results that are not passed on matter only if a job follows, which the store decides.
         for (name, loss) in report.dropped.sorted(by: { $0.key < $1.key }) where loss != .total {
             note("the result \(name) \(loss.reason.text)", in: run)
         }
@@ -431,12 +431,12 @@ package actor RunManager {
         releaseStopWaiters()
     }
 
-    /// Notes a report, then makes it.
+    /// Writes a report to the journal, then sends it.
     func conclude(_ made: RunReport, of order: RunOrder) {
         do throws(SystemError) {
             try journal.conclude(made, of: order)
         } catch {
-            // It is lost only if this process ends before the store has it.
+            // The report is lost only if this process ends before the store has it.
             log.warning("run.unnoted", ["run": made.run.text, "error": "\(error)"])
         }
         keep(made, of: order)
@@ -453,11 +453,10 @@ package actor RunManager {
 // MARK: Waiting
 
 extension RunManager {
-    /// Looks at the processes once for all runs that ask in this turn of the loop.
+    /// Queues a process check, with one snapshot for all runs that ask in this turn of the loop.
     ///
-    /// A snapshot takes the longer the more processes there are, and a burst of runs ends one by
-    /// one: so looking takes at most a tenth of the loop's time, and a run that ends in a burst is
-    /// reported a little later.
+    /// Snapshots get slower with more processes, and a burst of runs ends one by one. Checks are
+    /// therefore limited to a tenth of the loop's time, which slightly delays reports in a burst.
     private func check(_ run: RunID) {
         unchecked.insert(run)
         guard unchecked.count == 1 else { return }
@@ -471,10 +470,10 @@ extension RunManager {
         }
     }
 
-    /// The processes as they were when the first run of this turn was ended.
+    /// The process snapshot that was taken when the first run of this turn was ended.
     ///
-    /// What has been started since is in its leader's group, which is signalled without a snapshot,
-    /// or is met by the next one.
+    /// A process started since is either in its leader's group, which is signalled without a
+    /// snapshot, or is found by the next snapshot.
     func snapshotOfThisTurn() -> ProcessSnapshot {
         if let turnSnapshot { return turnSnapshot }
         let snapshot = takeSnapshot()
@@ -487,13 +486,13 @@ extension RunManager {
         let asking = unchecked
         unchecked = []
         let begin = SystemClock.monotonic
-        // Not the one of this turn: it may be older than the ends that are asked about.
+        // Take a fresh snapshot: this turn's may predate the exits being checked.
         let snapshot = takeSnapshot()
         var isGone: [(RunID, Bool)] = []
         for run in asking { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
         let end = SystemClock.monotonic
         if nextReaping.map({ begin >= $0 }) ?? true, ChildReaper.hasEndedChild {
-            // A zombie costs nothing but its number; a snapshot of all processes costs much.
+            // Reap rarely: a zombie costs only a pid, while a full snapshot is expensive.
             nextReaping = begin.advanced(by: .seconds(1))
             reapStrays(in: snapshot)
         }
@@ -523,15 +522,15 @@ extension RunManager {
             handle(.deadlineReached, for: run)
         }
         guard let next = runs.values.flatMap(\.wakes).min() else { return }
-        // A wake-up looks at every run: with thousands of them, not for each by itself.
+        // Each wake-up scans every run, so coalesce wake-ups when there are thousands.
         arm(for: max(next, now.advanced(by: .microseconds(10 * runs.count))))
     }
 
-    /// Lets those go on who wait for the end, once every run is reported and every log closed.
+    /// Resumes the callers waiting for shutdown, once every run is reported and every log closed.
     func releaseStopWaiters() {
         guard isStopping, runs.isEmpty, !stopWaiters.isEmpty else { return }
         guard logs.isEmpty else {
-            // A sink that does not answer may not hold up the end for ever.
+            // An unresponsive sink must not block shutdown forever.
             let limit = SystemClock.monotonic.advanced(by: .seconds(5))
             loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.abandonLogs() } }
             return

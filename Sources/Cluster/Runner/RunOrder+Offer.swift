@@ -1,4 +1,4 @@
-// What an application is told of a run.
+// The description of a run that is offered to a worker application.
 
 internal import Documents
 internal import LockLease
@@ -6,8 +6,7 @@ internal import Platform
 package import Vocabulary
 
 extension RunOrder {
-    /// The same for every attempt at a run, and another for every shard, timer and round of a
-    /// timer.
+    /// A key shared by all attempts of a run, and distinct for each shard, timer and timer round.
     var idempotencyKey: String {
         let key = grant.key
         let parts = [
@@ -18,13 +17,13 @@ extension RunOrder {
         return parts.compactMap(\.self).joined(separator: "/")
     }
 
-    /// That of its timer, if it has one.
+    /// The payload of the run's timer, if it has one.
     var payload: String? { grant.cause.timer == nil ? nil : grant.inputs[InputName.payload] }
 
-    /// What a poll is answered with; `nil` if this is no worker's, or cannot be filled.
+    /// The offer returned to a poll; `nil` if this is not a worker task or its templates fail.
     package var offer: Value? {
         guard case .worker(let task) = spec.task else { return nil }
-        // A payload of the job's own takes the timer's in by template.
+        // If the job has its own payload, that includes the timer's through a template.
         let given = task.payload == .null ? payload : nil
         let values = TaskVariables.values(for: self, secrets: [:])
         guard ifValid({ try checkFilledSize(with: values) }) != nil,
@@ -53,14 +52,14 @@ extension RunOrder {
         return .object(offer)
     }
 
-    /// Refuses the run if its templates come to too much with `values`.
+    /// Rejects the run if its templates would be too large when filled with `values`.
     func checkFilledSize(with values: [String: String]) throws(SpawnError) {
         do throws(TaskTemplate.ValidationError) {
             try spec.checkFilledSize(with: values)
         } catch { throw .forbidden(error.detail) }
     }
 
-    /// `value` with the known names in its texts filled in.
+    /// Returns `value` with the known template variables in its strings filled in.
     func filling(_ value: Value) throws(SpawnError) -> Value {
         try filling(value, with: TaskVariables.values(for: self, secrets: [:]))
     }

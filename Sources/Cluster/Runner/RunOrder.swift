@@ -1,19 +1,19 @@
-// What a manager is asked to run, and what it answers.
+// The orders that the run manager receives, and the reports that it returns.
 
 package import LockLease
 package import Vocabulary
 
-/// A granted run with the body that may be run.
+/// A granted run, with the job definition that it may execute.
 package struct RunOrder: Equatable, Sendable {
     package var grant: Grant
     package let name: ObjectKey
     package var spec: JobSpec { didSet { body = StoredBody() } }
-    /// Spares writing ``spec`` anew.
+    /// The stored encoding of ``spec``, which avoids encoding it again.
     package var body = StoredBody()
     package let node: NodeName
-    /// The session that claimed it; its end is reported under it.
+    /// The session that claimed the run, under which its end is reported.
     package let session: SessionID
-    /// The values of the tenant's secrets that it names; its document, as in the journal, has none.
+    /// The values of the tenant secrets that the job uses; omitted from its JSON and the journal.
     package var secrets = OpenedSecrets()
     /// The name of the Pod that an earlier run has created for this one.
     package var adoptedPod: String?
@@ -21,7 +21,7 @@ package struct RunOrder: Equatable, Sendable {
     ///
     /// A past time means: as soon as this run is taken over.
     package var successorAt = Instant.epoch
-    /// `nil` from a node before release 0.4.0, and if the host lacks the zone.
+    /// The run's local time; `nil` from nodes before 0.4.0, or if the host lacks the zone.
     package var localTime: LocalTime?
 
     package init(
@@ -40,13 +40,13 @@ package struct RunOrder: Equatable, Sendable {
 }
 
 extension RunOrder {
-    /// Whether encoding it takes only microseconds.
+    /// Whether the order is small enough to encode in microseconds.
     package var isBrief: Bool {
         body.bytes?.count ?? .max <= 2_048 && grant.inputs.isEmpty && secrets.values.isEmpty
     }
 }
 
-/// What became of a run; exactly one per order.
+/// The outcome of a run; there is exactly one per order.
 package struct RunReport: Equatable, Sendable {
     package let run: RunID
     package let key: RunKey
@@ -55,13 +55,13 @@ package struct RunReport: Equatable, Sendable {
     package let state: RunState
     package let exit: ExitStatus?
     package let ending: RunEnding
-    /// What its task has printed with `::set`.
+    /// The results that the task printed with `::set`.
     package var results: [String: String] = [:]
-    /// Those that are not among them.
+    /// The results that were left out of `results`, each with the reason.
     package var dropped: [String: ResultLoss] = [:]
-    /// When its handler wants the next attempt; below zero: never.
+    /// The retry delay that the handler requested; negative means never retry.
     package var retry: Duration?
-    /// Whether it has left no log at all, as a timer's run does that goes well without a word.
+    /// Whether the run left no log, as when a timer's run succeeds without output.
     package var isSilent = false
     /// Whether its Pod is gone or can never start, so that there is none to take over.
     package var hasNoPod = false

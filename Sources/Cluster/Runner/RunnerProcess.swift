@@ -5,16 +5,15 @@ internal import HTTPClient
 package import Platform
 internal import Vocabulary
 
-/// One runner, from its start to its end.
+/// The main routine of a runner process.
 ///
-/// It is a process of its own so that a node that crashes, is updated or is killed takes no task
-/// with it: the runner goes on reading their output, holds their deadlines, and keeps what became
-/// of them until a node has passed it on. It needs no node for ending them once their session can
-/// be trusted no longer.
+/// It is a separate process so that tasks survive when the node crashes, is updated or is killed.
+/// The runner keeps reading their output, enforces their deadlines, and holds their outcomes until
+/// a node has passed them on. It also ends them by itself once their session is no longer trusted.
 package enum RunnerProcess {
-    /// Serves until it is told to stop, or nobody needs it any more; answers the exit code.
+    /// Serves until it is stopped or no longer needed, and returns the exit code.
     ///
-    /// Does nothing if another runner serves the same folder already.
+    /// Does nothing if another runner already serves the same folder.
     ///
     /// - Throws: ``SystemError`` or the log store's error, if its folder cannot be used.
     package static func run(_ settings: RunnerSettings, log: DaemonLog) async throws -> Int32 {
@@ -79,7 +78,7 @@ package enum RunnerProcess {
 
     private static func host(_ settings: RunnerSettings, _ log: DaemonLog) throws -> TaskHost {
         var host = TaskHost()
-        // Read once in vain rather than by the first run.
+        // Read the rule now, so that an invalid one fails at startup rather than in the first run.
         _ = try settings.host.readRule()
         host.rules = .host(settings.host)
         if !settings.host.secretFolders.isEmpty {

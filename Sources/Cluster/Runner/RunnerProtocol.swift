@@ -1,4 +1,4 @@
-// What a node and its runner say to one another: one JSON document a line.
+// The protocol between a node and its runner: one JSON document per line.
 
 internal import Documents
 internal import LockLease
@@ -6,28 +6,28 @@ package import LogSink
 package import Messages
 package import Vocabulary
 
-/// From the node to its runner.
+/// A message from the node to its runner.
 package enum RunnerRequest: Equatable, Sendable {
-    /// The first word; the answer is what the runner knows, up to ``RunnerEvent/ready``.
+    /// The first message; the runner responds with its state, ending in ``RunnerEvent/ready``.
     case hello(ProtocolVersions, address: String)
-    /// Keep this file locked for as long as there are runs: the session must not pass for dead
-    /// while its node starts again.
+    /// Keep this file locked while there are runs, so that the session does not appear dead while
+    /// its node restarts.
     case hold(path: String)
-    /// Whose runs may start and go on; `nil`: nobody's, end them.
+    /// The session whose runs may start and continue; `nil` ends all runs.
     case rely(SessionTrust?)
     case start(RunOrder)
     case kill(KillOrder)
-    /// The store has the run's end: forget it.
+    /// The store has recorded the run's end, so the runner may forget the run.
     case recorded(RunID)
-    /// The end of a run's asynchronous work, by whoever knows its token.
+    /// Reports the end of a run's asynchronous work, authenticated by its token.
     ///
-    /// The answer is ``RunnerEvent/callback(_:isKnown:)`` with the same number.
+    /// The response is ``RunnerEvent/callback(_:isKnown:)`` with the same number.
     case callback(Int64, RunID, token: String, CallbackOutcome)
-    /// One try; the answer is ``RunnerEvent/tried(_:_:)`` with the same number.
+    /// One delivery attempt; the response is ``RunnerEvent/tried(_:_:)`` with the same number.
     case deliver(Int64, Delivery)
-    /// What has become of the messages of a run.
+    /// The delivery outcome of a run's messages.
     case settled(RunID, CallbackOutcome)
-    /// A worker's report; the answer is ``RunnerEvent/worked(_:_:)`` with the same number.
+    /// A worker's report; the response is ``RunnerEvent/worked(_:_:)`` with the same number.
     case work(Int64, Value)
     /// No worker has taken the run.
     case giveBack(RunID)
@@ -36,42 +36,41 @@ package enum RunnerRequest: Equatable, Sendable {
     /// ``RunOrder/successorAt`` has changed; since version 4.
     case successor(of: RunID, at: Instant)
     case prune(LogRetention)
-    /// End all runs, after at most `grace`, answer ``RunnerEvent/stopped``, and exit.
+    /// End all runs after at most `grace`, respond with ``RunnerEvent/stopped``, and exit.
     case stop(grace: Duration)
 }
 
-/// From a runner to its node.
+/// A message from a runner to its node.
 package enum RunnerEvent: Equatable, Sendable {
-    /// The first word.
+    /// The first message on a connection.
     case hello(ProtocolVersions)
-    /// The file that it takes the host's rule from; since version 3.
+    /// The path of the host rule that the runner uses; since version 3.
     case rule(path: String)
     /// A run that is under way, or whose report follows.
     case known(RunOrder)
-    /// Comes again on every connection until it is ``RunnerRequest/recorded(_:)``.
+    /// A run's outcome, resent on every connection until ``RunnerRequest/recorded(_:)``.
     case report(RunReport)
-    /// Everything that was known at the greeting has been told.
+    /// The runner has sent all the state that it had at the handshake.
     case ready
     /// Whether a callback's token belongs to a run that waits for it.
     case callback(Int64, isKnown: Bool)
     case tried(Int64, Attempt)
     case worked(Int64, Value)
-    /// Comes again on every connection until it is ``RunnerRequest/settled(_:_:)``.
+    /// Messages to deliver, resent on every connection until ``RunnerRequest/settled(_:_:)``.
     case messages(MessageOrder)
     case stopped
 }
 
-/// The versions of these words that this release speaks.
+/// The runner protocol versions that this release supports.
 ///
-/// A node that is updated finds the runner of its former release, with tasks under way: version 1,
-/// that of release 0.1.0, stays among them. What a later version adds is said only where both sides
-/// speak it. Version 2 adds inputs, results, approvals, the state `skipped`, messages
-/// and workers. Version 3 adds `{{json.NAME}}` in templates, scripts and files, and the
-/// values of a tenant's secrets. Version 4 lets tasks go on through an outage of the store,
-/// and adds their local time.
+/// An updated node may find a runner of its previous release with running tasks, so version 1
+/// (release 0.1.0) stays supported. A later feature is used only if both sides support it. Version
+/// 2 adds inputs, results, approvals, the state `skipped`, messages and workers. Version 3 adds
+/// `{{json.NAME}}` in templates, scripts and files, and the values of a tenant's secrets. Version 4
+/// lets tasks continue through a store outage, and adds their local time.
 package let runnerProtocolVersions = ProtocolVersions(1...4)
 
-/// What a line has: its word, and what goes with that.
+/// The fields of one protocol line: its message type in `word`, and the arguments.
 private typealias Line = KeyedMapping<LineKey>
 
 private enum LineKey: String {
@@ -93,7 +92,7 @@ extension Line {
         return JSON.bytes(line.value)
     }
 
-    /// The members of `document`, with the `number` that ties an answer to its request.
+    /// The fields of `document`, plus the `number` that matches a response to its request.
     fileprivate init(_ document: Vocabulary.Value, number: Int64) {
         self.init(document)
         self[.number] = .integer(number)
@@ -148,7 +147,7 @@ extension RunnerRequest {
         }
     }
 
-    /// `nil`: not a word of this version.
+    /// Decodes a request; `nil` if it is not valid in this protocol version.
     package init?(line bytes: [UInt8]) {
         guard let line = Line(bytes: bytes), let word = Word(rawValue: line.text(.word)),
             let request = Self.read(word, line)
@@ -218,7 +217,7 @@ extension RunnerEvent {
         }
     }
 
-    /// `nil`: not a word of this version.
+    /// Decodes an event; `nil` if it is not valid in this protocol version.
     package init?(line bytes: [UInt8]) {
         guard let line = Line(bytes: bytes), let word = Word(rawValue: line.text(.word)),
             let news = Self.read(word, line)
@@ -245,7 +244,7 @@ extension RunnerEvent {
 }
 
 extension ProtocolVersions {
-    /// Release 0.1.0 looks at `version` alone, and wants it to be its own.
+    /// The fields of `hello`; release 0.1.0 reads only `version`, which must equal its own.
     fileprivate var members: Line { [.version: .integer(oldest), .newest: .integer(newest)] }
 
     fileprivate init(_ hello: Line) {
