@@ -1,23 +1,23 @@
-// How much room a disk has left for what matters more than output.
+// Free disk space, and the reserve that task output may not use.
 
 internal import CLinux
 internal import Glibc
 
-/// Output of tasks gives way first: the list, the journal and the store need the last of a disk.
+/// Keeps task output from using the last of a disk, which the replica, journal and store need.
 package enum DiskSpace {
-    /// What is kept free of output: a quarter of a small disk, and never more than this.
+    /// The maximum reserve that output may not use; a small disk reserves a quarter of its size.
     package static let reserve: Int64 = 64 << 20
 
-    /// Whether no more than the reserve is free on the disk of `path`; `false` if nobody can say.
+    /// Whether the disk of `path` has less than the reserve free; `false` if unknown.
     ///
     /// Takes about a microsecond.
     ///
-    /// `owed`: How many bytes are still to be written of what was taken already.
+    /// `owed` is the number of bytes already accepted but not yet written.
     package static func isScarce(at path: String, owing owed: Int64 = 0) -> Bool {
         bytes(at: path).map { isScarce(free: $0.free - owed, of: $0.total) } ?? false
     }
 
-    /// How large the disk of `path` is, and how much of it is free; `nil` if nobody can say.
+    /// The free and total size of the disk of `path`, or `nil` if unknown.
     package static func bytes(at path: String) -> (free: Int64, total: Int64)? {
         var status = statvfs()
         guard unsafe statvfs(path, &status) == 0, status.f_blocks > 0 else { return nil }
@@ -29,7 +29,8 @@ package enum DiskSpace {
         )
     }
 
-    /// What the SQLite database at `path` has written ahead, and copies into itself later.
+    /// The size of the write-ahead log that the SQLite database at `path` will later copy into
+    /// itself.
     package static func owed(by path: String) -> Int64 {
         var status = stat()
         return unsafe stat(path + "-wal", &status) == 0 ? Int64(status.st_size) : 0

@@ -1,19 +1,20 @@
-// A file of any size that takes its place only once it is whole.
+// Writing a file of any size that appears at its path only once it is complete.
 
 internal import CLinux
 internal import Glibc
 
-/// A file that is written beside its place; only its owner may read it.
+/// A temporary file next to its destination, readable only by its owner.
 ///
-/// A draft that was not published is removed with this object.
+/// An unpublished draft is deleted when this object is destroyed.
 package final class DraftFile {
     private let path: String
     private let draft: String
     private let descriptor: Int32
 
-    /// Begins the file that is to be at `path`.
+    /// Creates a draft of the file at `path`.
     ///
-    /// - Throws: ``SystemError``, also if a link, a device or a folder is there: it would be lost.
+    /// - Throws: ``SystemError``, including when `path` is a link, device or folder, which would be
+    ///   lost.
     package init(for path: String) throws(SystemError) {
         var status = stat()
         if unsafe lstat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG {
@@ -37,7 +38,7 @@ package final class DraftFile {
         try FileStore.writeAll(bytes, to: descriptor, path: draft)
     }
 
-    /// Puts the file in its place, and returns once the disk has it there.
+    /// Renames the draft to its destination, and returns once that is durable.
     package func publish() throws(SystemError) {
         guard fsync(descriptor) == 0 else { throw .last(while: "sync \(draft)") }
         try FileStore.move(draft, over: path)

@@ -21,7 +21,7 @@ extension EventLoop {
     }
 }
 
-/// Runs the tasks that prefer a loop; once that is stopped, they stand still.
+/// The executor for tasks that prefer a loop; they stop running once the loop is stopped.
 package final class LoopTasks: TaskExecutor {
     private struct Owner {
         weak var loop: EventLoop?

@@ -20,10 +20,10 @@ package final class EventLoop: SerialExecutor, Sendable {
         var timers: [Timer] = []
         var timerCount: UInt64 = 0
         var isStopping = false
-        /// Whether the thread sleeps, or is about to: only then does anybody pay for a wake-up.
+        /// Whether the thread is asleep or about to be, the only case that needs a wake-up call.
         var isAsleep = false
 
-        /// Notes that there is something to do; `true` if the thread has to be woken for it.
+        /// Records that work has arrived, and returns whether the thread must be woken.
         mutating func rouse() -> Bool {
             defer { isAsleep = false }
             return isAsleep
@@ -50,13 +50,14 @@ package final class EventLoop: SerialExecutor, Sendable {
     }
 
     private let state = Mutex(State())
-    /// As a task's preference: keeps it on this thread while it is on no actor.
+    /// A task executor preference that keeps a task on this thread while it is on no actor.
     package let tasks = LoopTasks()
     private let name: String
     private let epoll: Int32
     private let wakeup: Int32
     private let alarm: Int32
-    /// `nil` once the thread has ended; `isJoined` says that somebody waits for that.
+    /// The loop's thread, or `nil` once it has ended; `isJoined` means that a caller waits for its
+    /// end.
     private let thread = Mutex<(id: pthread_t, isJoined: Bool)?>(nil)
 
     /// - Parameter name: The thread's name; the kernel keeps 15 bytes of it.
@@ -78,7 +79,7 @@ package final class EventLoop: SerialExecutor, Sendable {
     }
 
     deinit {
-        // Only now can nobody call `wake()` on a descriptor number that has been reused.
+        // Close only here, so that `wake()` can never write to a reused descriptor number.
         close(alarm)
         close(wakeup)
         close(epoll)
@@ -119,7 +120,8 @@ package final class EventLoop: SerialExecutor, Sendable {
                 let timer = Timer(due: due, number: state.timerCount, callback: callback)
                 let place = state.timers.partitioningIndex { $0.due <= due }
                 state.timers.insert(timer, at: place)
-                // A later one rings after the one that the thread sleeps towards.
+                // Wake the thread only for a new earliest timer; later ones fire after its alarm
+                // anyway.
                 return place == state.timers.count - 1 && state.rouse()
             }
         )
@@ -146,7 +148,7 @@ package final class EventLoop: SerialExecutor, Sendable {
     ///
     /// The first caller on another thread waits for the end.
     package func stop() {
-        // Before the thread can end, or it would not be waited for.
+        // Mark the thread as joined before it can end, or it would detach itself.
         let running: pthread_t? = thread.withLock { thread in
             guard let (id, isJoined) = thread, !isJoined, pthread_equal(id, pthread_self()) == 0
             else { return nil }
@@ -204,7 +206,7 @@ package final class EventLoop: SerialExecutor, Sendable {
                 setAlarm(due)
                 alarmDue = due
             }
-            // Descriptors have their turn also while jobs keep coming.
+            // Poll even while jobs keep coming, so that descriptors are not starved.
             let count = unsafe epoll_wait(
                 epoll,
                 &ready,
@@ -220,7 +222,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         }
     }
 
-    /// Whether there is nothing to do, and when there will be.
+    /// Marks the loop as asleep if it has no work, and returns that with the next timer's due time.
     private func lieDown() -> (isSleeping: Bool, due: MonotonicInstant?) {
         state.withLock { state in
             let due = state.timers.last?.due
@@ -232,7 +234,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         }
     }
 
-    /// Everything queued, with the timers that are due behind the rest.
+    /// Removes and returns all queued work, with the due timers last.
     private func takeQueued() -> (jobs: [UnownedJob], calls: [Callback], isStopping: Bool) {
         let now = SystemClock.monotonic
         return state.withLock { state in

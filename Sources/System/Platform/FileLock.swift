@@ -1,4 +1,4 @@
-// An exclusive lock on a file that waits in the kernel's queue, but never for ever.
+// An exclusive file lock that waits in the kernel's queue, with a timeout.
 
 internal import CLinux
 internal import Glibc
@@ -32,10 +32,9 @@ package final class FileLock {
         return false
     }
 
-    /// Takes the lock, waiting at most `limit`; answers whether it is held now.
+    /// Takes the lock, waiting at most `limit`, and returns whether it succeeded.
     ///
-    /// Costs one system call while nobody else wants the lock. A wait that ran out has lost its
-    /// place in the queue.
+    /// Costs one system call when uncontended. A wait that times out loses its place in the queue.
     package func lock(within limit: Duration) throws(SystemError) -> Bool {
         if try tryLock() { return true }
         let (seconds, attoseconds) = limit.components
@@ -50,12 +49,11 @@ package final class FileLock {
         _ = flock(descriptor, LOCK_UN)
     }
 
-    /// The process that holds a lock on this file and its state letter (`T`: stopped), if the
-    /// kernel tells.
+    /// The process that holds a lock on this file and its state letter (`T` for stopped), if known.
     ///
     /// - SeeAlso: `proc_locks(5)`, `proc_pid_stat(5)`.
     package func holder() -> (processID: Int32, state: String)? {
-        // A busy list moves on while it is read, and a line can slip through.
+        // Retry, because `/proc/locks` can change while it is read and a line can be missed.
         for _ in 0..<10 {
             if let found = listedHolder() { return found }
         }
@@ -80,14 +78,15 @@ package final class FileLock {
 
     private static func state(of processID: Int32) -> String {
         guard let bytes = FileStore.kernelFile("/proc/\(processID)/stat") else { return "?" }
-        // The name in parentheses may hold anything, so the state is looked for behind it.
+        // The name in parentheses may contain anything, so find the state after the last `)`.
         let text = String(decoding: bytes, as: UTF8.self)
         return text.split(separator: ")").last?.split(separator: " ").first.map(String.init) ?? "?"
     }
 
-    /// Whether some process holds a lock on the file at `path`; `nil` if there is no such file.
+    /// Whether any process holds a lock on the file at `path`; `nil` if there is no such file.
     ///
-    /// Asks for a shared lock and drops it, so that two who ask do not see each other.
+    /// Probes with a shared lock, so that concurrent probes do not mistake each other for the
+    /// holder.
     package static func isHeld(path: String) throws(SystemError) -> Bool? {
         let descriptor = unsafe clinux_open(path, O_RDWR, 0)
         guard descriptor >= 0 else {

@@ -7,7 +7,7 @@ internal import Vocabulary
 package final class FileSetting<Value: Sendable>: Sendable {
     /// The value at the start.
     package let initial: Value
-    /// `nil` for a value that was given directly.
+    /// The file that the value comes from, or `nil` if it was given directly.
     package let path: String?
     private let parse: @Sendable ([UInt8]) throws -> Value?
     private let latest: Mutex<Value>

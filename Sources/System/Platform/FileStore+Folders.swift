@@ -1,4 +1,4 @@
-// What is in a folder, who may read a file, and how files go away.
+// Listing folders, managing permissions, and deleting files.
 
 internal import CLinux
 internal import Glibc
@@ -21,17 +21,17 @@ extension FileStore {
         return names.sorted()
     }
 
-    /// Makes the folder at `path`, if it is not there, and takes it from everybody but its owner.
+    /// Creates the folder at `path` if needed, and restricts access to its owner.
     ///
-    /// What a member keeps tells what every job runs and prints. A folder that all may write to,
-    /// such as `/tmp`, stays as it is.
+    /// A member's data reveals every job's commands and output. A shared folder with the sticky
+    /// bit, such as `/tmp`, is left unchanged.
     package static func makePrivateFolder(_ path: String) throws(SystemError) {
         let above = path.split(separator: "/").dropLast().joined(separator: "/")
         try makeFolder(path.hasPrefix("/") ? "/" + above : above)
         if unsafe mkdir(path, 0o700) == 0 { return }
         guard errno == EEXIST else { throw .last(while: "make folder \(path)") }
         guard let mode = mode(of: path), mode & 0o077 != 0, mode & 0o1000 == 0 else { return }
-        // One of somebody else's can be used, and is that one's to open or close.
+        // Ignore failure: another user's folder is still usable, and its mode is up to that user.
         unsafe chmod(path, mode & 0o700)
     }
 
@@ -49,7 +49,7 @@ extension FileStore {
         }
     }
 
-    /// Removes a file that does no harm if it stays.
+    /// Removes a file, ignoring failure; for files that are harmless if left behind.
     package static func discard(_ path: String) { bestEffort { try remove(path) } }
 
     /// The absolute path of a file, without links; `nil` if it is not there.
@@ -59,7 +59,7 @@ extension FileStore {
         return unsafe String(cString: real)
     }
 
-    /// Gives a file to another owner and group, with a mode that no umask narrows.
+    /// Sets a file's owner, group and exact mode, regardless of the umask.
     package static func give(
         _ path: String,
         to owner: UInt32,

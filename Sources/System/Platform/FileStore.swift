@@ -1,4 +1,4 @@
-// Small whole files: read, replaced without a half-written state, and locked.
+// Reading small files whole, and replacing them atomically.
 
 internal import CLinux
 internal import Glibc
@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// Reads and replaces small files.
 package enum FileStore {
-    /// The bytes of the file at `path`, refused beyond `limit`.
+    /// Reads the file at `path`, and throws if it is larger than `limit`.
     package static func read(
         _ path: String,
         limit: Int = 16 << 20
@@ -15,7 +15,7 @@ package enum FileStore {
         guard descriptor >= 0 else { throw .last(while: "open \(path)") }
         defer { close(descriptor) }
         var bytes: [UInt8] = []
-        // Most files are a few lines of the kernel's.
+        // Start small, since most files are a few lines from the kernel.
         var buffer = [UInt8](repeating: 0, count: 512)
         while true {
             if bytes.count >= buffer.count, buffer.count < 65_536 {
@@ -132,7 +132,7 @@ package enum FileStore {
         }
     }
 
-    /// Waits until the file, or what a folder says of its files, is on the disk.
+    /// Flushes a file, or a folder's entries, to disk.
     package static func sync(_ path: String) throws(SystemError) {
         let descriptor = unsafe clinux_open(path, O_RDONLY, 0)
         guard descriptor >= 0 else { throw .last(while: "open \(path)") }
@@ -140,7 +140,7 @@ package enum FileStore {
         guard fsync(descriptor) == 0 else { throw .last(while: "sync \(path)") }
     }
 
-    /// Puts the synced file at `path` where `target` is, and waits until the disk knows.
+    /// Renames the already synced file at `path` to `target`, and makes the rename durable.
     package static func move(_ path: String, over target: String) throws(SystemError) {
         guard unsafe rename(path, target) == 0 else { throw .last(while: "rename \(path)") }
         let folder = target.split(separator: "/", omittingEmptySubsequences: false).dropLast()

@@ -1,11 +1,12 @@
-// What kind of file system a file lies on: locks of some of them do not hold.
+// Detects network file systems, on which file locks are unreliable.
 
 internal import CLinux
 internal import Glibc
 
-/// Tells file systems that several machines can mount from those of one machine.
+/// Distinguishes file systems that several machines can mount from local ones.
 package enum FileSystemKind {
-    /// Magic numbers of `statfs(2)` whose locks or shared memory do not reach every user.
+    /// The `statfs(2)` magic numbers of file systems whose locks or shared memory do not reach all
+    /// clients.
     private static let shared: [UInt32: String] = [
         0x6969: "NFS", 0x517B: "SMB", 0xFF53_4D42: "SMB", 0xFE53_4D42: "SMB",
         0x0102_1997: "9p", 0x6573_5546: "FUSE or virtiofs", 0x00C3_6400: "Ceph",

@@ -1,14 +1,16 @@
-// Root's commands that work in another user's files.
+// Lets commands run by root work on another user's files.
 
 internal import CLinux
 internal import Glibc
 
 extension HostUser {
-    /// Does `work` with this user's rights, so that the files it makes are this user's.
+    /// Runs `work` as this user, who then owns the files that it creates.
     ///
-    /// The whole process changes its user meanwhile: this is for commands, not for daemons.
+    /// The whole process changes its effective user meanwhile, so this is for commands, not
+    /// daemons.
     ///
-    /// - Throws: ``SystemError`` unless the process is root's or this user's; what `work` throws.
+    /// - Throws: ``SystemError`` unless the process runs as root or this user, and any error from
+    ///   `work`.
     package func act<Result>(_ work: () async throws -> Result) async throws -> Result {
         let (user, group) = (geteuid(), getegid())
         guard user != userID else { return try await work() }
@@ -19,14 +21,14 @@ extension HostUser {
         return try await work()
     }
 
-    /// Whose the file at `path` is, by numbers alone; `nil` if it is not there.
+    /// The owner of the file at `path`, with numeric ids only; `nil` if the file does not exist.
     package static func owner(of path: String) -> Self? {
         var facts = stat()
         guard unsafe stat(path, &facts) == 0 else { return nil }
         return Self(userID: facts.st_uid, groupID: facts.st_gid)
     }
 
-    /// A user by numbers alone, which is enough for work in files.
+    /// Creates a user from numeric ids alone, which is enough for file access.
     package init(userID: UInt32, groupID: UInt32) {
         self.init(
             name: "\(userID)",

@@ -1,16 +1,16 @@
-// A daemon's work in the files of a task's user.
+// Lets a daemon access files as a task's user.
 
 internal import CLinux
 internal import Glibc
 
 extension HostUser {
-    /// Does `work` with this user's rights to files, on this thread alone; what it makes is the
-    /// user's.
+    /// Runs `work` on this thread with this user's file permissions, so the user owns what it
+    /// creates.
     ///
-    /// It takes the right to change users, and none to give files away or to pass over their modes.
-    /// The kernel makes no core file of a process that has done this for another user.
+    /// This needs the privilege to change user, but not those to change file owners or override
+    /// modes. The kernel writes no core dump for a process that has done this for another user.
     ///
-    /// - Throws: ``SystemError`` without that right; what `work` throws.
+    /// - Throws: ``SystemError`` without that privilege, and any error from `work`.
     /// - SeeAlso: setfsuid(2).
     package func withFileRights(_ work: () throws(SystemError) -> Void) throws(SystemError) {
         let own = (user: geteuid(), group: getegid())

@@ -1,9 +1,9 @@
-// The users of this host, as its name service knows them.
+// Looking up this host's users through its name service.
 
 internal import Glibc
 internal import Vocabulary
 
-/// A user with everything that becoming one takes.
+/// A user account, with everything needed to run a process as that user.
 package struct HostUser: Equatable, Sendable {
     package let name: String
     package let userID: UInt32
@@ -34,7 +34,7 @@ extension HostUser {
     /// The user id of this process.
     package static var ownID: UInt32 { geteuid() }
 
-    /// The user of this process; one that has no name is called by its number.
+    /// The user of this process, named by its numeric id if it has no name.
     package static var own: Self {
         let id = ownID
         let found = ifSuccessful {
@@ -54,9 +54,9 @@ extension HostUser {
 
     /// The user called `name`, or `nil` if there is none.
     ///
-    /// May take as long as the host's name service does, which may ask others.
+    /// Blocks on the host's name service, which may query remote servers.
     ///
-    /// - Throws: ``SystemError`` if the name service did not answer.
+    /// - Throws: ``SystemError`` if the lookup fails.
     package static func named(_ name: String) throws(SystemError) -> Self? {
         guard !name.utf8.contains(0) else { return nil }
         return try unsafe lookUp("user \(name)") { unsafe getpwnam_r(name, $0, $1, $2, $3) }
@@ -72,7 +72,7 @@ extension HostUser {
         while size <= 1 << 20 {
             var entry = unsafe passwd()
             var found: UnsafeMutablePointer<passwd>? = nil
-            // What is found points into it.
+            // The strings in `entry` point into this buffer.
             let texts = UnsafeMutablePointer<CChar>.allocate(capacity: size)
             defer { unsafe texts.deallocate() }
             let code = unsafe ask(&entry, texts, size, &found)
@@ -81,7 +81,7 @@ extension HostUser {
                 continue
             }
             if code == EINTR { continue }
-            // Some answer one of these for a name that nobody has; getpwnam_r(3).
+            // Some systems return one of these for an unknown name; getpwnam_r(3).
             let absent: Set = [0, ENOENT, ESRCH, EBADF, EPERM]
             guard absent.contains(code) else {
                 throw SystemError(code: code, while: "look up \(what)")

@@ -6,11 +6,11 @@ internal import Vocabulary
 
 /// A connection that carries lines, on the thread of a loop.
 ///
-/// Nothing is lost while it stands: what the other side does not take yet waits in memory.
+/// Nothing is lost while it is open: data that the peer is not ready for is buffered in memory.
 package final class LineChannel: Sendable {
-    /// What came.
+    /// An event received on the channel.
     package enum Event: Sendable {
-        /// Without its newline.
+        /// A line, without its newline.
         case line([UInt8])
         /// The last event: the other side has gone, or a line was too long.
         case ended
@@ -28,7 +28,7 @@ package final class LineChannel: Sendable {
         var writeWatch: WriteWatch?
     }
 
-    /// The longest line that is taken from the other side.
+    /// The maximum length of a received line.
     package static let lineLimit = 8 << 20
     private static let readSize = 262_144
 
@@ -59,7 +59,7 @@ package final class LineChannel: Sendable {
         if mayWrite { write() }
     }
 
-    /// As ``send(_:)``, but in one write with the other lines of this turn of the loop.
+    /// Like ``send(_:)``, but batches the lines of one loop iteration into a single write.
     package func gather(_ line: [UInt8]) {
         let isFirst = state.withLock { state in
             guard !state.isClosed else { return false }
@@ -77,7 +77,7 @@ package final class LineChannel: Sendable {
         if mayWrite { write() }
     }
 
-    /// Stops reading, or goes on: the other side is held up once the socket is full.
+    /// Pauses or resumes reading; while paused, the peer blocks once the socket buffer is full.
     package func setPaused(_ isPaused: Bool) {
         let hasChanged = state.withLock {
             !$0.isClosed && exchange(&$0.isPaused, with: isPaused) != isPaused
@@ -89,7 +89,7 @@ package final class LineChannel: Sendable {
 
     /// Hands over the lines that have arrived, paused or not, and ends the connection.
     package func drain() {
-        // A socket holds less than these reads take, unless somebody goes on writing.
+        // These reads are enough to empty the socket buffer, unless the peer keeps writing.
         for _ in 0..<64 where !state.withLock(\.isClosed) {
             guard case .bytes(let bytes) = socket.read(atMost: Self.readSize) else { break }
             receive(bytes)
@@ -140,7 +140,7 @@ package final class LineChannel: Sendable {
         while true {
             let rest = state.withLock { $0.unsent[$0.sent...] }
             guard !rest.isEmpty else { break }
-            // A broken connection is heard of by reading.
+            // A broken connection is reported by the read side.
             guard let count = socket.write(rest) else { break }
             if count == 0 { return block() }
             state.withLock { $0.sent += count }
@@ -154,7 +154,8 @@ package final class LineChannel: Sendable {
     private func block() {
         guard let watch = ifSuccessful({ try WriteWatch(of: socket) }) else { return end() }
         state.withLock { state in
-            // Only once half is sent, or the rest would be moved for every socketful.
+            // Compact only once half is sent, or the rest would be moved each time the socket
+            // fills.
             if state.sent >= state.unsent.count / 2 {
                 state.unsent.removeFirst(state.sent)
                 state.sent = 0

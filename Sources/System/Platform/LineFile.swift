@@ -3,7 +3,7 @@
 internal import CLinux
 internal import Glibc
 
-/// Reads the lines of one file, again and again, also if another file takes its name meanwhile.
+/// Reads the lines of one file any number of times, even if it is replaced meanwhile.
 package final class LineFile {
     private let path: String
     private let descriptor: Int32

@@ -1,15 +1,15 @@
-// One file of lines that only grows: notes to one's next life, at a system call each.
+// An append-only file of lines for use after a restart, at one system call per line.
 
 internal import CLinux
 internal import Glibc
 
-/// Lines that survive a crash of the process, but need not survive a power cut; one writes them.
+/// A single-writer journal that survives a process crash, but not necessarily a power failure.
 ///
-/// Nothing is synced to the disk. A crash or a full disk in the middle of a write may leave part of
-/// a line; every line begins on one of its own, whatever became of the one before.
+/// Nothing is synced to disk. A crash or a full disk during a write may leave a partial line, so
+/// every entry starts on a new line.
 package final class LineJournal {
     package let path: String
-    /// The file's bytes.
+    /// The size of the file in bytes.
     package private(set) var size: Int
     private var descriptor: Int32
 
@@ -34,7 +34,7 @@ package final class LineJournal {
         try put("\n\(line)\n", to: descriptor)
     }
 
-    /// What is there, line by line.
+    /// Reads all non-empty lines.
     package func lines() throws(SystemError) -> [Substring] {
         let bytes = try FileStore.read(path, limit: 1 << 30)
         var splitter = LineSplitter()
@@ -43,10 +43,10 @@ package final class LineJournal {
             .map { Substring(String(decoding: $0, as: UTF8.self)) }
     }
 
-    /// Drops every line but those that `isNeeded` is true of.
+    /// Keeps only the lines for which `isNeeded` returns true.
     ///
-    /// - Complexity: O(``size``): it is written anew, and takes the old one's place as a whole.
-    /// - Throws: ``SystemError`` naming the file; all is as before then.
+    /// - Complexity: O(``size``), since the file is rewritten and replaced atomically.
+    /// - Throws: ``SystemError`` naming the file, which is then unchanged.
     package func shrink(to isNeeded: (Substring) -> Bool) throws(SystemError) {
         let text = try lines().filter(isNeeded).joined(separator: "\n")
         let draft = path + ".new"

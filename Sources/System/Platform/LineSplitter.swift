@@ -4,7 +4,7 @@ internal import Glibc
 
 /// Finds the lines of a stream, and looks at each byte once.
 package struct LineSplitter: Sendable {
-    /// The beginning of the line whose end has not come.
+    /// The incomplete last line received so far.
     package private(set) var rest: [UInt8] = []
     /// How many bytes have been searched for a newline.
     package private(set) var searched = 0

@@ -3,9 +3,9 @@
 internal import Glibc
 
 extension Machine {
-    /// Every address that means this machine to others, with port 0; the likeliest comes first.
+    /// The addresses at which other hosts can reach this one, with port 0, the most likely first.
     ///
-    /// That is the one of the interface with the default route, IPv4 before IPv6. Nothing is sent.
+    /// The interface with the default route comes first, IPv4 before IPv6. Nothing is sent.
     ///
     /// - SeeAlso: getifaddrs(3); proc(5), `/proc/net/route`.
     package static var addresses: [SocketAddress] {

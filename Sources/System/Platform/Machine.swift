@@ -1,4 +1,4 @@
-// What this machine and this process are called.
+// The host name, the process id, and the clock's synchronization state.
 
 internal import CLinux
 internal import Glibc
@@ -15,9 +15,9 @@ package enum Machine {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// Whether a time service keeps the clock right; `nil` if the kernel may not be asked.
+    /// Whether a time service keeps the clock synchronized; `nil` if the query is not permitted.
     ///
-    /// - SeeAlso: adjtimex(2); timedatectl(1) draws the line at the same 16 seconds.
+    /// - SeeAlso: adjtimex(2); timedatectl(1) uses the same threshold of 16 seconds.
     package static var isClockSynchronized: Bool? {
         var state = timex()
         return unsafe adjtimex(&state) < 0 ? nil : state.maxerror < 16_000_000

@@ -9,9 +9,9 @@ internal import Synchronization
 /// It has no bound. Reading ends once it is closed and empty; cancelling the reader closes it.
 package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
     private struct State {
-        /// The newest last.
+        /// The recently posted items, newest last.
         var items: [Item] = []
-        /// Those that came before them, the oldest last.
+        /// The items posted before those in `items`, oldest last.
         var earlier: [Item] = []
         var reader: CheckedContinuation<Item?, Never>?
         var isClosed = false
@@ -55,7 +55,8 @@ package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
             if !Task.isCancelled, let item = mailbox.state.withLock({ $0.takeItem() }) {
                 return item
             }
-            // A continuation resumes on no actor, which without this means on the pool.
+            // A continuation resumes outside any actor, so without this it would run on the shared
+            // pool.
             return await withTaskExecutorPreference(EventLoop.current?.tasks) {
                 await wait(isolation: isolation)
             }
@@ -63,7 +64,7 @@ package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
 
         private func wait(isolation: isolated (any Actor)?) async -> Item? {
             await withTaskCancellationHandler {
-                // Only a closure that names the actor runs on it.
+                // The closure runs on the actor only if it captures `isolation`.
                 _ = isolation
                 return await withCheckedContinuation { mailbox.hand(to: $0) }
             } onCancel: {

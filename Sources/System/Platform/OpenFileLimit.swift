@@ -10,7 +10,7 @@ internal import Synchronization
 /// may be such a program.
 package enum OpenFileLimit {
     private static let wanted = 65_536
-    /// What this process was started with, if it has asked for more.
+    /// The limit that this process started with, if it has since been raised.
     private static let original = Mutex<Int?>(nil)
 
     /// Raises the limit of this process to its hard limit, but not beyond 65,536.

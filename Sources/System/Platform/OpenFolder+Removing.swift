@@ -1,4 +1,4 @@
-// Removes what a task has left, whatever it has made of it.
+// Deletes the folder tree that a task leaves behind, whatever state it is in.
 
 internal import CLinux
 internal import Glibc
@@ -7,20 +7,20 @@ internal import Vocabulary
 extension OpenFolder {
     /// A folder that is being emptied.
     private struct Level {
-        /// In the folder above.
+        /// The folder's name within its parent.
         let name: Name
-        /// Of the folder above, by which the way back is checked.
+        /// The parent's `stat`, used to verify `..` on the way back up.
         let parent: stat?
         var remaining: [Name]
     }
 
-    /// Removes `name` with all that is in it, by the rights of `owner`; nothing is fine.
+    /// Removes `name` recursively with the permissions of `owner`; a missing entry is not an error.
     ///
-    /// It follows no link, enters no mount, opens folders that their owner has closed, and holds
-    /// three descriptors at any depth. It takes as long as the disk does.
+    /// It follows no links, enters no mounts, opens folders whose owner removed their permissions,
+    /// and holds three descriptors at any depth. It blocks on the disk.
     ///
-    /// - Throws: ``SystemError`` for the first thing that stays; the rest is removed all the same.
-    ///   What is another user's at `name` is not touched.
+    /// - Throws: ``SystemError`` for the first entry that cannot be removed; the rest is still
+    ///   removed. If another user owns `name`, nothing is touched.
     package func remove(_ name: String, of owner: HostUser) throws(SystemError) {
         var facts = stat()
         guard unsafe fstatat(descriptor, name, &facts, AT_SYMLINK_NOFOLLOW) == 0 else {
@@ -51,7 +51,7 @@ extension OpenFolder {
             } else {
                 let emptied = levels.removeLast()
                 if levels.isEmpty { break }
-                // The topmost may be one that this user cannot open.
+                // Reuse `self` for the top folder, which this user may not be able to open.
                 here = levels.count == 1 ? self : try here.parent(expecting: emptied.parent)
                 let code = here.unlink(emptied.name)
                 failure = failure ?? code
@@ -60,9 +60,9 @@ extension OpenFolder {
         if let failure { throw SystemError(code: failure, while: "remove all of \(shown)") }
     }
 
-    /// Removes anything but a folder with entries; answers `errno`, or `nil` if it is gone.
+    /// Removes anything but a non-empty folder, and returns `errno`, or `nil` if the entry is gone.
     ///
-    /// A mount answers `EBUSY`, whatever is in it.
+    /// A mount point gives `EBUSY`, whatever it contains.
     private func unlink(_ name: Name) -> Int32? {
         if unsafe unlinkat(descriptor, name, 0) == 0 { return nil }
         if errno == EISDIR, unsafe unlinkat(descriptor, name, AT_REMOVEDIR) == 0 { return nil }
@@ -74,7 +74,8 @@ extension OpenFolder {
         return ifSuccessful { try OpenFolder(name, in: descriptor, shownAs: shown) }
     }
 
-    /// If this folder was moved meanwhile, `..` is one that is not to be touched.
+    /// Opens `..`, and throws if it is not the expected folder because this one was moved
+    /// meanwhile.
     private func parent(expecting expected: stat?) throws(SystemError) -> OpenFolder {
         let parent = try OpenFolder(Name("..".utf8CString), in: descriptor, shownAs: path)
         guard let found = parent.facts, found.st_ino == expected?.st_ino,

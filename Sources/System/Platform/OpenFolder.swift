@@ -1,19 +1,19 @@
-// Work in a folder that somebody else may change meanwhile.
+// Safe operations in a folder that another process may change concurrently.
 
 internal import CLinux
 internal import Glibc
 internal import Vocabulary
 
-/// A folder that is held open, so that no step in it follows a link.
+/// A folder that is held open, so that no operation in it follows a link.
 package final class OpenFolder {
-    /// A name as the kernel has it, which need not be UTF-8; it ends with a zero.
+    /// A raw, NUL-terminated file name, which need not be UTF-8.
     typealias Name = [CChar]
 
     let descriptor: Int32
-    /// For messages.
+    /// The folder's path, for messages.
     let path: String
 
-    /// Opens the folder at `path`, which is no link itself.
+    /// Opens the folder at `path`, which must not itself be a link.
     package convenience init(_ path: String) throws(SystemError) {
         try self.init(Name(path.utf8CString), in: AT_FDCWD, shownAs: path)
     }
@@ -27,9 +27,9 @@ package final class OpenFolder {
 
     deinit { close(descriptor) }
 
-    /// Makes a folder at `path` that all may add to, and that only its owner lists.
+    /// Creates a folder at `path` that anyone can add to but only its owner can list.
     ///
-    /// - Throws: ``SystemError``, also if there is something at `path`.
+    /// - Throws: ``SystemError``, including when `path` already exists.
     package static func makeUnlisted(_ path: String) throws(SystemError) {
         guard unsafe mkdir(path, 0o700) == 0, unsafe chmod(path, 0o1733) == 0 else {
             throw .last(while: "make folder \(path)")
@@ -47,7 +47,7 @@ package final class OpenFolder {
         return unsafe fstat(descriptor, &facts) == 0 ? facts : nil
     }
 
-    /// Makes a folder in it that only its owner enters; there must be nothing of that name.
+    /// Creates a subfolder that only its owner can enter; `name` must not exist yet.
     package func makeFolder(_ name: String) throws(SystemError) -> OpenFolder {
         guard unsafe mkdirat(descriptor, name, 0o700) == 0 else {
             throw .last(while: "make folder \(path)/\(name)")
@@ -55,7 +55,7 @@ package final class OpenFolder {
         return try folder(name)
     }
 
-    /// Makes a new file with exactly `mode`, and the `folders` above it that are not there.
+    /// Creates a new file with exactly `mode`, and any of its parent `folders` that are missing.
     package func write(
         _ bytes: [UInt8],
         to name: String,

@@ -6,13 +6,13 @@
 /// loads `libexec/NAME`. The libraries are named on the loader's command line, so that no task
 /// inherits them.
 package enum OwnProgram {
-    /// What to start for this very program, also once its file has been replaced.
+    /// The path that executes this same program, even after its file has been replaced.
     package static let path = "/proc/self/exe"
 
-    /// The folder that it runs from; `nil` if it is installed in any other way.
+    /// The `packaging/dist` folder that the program runs from, or `nil` for any other installation.
     package static var folder: String? { place?.folder }
 
-    /// What goes before its own arguments when ``path`` is started.
+    /// The loader arguments that must precede the program's own when ``path`` is executed.
     package static var leadingArguments: [String] {
         place.map { ["--library-path", "$ORIGIN/../lib", "\($0.folder)/libexec/\($0.name)"] } ?? []
     }

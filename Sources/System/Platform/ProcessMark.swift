@@ -1,18 +1,18 @@
-// What a process and all its offspring are recognised by, whatever they do to hide.
+// A mark that identifies a process and all its descendants, even those that detach.
 
 internal import CLinux
 
-/// A number that a task's processes pass on to those they start.
+/// A number that a task's processes pass on to their children.
 ///
-/// An environment is easily left behind, and so are sessions and parents. Not hard limits: they are
-/// inherited by every process, and hardly one touches RLIMIT_RTTIME, which says how long a process
-/// of real-time priority may go without a pause. Marks are above 146,000 years.
+/// Processes easily drop their environment, session and parent, but always inherit hard limits. So
+/// the mark is stored in RLIMIT_RTTIME, which limits how long a real-time process may run without
+/// blocking, and which almost no program changes. As a limit, every mark exceeds 146,000 years.
 package struct ProcessMark: Hashable, Sendable {
-    /// The variable by which one is recognised that had its limits set anew.
+    /// The environment variable that identifies a process whose limits were reset.
     package static let variable = "ROTA_RUN_ID"
     private static let lowest: UInt64 = 1 << 62
 
-    /// At least 2^62, less than 2^63.
+    /// The mark's value, at least 2^62 and less than 2^63.
     let number: UInt64
 
     /// The mark of the run called `name`; the same at any time, on any machine.

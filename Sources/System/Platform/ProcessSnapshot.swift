@@ -1,14 +1,14 @@
-// One look at all processes, shared by everybody who asks in one turn.
+// A snapshot of all processes, shared by all queries in one loop iteration.
 
 internal import Glibc
 
-/// The processes of one moment, in an order that answers questions about trees.
+/// The processes at one moment, indexed for queries about process trees.
 ///
-/// `/proc` is read by the first question and not before; a snapshot that nobody asks costs nothing.
-/// Use a look for one turn of the loop only: what it saw is over.
+/// `/proc` is read at the first query, so an unused snapshot costs nothing. Use a snapshot for one
+/// loop iteration only, since it goes stale.
 ///
-/// - Complexity: The first question reads `/proc`, about 10 µs for each process of the machine; for
-///   all others there are dictionaries.
+/// - Complexity: The first query reads `/proc`, at about 10 µs per process on the machine. Later
+///   ones are dictionary lookups.
 package final class ProcessSnapshot {
     private struct Index {
         var byID: [Int32: ProcessEntry] = [:]
@@ -31,10 +31,10 @@ package final class ProcessSnapshot {
     private lazy var index = Index(take())
     private let isStray: ((ProcessEntry) -> Bool)?
     private lazy var strays = Dictionary(grouping: candidates, by: readMark)
-    /// Whether anybody has asked.
+    /// Whether the process table has been read.
     package private(set) var isTaken = false
 
-    /// A look at this machine; orphans are looked for among this process's children.
+    /// Creates a snapshot of this machine that looks for orphans among this process's children.
     package convenience init() {
         self.init(
             reaper: getpid(),
@@ -43,7 +43,8 @@ package final class ProcessSnapshot {
         )
     }
 
-    /// A look at this machine after the runs' reaper has died: an orphan may be anybody's child.
+    /// Creates a snapshot for use after the runs' reaper has died, when an orphan may have any
+    /// parent.
     package static func forLeftovers() -> ProcessSnapshot {
         let own = getpid()
         return ProcessSnapshot(
@@ -54,13 +55,13 @@ package final class ProcessSnapshot {
         )
     }
 
-    /// A look at any table.
+    /// Creates a snapshot of an arbitrary process table.
     ///
     /// - Parameters:
-    ///   - reaper: The process that looks, whose children those become that lose their parents.
-    ///   - isStray: Who may be a stray; `nil`: the reaper's children.
-    ///   - mark: Asked once for each that may be a stray.
-    ///   - entries: Asked once, by the first question.
+    ///   - reaper: The process that takes the snapshot and adopts orphans.
+    ///   - isStray: Selects the possible strays, or `nil` for the reaper's children.
+    ///   - mark: Reads a mark; called once for each possible stray.
+    ///   - entries: Reads the table; called once, at the first query.
     package init(
         reaper: Int32,
         isStray: ((ProcessEntry) -> Bool)? = nil,
@@ -75,7 +76,7 @@ package final class ProcessSnapshot {
 
     package func entry(_ processID: Int32) -> ProcessEntry? { asked.byID[processID] }
 
-    /// The process only if it started at `startTime`: another one of that number is somebody else.
+    /// Returns the process only if it started at `startTime`, since its pid may have been reused.
     func entry(_ processID: Int32, startTime: UInt64) -> ProcessEntry? {
         entry(processID).flatMap { $0.startTime == startTime ? $0 : nil }
     }
@@ -84,7 +85,7 @@ package final class ProcessSnapshot {
 
     package func children(of parent: Int32) -> [ProcessEntry] { asked.byParent[parent] ?? [] }
 
-    /// `entries` with all that came out of them.
+    /// Returns `entries` and all their descendants.
     func withOffspring(of entries: [ProcessEntry]) -> [ProcessEntry] {
         var found: [Int32: ProcessEntry] = [:]
         var unasked: [ProcessEntry] = []
@@ -95,19 +96,20 @@ package final class ProcessSnapshot {
         }
         take(entries)
         while let next = unasked.popLast() {
-            // A child is never older than its parent; one that seems to be is somebody else's.
+            // A child that seems older than its parent belongs to an earlier process with that pid.
             take(children(of: next.processID).filter { $0.startTime >= next.startTime })
         }
         return found.values.sorted { $0.processID < $1.processID }
     }
 
-    /// Whether it shows even the process that looks; one that does not proves nobody's end.
+    /// Whether the snapshot includes the reaper itself; if not, it cannot prove that any process
+    /// exited.
     package var isWhole: Bool { entry(reaper) != nil }
 
-    /// Children of the reaper with `mark`: a leader, or what has lost its parent.
+    /// The reaper's children that have `mark`, which are leaders or orphans.
     package func strays(marked mark: ProcessMark) -> [ProcessEntry] { strays[mark] ?? [] }
 
-    /// The strays with `mark`, with all that came out of them.
+    /// The strays that have `mark`, and all their descendants.
     package func marked(_ mark: ProcessMark) -> [ProcessEntry] {
         withOffspring(of: strays(marked: mark))
     }

@@ -6,13 +6,13 @@ internal import Glibc
 /// One process.
 package struct ProcessEntry: Hashable, Sendable {
     package let processID: Int32
-    /// 0: none that can be seen.
+    /// The parent's pid, or 0 if no parent is visible.
     package let parent: Int32
     package let group: Int32
     package let session: Int32
-    /// Ended, and not reaped yet.
+    /// Whether the process has exited but not been reaped yet.
     package let isZombie: Bool
-    /// In clock ticks since boot: with the process id it names a process for good.
+    /// The start time in clock ticks since boot, which together with the pid identifies a process.
     package let startTime: UInt64
 
     package init(
@@ -33,7 +33,7 @@ package struct ProcessEntry: Hashable, Sendable {
 }
 
 extension ProcessEntry {
-    /// Whether it is this process.
+    /// Whether this entry is the current process.
     package var isOwn: Bool { processID == getpid() }
 }
 
@@ -46,7 +46,7 @@ package enum ProcessTable {
         names(in: "/proc").compactMap { Int32($0).flatMap(entry(of:)) }
     }
 
-    /// As ``snapshot()``, or `nil` if this process lacks what it takes to see them all.
+    /// Like ``snapshot()``, but `nil` if descriptors or memory run out while reading.
     static func wholeSnapshot() -> [ProcessEntry]? {
         var entries: [ProcessEntry] = []
         for case let processID? in names(in: "/proc").map({ Int32($0) }) {
@@ -81,7 +81,7 @@ package enum ProcessTable {
         )
     }
 
-    /// What the program of `processID` is called, in 15 bytes at most; proc(5), `comm`.
+    /// The program name of `processID`, at most 15 bytes; proc(5), `comm`.
     package static func name(of processID: Int32) -> String? {
         contents("/proc/\(processID)/comm").map { bytes in
             String(decoding: bytes.prefix { $0 != 0x0A }, as: UTF8.self)
@@ -106,7 +106,7 @@ package enum ProcessTable {
         return bytes.split(separator: 0).contains { $0.elementsEqual(variable.utf8) }
     }
 
-    /// Names this boot of the machine; process ids of another one mean nothing.
+    /// The id of the current boot; process ids from another boot are meaningless.
     package static var bootID: String {
         let bytes = contents("/proc/sys/kernel/random/boot_id") ?? []
         return String(decoding: bytes.prefix { $0 > 0x20 }, as: UTF8.self)

@@ -1,21 +1,21 @@
-// The processes of one run, wherever they have gone.
+// Tracks all processes of one run, including those that have detached.
 
 internal import CLinux
 internal import Glibc
 
-/// A leader with its session and all that came out of it.
+/// A session leader with its session and all its descendants.
 ///
-/// A member is in the leader's session, or a child of a member, or carries the run's mark and has
-/// lost its parent, or was a member before. The first two are what programs do that mean no harm;
-/// the others find a daemon that forked twice. Only a cgroup finds one that has also set its limits
-/// anew and its environment, and lost its parent, before anybody looked.
+/// A process is a member if it is in the leader's session, is a member's child, is an orphan with
+/// the run's mark, or was a member before. The first two rules cover ordinary programs, and the
+/// others find a daemon that forked twice. Only a cgroup finds a process that also reset its limits
+/// and environment, and was orphaned, before any snapshot saw it.
 package struct ProcessTree: Equatable, Sendable {
     /// The process id of the session's leader, whether or not that still lives.
     package let session: Int32
     package let mark: ProcessMark?
-    /// Members of earlier looks that had not ended.
+    /// The start times, by pid, of the live members seen in earlier snapshots.
     private var known: [Int32: UInt64] = [:]
-    /// Whether the leader, living or unreaped, keeps its number from becoming somebody else's.
+    /// Whether the leader is alive or unreaped, so that the session id cannot have been reused.
     private var isSessionOurs = true
 
     package init(session: Int32, mark: ProcessMark? = nil) {
@@ -24,8 +24,8 @@ package struct ProcessTree: Equatable, Sendable {
         self.mark = mark
     }
 
-    /// Everything in `snapshot` that belongs to this run, what has ended but is not reaped
-    /// included, and remembers it for the looks to come.
+    /// Returns the run's processes in `snapshot`, including zombies, and records them for later
+    /// snapshots.
     ///
     /// - Complexity: O(members), once `snapshot` has been taken.
     package mutating func everyone(in snapshot: ProcessSnapshot) -> [ProcessEntry] {
@@ -34,32 +34,33 @@ package struct ProcessTree: Equatable, Sendable {
                 + (mark.map(snapshot.strays(marked:)) ?? [])
                 + known.compactMap { snapshot.entry($0.key, startTime: $0.value) }
         )
-        // Who is not seen by a snapshot that sees little is not forgotten.
+        // Do not forget known members because an incomplete snapshot lacks them.
         guard snapshot.isWhole || known.isEmpty else { return all }
         known = [:]
         for entry in all where !entry.isZombie { known[entry.processID] = entry.startTime }
         return all
     }
 
-    /// Those of ``everyone(in:)`` that have not ended.
+    /// The processes from ``everyone(in:)`` that have not exited.
     package mutating func members(in snapshot: ProcessSnapshot) -> [ProcessEntry] {
         everyone(in: snapshot).filter { !$0.isZombie }
     }
 
-    /// The leader has been reaped; by now its number may be anybody's.
+    /// Records that the leader has been reaped, so its pid may have been reused.
     mutating func loseSession() {
         isSessionOurs = false
     }
 
     /// Signals the leader's process group.
     ///
-    /// Only while the leader is known to be unreaped: otherwise the number may be somebody else's.
+    /// Does nothing unless the leader is known to be unreaped, since its pid may have been reused.
     func signalGroup(_ signal: EndSignal) {
         guard isSessionOurs else { return }
         for number in signal.numbers { kill(-session, number) }
     }
 
-    /// Each once, and parents first: a shell whose child ends would go on to its next command.
+    /// Deduplicates `members` and puts parents first, or a shell whose child is killed would run
+    /// its next command.
     package static func signalOrder(of members: [ProcessEntry]) -> [ProcessEntry] {
         Dictionary(members.map { ($0.processID, $0) }) { $0.startTime > $1.startTime ? $0 : $1 }
             .values.sorted { ($0.startTime, $0.processID) < ($1.startTime, $1.processID) }
@@ -68,7 +69,7 @@ package struct ProcessTree: Equatable, Sendable {
     /// Signals `members`, each only if it is still the same process.
     package static func signal(_ signal: EndSignal, _ members: [ProcessEntry]) {
         for member in signalOrder(of: members) {
-            // The descriptor pins the process; only then is it compared with what was seen.
+            // Pin the process with a pidfd first, and only then check that it is the same one.
             let pidfd = clinux_pidfd_open(member.processID, 0)
             guard pidfd >= 0 else { continue }
             defer { close(pidfd) }

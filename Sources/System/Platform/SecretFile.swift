@@ -1,40 +1,40 @@
-// Files that hold one secret each, read with suspicion.
+// Reading files that hold one secret each, with safety checks.
 
 internal import CLinux
 internal import Glibc
 
-/// Reads a secret's file, if everything about it is as it should be.
+/// Reads a secret from a file after checking its location, type, mode and encoding.
 package enum SecretFile {
     package static let byteLimit = 65_536
 
-    /// Why a file is not taken for a secret.
+    /// The reason that a secret's file is rejected.
     package enum Refusal: Error, Equatable, Sendable {
         case unreadable(SystemError)
-        /// Where it really is, once links are followed.
+        /// The file is outside the allowed folders; the value is its path after any link
+        /// resolution.
         case elsewhere(String)
-        /// It is in a folder that is kept for others.
+        /// The file is in a folder that is reserved for others.
         case reserved
         case notAFile
-        /// Its mode, as in 0644.
+        /// Any user can read or write the file; the value is its mode, such as 0644.
         case openToAll(UInt32)
         case tooLong
         case notText
-        /// It begins as UTF-16 does: an editor or a shell on Windows has written it.
+        /// The file starts with a UTF-16 byte order mark, as Windows editors and shells write.
         case utf16
     }
 
-    /// The text of `path`, without a byte order mark and without one newline, LF or CR LF, at its
-    /// end; all else is the secret's own.
+    /// Reads the secret at `path`, stripping only a byte order mark and one trailing LF or CR LF.
     ///
-    /// What counts is the file that was opened, not its name: a link that leads out of `folders`,
-    /// now or a moment later, leads nowhere. Folders that are not there allow nothing.
-    /// Nothing is read below one of `reserved`, unless one of `folders` lies between the two.
+    /// The file that was actually opened is checked, so a link out of `folders` is rejected even if
+    /// it is swapped in concurrently. Folders that do not exist allow nothing. A file under a
+    /// `reserved` folder is rejected, unless it is also under a deeper one of `folders`.
     package static func read(
         _ path: String,
         below folders: [String],
         reserved: [String] = []
     ) throws(Refusal) -> String {
-        // Opening alone can do something: rewind a tape, mount a folder, feed a watchdog.
+        // Check first, since merely opening can rewind a tape, mount a folder or feed a watchdog.
         try check(path, below: folders, reserved: reserved)
         // Without NONBLOCK, opening a pipe would wait for a writer.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)
@@ -56,7 +56,7 @@ package enum SecretFile {
         return try text(of: descriptor, path)
     }
 
-    /// Of all folders that hold `path`, the innermost decides.
+    /// Throws unless the innermost listed folder that contains `path` is an allowed one.
     private static func check(
         _ path: String,
         below folders: [String],
@@ -74,7 +74,8 @@ package enum SecretFile {
     }
 
     private static func text(of descriptor: Int32, _ path: String) throws(Refusal) -> String {
-        // Room for the mark and the newline, and for one byte that says that there are more.
+        // Leave room for the byte order mark, the newline, and one byte to detect an oversized
+        // file.
         var bytes = [UInt8](repeating: 0, count: byteLimit + 6)
         var count = 0
         while count < bytes.count {

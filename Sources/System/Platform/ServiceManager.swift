@@ -1,26 +1,26 @@
-// What this process and systemd tell each other.
+// Detecting systemd, and sending it readiness and watchdog notifications.
 
 internal import CLinux
 internal import Glibc
 
-/// systemd, as the processes of its units see it; without it nothing here does anything.
+/// A service's interface to systemd, which does nothing when systemd is absent.
 ///
 /// - SeeAlso: sd_notify(3), sd_watchdog_enabled(3), sd_booted(3).
 package enum ServiceManager {
     /// Whether systemd runs this machine.
     package static var isPresent: Bool { FileStore.exists("/run/systemd/system") }
 
-    /// Whether this process is the main one of a unit, and not somebody's who works in one.
+    /// Whether this process is a unit's main process, not just one started from inside a unit.
     ///
     /// - SeeAlso: systemd.exec(5), `$INVOCATION_ID`.
     package static var hasStartedUs: Bool {
         getppid() == 1 && ProcessVariables.value(of: "INVOCATION_ID") != nil
     }
 
-    /// Says that this process is ready, and then gives signs of life until it is cancelled.
+    /// Reports readiness, and then sends watchdog pings until cancelled.
     ///
-    /// `status` answers the line for `systemctl status`. No sign of life is given while it is
-    /// waited for, so it should ask the parts whose hanging calls for a restart.
+    /// `status` returns the line for `systemctl status`. No ping is sent while it runs, so it
+    /// should query the components that need a restart if they hang.
     package static func report(_ status: () async -> String) async {
         guard notify("READY=1") else { return }
         let watchdog = ProcessVariables.value(of: "WATCHDOG_USEC").flatMap { Int64($0) } ?? .max
@@ -31,12 +31,12 @@ package enum ServiceManager {
         }
     }
 
-    /// Says that this process has begun to stop, and may need `time` for it.
+    /// Reports that this process is stopping, and may need up to `time` to do so.
     package static func reportStopping(within time: Duration) {
         notify("STOPPING=1\nEXTEND_TIMEOUT_USEC=\(time.components.seconds)000000")
     }
 
-    /// - Returns: Whether anybody wants to be told.
+    /// - Returns: Whether `NOTIFY_SOCKET` is set.
     @discardableResult
     private static func notify(_ text: String) -> Bool {
         guard let path = ProcessVariables.value(of: "NOTIFY_SOCKET") else { return false }

@@ -4,7 +4,7 @@ internal import CLinux
 internal import Glibc
 
 extension Socket {
-    /// A socket that takes connections at `name` in `folder`, in place of one that is there.
+    /// Listens at `name` in `folder`, replacing any existing socket.
     ///
     /// Only the same user, or root, can connect. The folder's path may be of any length.
     ///
@@ -28,7 +28,8 @@ extension Socket {
         return Socket(descriptor)
     }
 
-    /// Two connected sockets, for this process and for a child; the child's blocks.
+    /// Creates a connected pair: a non-blocking socket for this process, a blocking one for a
+    /// child.
     package static func pair() throws(SystemError) -> (own: Socket, childs: Socket) {
         var ends: [Int32] = [-1, -1]
         let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
