@@ -2,13 +2,13 @@
 
 internal import CYAML
 
-/// One step of libyaml through a text, with the place where it starts.
+/// One event from libyaml's parser, with its start position.
 struct YAMLEvent {
     enum Kind {
         case documentStart
         case documentEnd
         case streamEnd
-        /// A scalar is plain if it stands without quotes.
+        /// A scalar, which is plain if it is unquoted.
         case scalar(String, isPlain: Bool)
         case sequenceStart
         case sequenceEnd
@@ -20,15 +20,15 @@ struct YAMLEvent {
     let kind: Kind
     let anchor: String?
     let tag: String?
-    /// Both counted from 1.
+    /// The line and column of the event, both counted from 1.
     let line: Int
     let column: Int
 }
 
-/// Where libyaml stopped, in its own words.
+/// An error as libyaml reports it.
 struct YAMLFault {
     let words: String
-    /// Counted from 1; where libyaml names the start of something unfinished, that start.
+    /// The line, counted from 1; for an unterminated construct, the line where it starts.
     let line: Int
     let column: Int
     /// What libyaml was doing, such as `while scanning an alias`; may be empty.
@@ -85,7 +85,8 @@ struct YAMLEvents: ~Copyable {
         )
     }
 
-    /// Whether the fault is where something starts that is never finished, not where reading ended.
+    /// Whether to report the error at the start of an unterminated construct, not where parsing
+    /// ended.
     private static func blamesContext(_ words: String, _ context: String) -> Bool {
         words == "found unexpected end of stream" || context == "while scanning a simple key"
             || context == "while scanning an alias" || context == "while scanning an anchor"

@@ -1,4 +1,4 @@
-// From libyaml's events to values, with every limit and refusal.
+// Builds values from libyaml's events, enforcing the limits and rejecting unsupported syntax.
 
 internal import Vocabulary
 
@@ -8,11 +8,12 @@ struct YAMLReader: ~Copyable {
     private var events: YAMLEvents
     private var depth = 0
     private var count = 0
-    /// To how many bytes of text a foreign document may come; `nil`: it is ours, and has no alias.
+    /// The size limit in bytes after expanding aliases; `nil` in Rota's own YAML, which forbids
+    /// them.
     var aliasLimit: Int?
     private var textBytes = 0
     private var deepest = 0
-    /// With what each use of one adds to the document.
+    /// Each anchor's value, with the size and depth that every alias of it adds to the document.
     private var anchors: [String: (value: Value, count: Int, textBytes: Int, height: Int)] = [:]
 
     init(_ bytes: [UInt8], texts: TextFields = .none) {
@@ -173,7 +174,7 @@ struct YAMLReader: ~Copyable {
         }
     }
 
-    /// libyaml spells `!!str` out as `tag:yaml.org,2002:str`.
+    /// Restores the short form of a tag; libyaml expands `!!str` to `tag:yaml.org,2002:str`.
     private func short(_ tag: String) -> String {
         let prefix = "tag:yaml.org,2002:"
         return tag.hasPrefix(prefix) ? "!!" + tag.dropFirst(prefix.count) : tag

@@ -1,4 +1,4 @@
-// Values as YAML that people like to read: block style, quotes only where they are needed.
+// Writes values as readable YAML: block style, with quotes only where they are needed.
 
 internal import Vocabulary
 
@@ -51,7 +51,7 @@ struct YAMLWriter {
         }
     }
 
-    /// A scalar behind `key:` or `-`, with the line's end.
+    /// Writes the scalar that follows `key:` or `-`, and the newline.
     private mutating func writeLeaf(_ value: Value, indent: Int) {
         if case .string(let string) = value, Self.fitsBlock(string) {
             text += " \(Self.blockHeader(of: string))\n"
@@ -101,7 +101,7 @@ struct YAMLWriter {
             && text.unicodeScalars.allSatisfy { $0 == " " || isVisible($0) }
     }
 
-    /// What YAML 1.1 readers such as PyYAML take for something else than text.
+    /// Whether YAML 1.1 parsers such as PyYAML may read `text` as something other than a string.
     private static func readsOtherwiseElsewhere(_ text: String) -> Bool {
         if ["y", "n", "yes", "no", "on", "off"].contains(text.lowercased()) { return true }
         guard let first = text.first, first.isNumber || first == "+" || first == "." else {
@@ -120,16 +120,16 @@ struct YAMLWriter {
         }
     }
 
-    /// Whether `text` can stand in a block with `|`, as scripts of several lines should.
+    /// Whether `text` can be written as a `|` block, the preferred style for multi-line scripts.
     private static func fitsBlock(_ text: String) -> Bool {
         let scalars = text.unicodeScalars
         return scalars.contains("\n")
             && scalars.allSatisfy { "\n \t\u{A0}".unicodeScalars.contains($0) || isVisible($0) }
     }
 
-    /// `|`, and what keeps the white space at both ends of `text` (YAML 1.2.2, section 8.1.1).
+    /// Returns `|` with the indicators that preserve outer white space (YAML 1.2.2, section 8.1.1).
     private static func blockHeader(of text: String) -> String {
-        // A reader would take blanks at the beginning for indentation.
+        // A parser would mistake leading blanks for indentation.
         let indentation = text.unicodeScalars.first.map(isVisible) == true ? "" : "2"
         guard text.hasSuffix("\n") else { return "|\(indentation)-" }
         let endsInEmptyLine = text == "\n" || text.hasSuffix("\n\n")

@@ -3,12 +3,12 @@
 package import CronEval
 package import Vocabulary
 
-/// A type whose fields stand in one table, from which all else about its written form follows.
+/// A type whose decoding, encoding and schema all derive from one table of fields.
 package protocol Document: Sendable {
-    /// What reading begins with: each property has its default.
+    /// The value that decoding starts from, with every property at its default.
     static var blank: Self { get }
     static var table: FieldTable<Self> { get }
-    /// The table's mapping, unless the type has further forms.
+    /// The type's format: the mapping of its field table, unless the type has other forms too.
     static var format: Format<Self> { get }
 }
 
@@ -16,7 +16,7 @@ extension Document {
     /// The table's mapping.
     package static var format: Format<Self> { table.format }
 
-    /// Reads and checks what somebody wrote, which stands at `pointer` in a request.
+    /// Decodes and validates user input that is located at `pointer` in a request.
     ///
     /// - Throws: All faults at once.
     package init(
@@ -31,20 +31,20 @@ extension Document {
         }
     }
 
-    /// Reads what was checked when it was stored, be it by another release.
+    /// Decodes a value that was validated when it was stored, possibly by another release.
     ///
-    /// Bounds do not count, and a field that is unknown or of another type counts as left out.
+    /// Bounds are not checked, and an unknown or mistyped field is treated as absent.
     package init(lenient value: Value) {
         self = Self.table.read(value, at: Place("#", in: .lenient))?.document ?? Self.blank
     }
 
-    /// Reads like ``init(lenient:)``; `nil` if `value` lacks what the document cannot do without.
+    /// Decodes like ``init(lenient:)``, but returns `nil` if `value` lacks a required field.
     package init?(whole value: Value) {
         guard let document = Self.format.read(value, Place("#", in: .lenient)) else { return nil }
         self = document
     }
 
-    /// As one would write it: nothing that is the default anyway.
+    /// The encoded document, without the fields that have their default values.
     package var written: Value { Self.format.write(self) }
 
     /// The name of the field that the property at `path` holds.
@@ -52,6 +52,6 @@ extension Document {
 }
 
 extension Format where Content: Document {
-    /// The format that the type has of itself.
+    /// The format that the document type defines for itself.
     package static var document: Self { Content.format }
 }

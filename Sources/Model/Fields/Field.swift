@@ -1,4 +1,4 @@
-// One field of a document, said once.
+// The single definition of one field of a document.
 
 package import Vocabulary
 
@@ -8,30 +8,30 @@ package import Vocabulary
 package struct Field<Owner: Document>: Sendable {
     /// A property that holds a field.
     package typealias Path<Content> = any WritableKeyPath<Owner, Content> & Sendable
-    /// Code that sees a document as far as it has been read.
+    /// A closure that checks or completes a partly decoded document.
     package typealias Rule = @Sendable (inout Owner, Members<Owner>) -> Void
 
     package private(set) var description: FieldDescription
-    /// By which code names the field; `nil` if it has no property of its own.
+    /// The key path that identifies the field in code; `nil` if it has no property of its own.
     let path: (any PartialKeyPath<Owner> & Sendable)?
-    /// Answers whether the value could be read.
+    /// Decodes a value into the owner; returns whether it succeeded.
     let read: @Sendable (Value, inout Owner, Place) -> Bool
-    /// `nil`: the document has no value for it.
+    /// Encodes the field; returns `nil` if the owner has no value for it.
     private(set) var write: @Sendable (Owner) -> Value?
     private(set) var isWritten: @Sendable (Owner) -> Bool
     private(set) var isRead: (@Sendable (Members<Owner>) -> Bool)?
-    /// The fault of leaving it out.
+    /// The error to report if the field is omitted.
     private(set) var absence: Reason?
-    /// Whether its format is given `null`, which else counts as left out.
+    /// Whether `null` is passed to the field's format, rather than treated as an omission.
     private(set) var readsNull = false
-    /// Run after the field's turn, whether it was written or not.
+    /// The rules that run after the field is processed, whether or not it is present.
     private(set) var rules: [Rule] = []
 }
 
 extension Field {
-    /// A field with a default.
+    /// Creates a field with a default.
     ///
-    /// `narrowed`: The format to read it by, if that depends on the fields before it.
+    /// `narrowed` supplies the format for decoding, if that depends on earlier fields.
     package init<Content: Equatable & Sendable>(
         _ name: String,
         _ path: Path<Content>,
@@ -66,9 +66,9 @@ extension Field {
         )
     }
 
-    /// A field without a default: its property is `nil` where it is left out.
+    /// Creates a field without a default, whose property is `nil` when it is omitted.
     ///
-    /// `narrowed`: The format to read it by, if that depends on the fields before it.
+    /// `narrowed` supplies the format for decoding, if that depends on earlier fields.
     package init<Content: Sendable>(
         _ name: String,
         _ path: Path<Content?>,
@@ -99,20 +99,20 @@ extension Field {
         )
     }
 
-    /// How documents name it.
+    /// The field's name in documents.
     package var name: String { description.name }
 
-    /// What the document of `owner` has for it; `nil` if that leaves it out.
+    /// Returns the field's encoded value for `owner`, or `nil` if the field is omitted.
     package func written(in owner: Owner) -> Value? { isWritten(owner) ? write(owner) : nil }
 
-    /// The same, but it has to be written; `advice` says what to write.
+    /// Returns a copy whose omission is an error; `advice` says what to write.
     package func required(write advice: String? = nil) -> Self {
         var field = demanded
         field.absence = Reasons.faults.fieldMissing(advice)
         return field
     }
 
-    /// The same, but it is always written, and described as required.
+    /// A copy that is always encoded, and is described as required.
     package var demanded: Self {
         var field = written { _ in true }
         field.description.presence = .required
@@ -120,71 +120,71 @@ extension Field {
         return field
     }
 
-    /// The same, which may be left out but is always written: as `null`, if its property is `nil`.
+    /// A copy that is optional on input but always encoded, as `null` if its property is `nil`.
     package var alwaysWritten: Self {
         var field = written { _ in true }
         field.write = { write($0) ?? .null }
         return field
     }
 
-    /// The same, where `null` is a value and not the same as leaving it out.
+    /// A copy that treats `null` as a value rather than as an omission.
     package var readingNull: Self {
         var field = self
         field.readsNull = true
         return field
     }
 
-    /// The same as one of its table's alternatives, unless the field `other` is written too.
+    /// Returns a copy that is one of its table's alternatives, unless `other` is present too.
     package func alternative(unless other: String? = nil) -> Self {
         var field = self
         field.description.presence = .alternative(unless: other)
         return field
     }
 
-    /// The same, whose format takes a short form of its mapping; `form` says what that stands for.
+    /// Returns a copy that records how the short `form` accepted by its format expands to a
+    /// mapping.
     package func shortened(to form: ShortForm) -> Self {
         var field = self
         field.description.shortForm = form
         return field
     }
 
-    /// The same, which is suggested to whoever writes one of these `synonyms`; none is taken for
-    /// it.
+    /// Returns a copy that is suggested when a user writes one of `synonyms`, which stay invalid.
     package func known(as synonyms: String...) -> Self {
         var field = self
         field.description.synonyms = synonyms
         return field
     }
 
-    /// The same, but written just where `condition` holds, default or not.
+    /// Returns a copy that is encoded exactly when `condition` holds, even at its default.
     package func written(if condition: @escaping @Sendable (Owner) -> Bool) -> Self {
         var field = self
         field.isWritten = condition
         return field
     }
 
-    /// The same, but passed over unless `condition` holds.
+    /// Returns a copy that decoding ignores unless `condition` holds.
     package func read(if condition: @escaping @Sendable (Members<Owner>) -> Bool) -> Self {
         var field = self
         field.isRead = condition
         return field
     }
 
-    /// The same with a `rule` that completes the document after the field's turn.
+    /// Returns a copy with a `rule` that completes the document after this field is processed.
     package func then(_ rule: @escaping Rule) -> Self {
         var field = self
         field.rules.append(rule)
         return field
     }
 
-    /// The same with a `check` against the fields before it.
+    /// Returns a copy with a `check` that validates it against the earlier fields.
     package func checked(_ check: @escaping @Sendable (Owner, Members<Owner>) -> Void) -> Self {
         then { owner, members in
             if members.place.reading.wantsFaults { check(owner, members) }
         }
     }
 
-    /// The same as a field of `Outer`, which keeps an `Owner` at `part`.
+    /// Converts this to a field of `Outer`, which keeps an `Owner` at `part`.
     package func within<Outer>(_ part: Field<Outer>.Path<Owner>) -> Field<Outer> {
         var outer = Field<Outer>(
             description: description,
@@ -202,7 +202,7 @@ extension Field {
 }
 
 extension Array {
-    /// The same fields with a `rule` that completes the document after the last one's turn.
+    /// Returns these fields with a `rule` that completes the document after the last of them.
     package func then<Owner>(_ rule: @escaping Field<Owner>.Rule) -> Self
     where Element == Field<Owner> {
         dropLast() + suffix(1).map { $0.then(rule) }

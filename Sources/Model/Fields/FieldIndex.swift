@@ -1,4 +1,4 @@
-// What a table works out once, so that reading costs by what a document has.
+// A table's precomputed index, so that decoding cost depends on the fields that a document has.
 
 internal import Vocabulary
 
@@ -7,7 +7,7 @@ final class FieldIndex: Sendable {
     let descriptions: [FieldDescription]
     private let paths: [(any AnyKeyPath & Sendable)?]
     private let places: [String: [Int]]
-    /// For each field, whether it has its turn also where it is left out.
+    /// For each field, whether it must be processed even when it is omitted.
     private let isAlwaysDue: [Bool]
 
     init<Owner>(_ fields: [Field<Owner>]) {
@@ -19,7 +19,7 @@ final class FieldIndex: Sendable {
         }
     }
 
-    /// The places of the fields that matter to a mapping with `names`, in order.
+    /// Returns the indices of the fields to process for a mapping with `names`, in order.
     func turns(for names: Dictionary<String, Value>.Keys) -> [Int] {
         var isDue = isAlwaysDue
         for name in names {

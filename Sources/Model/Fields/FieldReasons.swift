@@ -1,4 +1,4 @@
-// What is wrong with a value of any document.
+// The validation errors that are common to all documents.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Reasons {
     package static let fields = FieldReasons()
 }
 
-/// The faults that formats and tables find by themselves.
+/// The catalogue of errors that formats and field tables detect on their own.
 package final class FieldReasons: Catalogue {
     package let twoChoices = Sentence<String, String>(
         "two-choices",

@@ -2,9 +2,9 @@
 
 package import Vocabulary
 
-/// The fields of an `Owner`, in the order in which they are read, told of and shown.
+/// The fields of an `Owner`, in the order in which they are decoded, reported and shown.
 package struct FieldTable<Owner: Document>: Sendable {
-    /// What is said where a document has not exactly one of its alternatives.
+    /// How to report a document that does not have exactly one of its alternatives.
     private struct Choice {
         let noun: String
         let none: @Sendable (Members<Owner>) -> Void
@@ -17,7 +17,7 @@ package struct FieldTable<Owner: Document>: Sendable {
     private var choice: Choice?
     private var rules: [Field<Owner>.Rule] = []
 
-    /// A table of the fields in all `groups`; the compiler takes long over one long list.
+    /// Creates a table of the fields in all `groups`; one long list would be slow to compile.
     package init(_ groups: [Field<Owner>]...) {
         fields = groups.flatMap(\.self)
         index = FieldIndex(fields)
@@ -26,7 +26,7 @@ package struct FieldTable<Owner: Document>: Sendable {
 
     // MARK: Rules of the whole
 
-    /// The same, in which these fields have to be written and not empty.
+    /// Returns a copy in which these fields must be present and not empty.
     package func demanding(_ paths: [PartialKeyPath<Owner>]) -> Self {
         var table = self
         table.demanded = paths.map(name)
@@ -34,9 +34,10 @@ package struct FieldTable<Owner: Document>: Sendable {
         return table
     }
 
-    /// The same with words about its alternatives.
+    /// Returns a copy that requires exactly one of its alternatives.
     ///
-    /// `noun`: What the document is called where it has two. `none`: Tells that it has none.
+    /// `noun` names the document in the error for two alternatives, and `none` reports that it has
+    /// none.
     package func choosing(
         for noun: String,
         ifNone none: @escaping @Sendable (Members<Owner>) -> Void
@@ -46,28 +47,29 @@ package struct FieldTable<Owner: Document>: Sendable {
         return table
     }
 
-    /// The same with a `rule` that completes the document after its last field.
+    /// Returns a copy with a `rule` that completes the document after its last field.
     package func then(_ rule: @escaping Field<Owner>.Rule) -> Self {
         var table = self
         table.rules.append(rule)
         return table
     }
 
-    /// The same, which refuses each of `names` with `advice` in place of a list of its fields.
+    /// Returns a copy that rejects each of `names` with `advice` instead of listing the valid
+    /// fields.
     package func redirecting(_ names: String..., advice: (String) -> Reason) -> Self {
         var table = self
         for name in names { table.known.advice[name] = advice(name) }
         return table
     }
 
-    /// The same with a `check` of the whole document.
+    /// Returns a copy with a `check` of the whole document.
     package func checked(_ check: @escaping @Sendable (Owner, Members<Owner>) -> Void) -> Self {
         then { owner, members in
             if members.place.reading.wantsFaults { check(owner, members) }
         }
     }
 
-    /// The same without the fields at `paths`.
+    /// Returns a copy without the fields at `paths`.
     package func without(_ paths: [PartialKeyPath<Owner>]) -> Self {
         let names = paths.map(name)
         var table = Self(fields.filter { !names.contains($0.name) })
@@ -87,7 +89,7 @@ package struct FieldTable<Owner: Document>: Sendable {
         descriptions.filter { $0.traits.contains(trait) }.map(\.name)
     }
 
-    /// What is said of each field.
+    /// The description of each field.
     package var descriptions: [FieldDescription] { index.descriptions }
 
     func name(of path: PartialKeyPath<Owner>) -> String {
@@ -96,7 +98,7 @@ package struct FieldTable<Owner: Document>: Sendable {
         return name ?? ""
     }
 
-    /// Its mapping; a document that lacks a required field, or its one alternative, is none.
+    /// The table's format, which rejects a mapping that lacks a required field or its alternative.
     package var format: Format<Owner> {
         Format(.mapping(descriptions)) { value, place in
             read(value, at: place).flatMap { $0.isWhole ? $0.document : nil }
@@ -105,7 +107,7 @@ package struct FieldTable<Owner: Document>: Sendable {
         }
     }
 
-    /// The mapping of those fields of `owner` that are written.
+    /// Encodes `owner` as a mapping, without the fields that are to be omitted.
     package func write(_ owner: Owner) -> Value {
         var members: [String: Value] = [:]
         for field in fields where field.isWritten(owner) {
@@ -114,10 +116,10 @@ package struct FieldTable<Owner: Document>: Sendable {
         return .object(members)
     }
 
-    /// Reads on after a fault, since all of them are wanted; `nil` if `value` is no mapping.
+    /// Decodes `value`, continuing after errors to collect them all; `nil` if it is not a mapping.
     ///
-    /// - Returns: `defaults` with what could be read, and whether that has all that it cannot do
-    ///   without.
+    /// - Returns: `defaults` updated with the decoded fields, and whether all required ones are
+    ///   present.
     package func read(
         _ value: Value,
         at place: Place,
@@ -153,7 +155,7 @@ package struct FieldTable<Owner: Document>: Sendable {
         return (owner, isWhole)
     }
 
-    /// The name of the one alternative that is written; `nil` after a fault.
+    /// Returns the name of the only alternative present, or reports an error and returns `nil`.
     private func choose(among members: Members<Owner>, at turns: [Int], _ choice: Choice) -> String?
     {
         var chosen: String?

@@ -1,11 +1,11 @@
-// The formats of lists, and of mappings with free names.
+// The formats of lists, and of mappings with arbitrary keys.
 
 package import Vocabulary
 
 extension Format {
-    /// At most `count` entries; those that cannot be read are left out.
+    /// A list of at most `count` entries; entries that cannot be decoded are omitted.
     ///
-    /// `advice`: What to write instead of something that is no such list.
+    /// `advice` says what to write instead of a value that is not such a list.
     package static func list<Entry>(
         of entry: Format<Entry>,
         count: Int,
@@ -19,9 +19,9 @@ extension Format {
         }
     }
 
-    /// At most `count` entries by name; those that cannot be read are left out.
+    /// A map of at most `count` entries; entries that cannot be decoded are omitted.
     ///
-    /// `validationError` answers why a name, or its entry, cannot be taken.
+    /// `validationError` returns the reason that a name or its entry is invalid.
     package static func map<Entry>(
         of entry: Format<Entry>,
         count: Int,
@@ -47,7 +47,7 @@ extension Format {
 }
 
 extension Format<[String]> {
-    /// A list of texts, none empty and none twice.
+    /// A list of distinct, non-empty strings.
     package static func texts(count: Int, bytes: Int) -> Self {
         let text = Format<String>.text(bytes: bytes)
         return Self(.list(of: text.shape, count: count)) { value, place in
@@ -65,7 +65,7 @@ extension Format<[String]> {
         }
     }
 
-    /// One text, or a list of some; it is written as a list.
+    /// One string or a list of strings; it is always encoded as a list.
     package static func oneOrMore(count: Int, bytes: Int) -> Self {
         texts(count: count, bytes: bytes).or(.text(bytes: bytes)) {
             $0.array == nil

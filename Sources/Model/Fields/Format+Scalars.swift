@@ -1,9 +1,9 @@
-// The formats of texts, words, numbers and times.
+// The formats of strings, enums, numbers and times.
 
 package import Vocabulary
 
 extension Format<String> {
-    /// Text of at most so many bytes, without NUL.
+    /// A string of at most `limit` bytes, without NUL.
     package static func text(bytes limit: Int) -> Self {
         Self(.text(bytes: limit)) { value, place in
             guard let text = value.string else {
@@ -23,7 +23,7 @@ extension Format<String> {
         }
     }
 
-    /// The same for a password or key, which no fault quotes.
+    /// A string for a password or key, which error messages never quote.
     package static func secretText(bytes limit: Int) -> Self {
         let text = text(bytes: limit)
         return Self(
@@ -37,7 +37,7 @@ extension Format<String> {
         )
     }
 
-    /// Like ``text(bytes:)``, where `8080` and `true` are meant as the texts that they look like.
+    /// Like ``text(bytes:)``, but also accepts values such as `8080` and `true` as strings.
     package static func looseText(bytes limit: Int) -> Self {
         let text = text(bytes: limit)
         return Self(
@@ -70,15 +70,15 @@ extension Format {
 }
 
 extension Format where Content: CaseIterable & RawRepresentable<String> & SendableMetatype {
-    /// One of the type's words; a fault offers them as "a, b or c".
+    /// One of the enum's raw values; errors list them as "a, b or c".
     package static var word: Self {
         word { "\($0.dropLast().joined(separator: ", ")) or \($0.last ?? "")" }
     }
 
-    /// One of the type's words; a fault offers them as "one of a, b, c".
+    /// One of the enum's raw values; errors list them as "one of a, b, c".
     package static var oneOfWords: Self { word { "one of \($0.joined(separator: ", "))" } }
 
-    /// One of the type's words; a fault has the `advice` that is made of them.
+    /// One of the enum's raw values; `advice` builds an error's suggestion from them.
     package static func word(advice: ([String]) -> String) -> Self {
         let words = Content.allCases.map(\.rawValue)
         return parsed(.word(words), advice: advice(words)) {
@@ -113,7 +113,7 @@ extension Format<Int> {
         }
     }
 
-    /// Bytes, as a number or in words; `example` is what a fault offers.
+    /// A size in bytes, as a number or with a unit; errors suggest `example`.
     package static func size(in range: ClosedRange<Int>, suchAs example: String = "1GB") -> Self {
         bounded(.size(range), in: range) {
             $0.integer.flatMap(Int.init(exactly:)) ?? $0.string.flatMap(SizeText.parse)
@@ -143,7 +143,7 @@ extension Format<Duration> {
 }
 
 extension Format<Instant> {
-    /// Text by RFC 3339.
+    /// A timestamp in RFC 3339 format.
     package static var instant: Format<Instant> {
         parsed(.instant, advice: #"a time such as "2026-11-21T05:00:00Z""#) {
             Instant(rfc3339: $0)
@@ -154,7 +154,7 @@ extension Format<Instant> {
 }
 
 extension Format<Value> {
-    /// Anything, as it is.
+    /// Any value, passed through unchanged.
     package static var data: Format<Value> {
         Self(.data) { value, _ in
             value
@@ -165,7 +165,7 @@ extension Format<Value> {
 }
 
 extension Format where Content: Comparable & Sendable {
-    /// `advice` is given what `parse` has made of a wrong value.
+    /// A value within `range`; `advice` receives the result of `parse` for an invalid value.
     private static func bounded(
         _ shape: Shape,
         in range: ClosedRange<Content>,

@@ -1,4 +1,4 @@
-// The formats of what Rota writes for itself: they have no bounds, and are read leniently.
+// The formats of Rota's internal data, which have no bounds and are decoded leniently.
 
 internal import Vocabulary
 
@@ -13,12 +13,12 @@ extension Format<Int> {
 }
 
 extension Format<[String]> {
-    /// Any number of texts; one text counts as a list of one.
+    /// Any number of strings; a single string is read as a list of one.
     package static var anyTexts: Self { .oneOrMore(count: .max, bytes: .max) }
 }
 
 extension Format {
-    /// The same for another type, which has a value for whatever is read.
+    /// Returns a format for another type, using a conversion that cannot fail.
     package func mapped<Other>(
         _ convert: @escaping @Sendable (Content) -> Other,
         back: @escaping @Sendable (Other) -> Content
@@ -26,14 +26,14 @@ extension Format {
         converted({ content, _ in convert(content) }, back: back)
     }
 
-    /// The same, where `fallback` stands for what cannot be read.
+    /// Returns a format that substitutes `fallback` for a value that cannot be decoded.
     package func otherwise(_ fallback: Content) -> Self where Content: Sendable {
         Self(shape, read: { read($0, $1) ?? fallback }, write: write)
     }
 }
 
 extension Format where Content: Document {
-    /// The table's mapping, in which `defaults` has the say on all that cannot be read.
+    /// The table's mapping, with `defaults` supplying everything that cannot be decoded.
     package static func document(defaults: Content) -> Self {
         let table = Content.table
         return Self(

@@ -2,14 +2,14 @@
 
 package import Vocabulary
 
-/// Reads and writes values of one type, and says what they look like.
+/// Decodes and encodes values of one type, and describes their schema.
 package struct Format<Content>: Sendable {
     package let shape: Shape
-    /// Tells every fault at its place, and answers what could be read all the same.
+    /// Decodes as much of a value as possible, and reports every error at its location.
     ///
-    /// It answers `nil` only after a fault.
+    /// It returns `nil` only after reporting an error.
     package let read: @Sendable (Value, Place) -> Content?
-    /// What `read` takes back to the same.
+    /// Encodes a value, so that `read` decodes it to an equal one.
     package let write: @Sendable (Content) -> Value
 
     package init(
@@ -22,7 +22,7 @@ package struct Format<Content>: Sendable {
         self.write = write
     }
 
-    /// The same for another type; `convert` tells a fault where it answers `nil`.
+    /// Returns a format for another type; `convert` must report an error when it returns `nil`.
     package func converted<Other>(
         _ convert: @escaping @Sendable (Content, Place) -> Other?,
         back: @escaping @Sendable (Other) -> Content
@@ -34,7 +34,7 @@ package struct Format<Content>: Sendable {
         }
     }
 
-    /// The same for only what `isRight`; anything else is refused with "write `advice`".
+    /// Returns a format that rejects values failing `isRight` with "write `advice`".
     package func only(
         _ advice: String,
         where isRight: @escaping @Sendable (Content) -> Bool
@@ -44,7 +44,7 @@ package struct Format<Content>: Sendable {
         }
     }
 
-    /// The same for only what `admits`, which tells the faults of what it does not.
+    /// Returns a format that rejects values failing `admits`, which must report their errors.
     package func refined(_ admits: @escaping @Sendable (Content, Place) -> Bool) -> Self {
         converted {
             admits($0, $1) ? $0 : nil
@@ -53,7 +53,7 @@ package struct Format<Content>: Sendable {
         }
     }
 
-    /// The same with further faults of what was read, which is taken all the same.
+    /// Returns a format that also runs `check` on the decoded value, and keeps it despite errors.
     package func checked(_ check: @escaping @Sendable (Content, Place) -> Void) -> Self {
         refined { content, place in
             if place.reading.wantsFaults { check(content, place) }
@@ -61,7 +61,7 @@ package struct Format<Content>: Sendable {
         }
     }
 
-    /// The same with further faults of what was written, whether it could be read or not.
+    /// Returns a format that also runs `check` on the raw value, even if decoding failed.
     package func inspected(_ check: @escaping @Sendable (Value, Place) -> Void) -> Self {
         Self(
             shape,
@@ -74,12 +74,13 @@ package struct Format<Content>: Sendable {
         )
     }
 
-    /// The same with a `shape` that says more exactly what it takes.
+    /// Returns a copy with a `shape` that describes the accepted values more precisely.
     package func described(as shape: Shape) -> Self {
         Self(shape, read: read, write: write)
     }
 
-    /// Takes a `short` form as well, wherever a value `isShort`, and writes it if `shorten` can.
+    /// Adds a `short` form, which is read where `isShort` holds and written where `shorten`
+    /// succeeds.
     package func or<Short>(
         _ short: Format<Short>,
         where isShort: @escaping @Sendable (Value) -> Bool,
@@ -93,7 +94,7 @@ package struct Format<Content>: Sendable {
         }
     }
 
-    /// Tells the same faults, and keeps the value as it was written.
+    /// A format that reports the same errors, but returns the raw value.
     package var asWritten: Format<Value> {
         Format<Value>(shape) { value, place in
             _ = read(value, place)

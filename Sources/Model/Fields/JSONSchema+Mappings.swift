@@ -1,4 +1,4 @@
-// What JSON Schema says of fields: which there are, which go together, and what they mean.
+// The JSON Schema of mappings: their fields, the valid combinations, and the descriptions.
 
 package import Vocabulary
 
@@ -14,7 +14,7 @@ extension JSONSchema {
         return keywords.merging(Self.exactlyOneAlternative(among: fields)) { $1 }
     }
 
-    /// What all variants have in common, and for each word an `if` with the rest.
+    /// Returns the keywords common to all variants, and an `if` with the rest for each variant.
     func mapping(
         by key: String,
         of variants: [Shape.Variant],
@@ -40,7 +40,7 @@ extension JSONSchema {
         return keywords
     }
 
-    /// A variant that does not require its word is also that of a mapping without any.
+    /// Returns the condition for `variant`; if its `key` is optional, a mapping without it matches.
     private static func condition(of variant: Shape.Variant, key: String) -> Value {
         let word = Value.string(variant.word)
         return variant.fields.contains { $0.name == key && $0.presence == .required }
@@ -64,7 +64,7 @@ extension JSONSchema {
                     && field.presence != .alternative(unless: $0.name)
             }
             guard !rivals.isEmpty else { return nil }
-            // Checkers print the schema that a value should not have fitted.
+            // Validators print the `not` schema that a value matched, so the advice goes there.
             let advice = Value.string("there is \(field.name) as well; write one of the two")
             let refusal: Value = ["if": ["type": "null"], "else": ["not": ["description": advice]]]
             let names = "^(\(rivals.map(\.name).joined(separator: "|")))$"
@@ -101,7 +101,7 @@ extension JSONSchema {
             if let text = field.standard?.scalarText { sentences.append("Default: `\(text)`.") }
         }
         keywords["description"] = .string(sentences.joined(separator: " "))
-        // Editors offer these, and cannot find the words in a pattern.
+        // Editors offer examples as completions, and cannot extract them from a pattern.
         let words = field.shape.choices.flatMap(\.plainForms).map(Value.string)
         let examples = words + [field.example].compactMap(\.self).filter { !words.contains($0) }
         keywords["examples"] = examples.isEmpty ? nil : .array(examples)
@@ -110,9 +110,10 @@ extension JSONSchema {
 }
 
 extension Shape {
-    /// Its ``fields`` as one mapping for all of its variants.
+    /// The ``fields`` of all variants, merged into one mapping.
     ///
-    /// The key takes the word of any of them, and a field is required only if it is so in each.
+    /// The key accepts the name of any variant, and a field is required only if every variant
+    /// requires it.
     package var mergedFields: [FieldDescription] {
         guard case .variants(let key, let variants) = self else { return fields }
         return fields.map { field in
@@ -131,7 +132,7 @@ extension Shape {
         }
     }
 
-    /// The bounds of a quantity that is written as text, for which there is no keyword.
+    /// A sentence with the bounds of a duration or size, which no schema keyword can express.
     fileprivate var unspokenBounds: String? {
         if case .duration(let range) = self {
             let least = DurationText.format(range.lowerBound)
@@ -141,7 +142,7 @@ extension Shape {
         return "From \(SizeText.format(range.lowerBound)) to \(SizeText.format(range.upperBound))."
     }
 
-    /// The forms of a phrase in which no capitals stand for something else.
+    /// The forms of a phrase that contain no upper-case placeholders.
     fileprivate var plainForms: [String] {
         guard case .phrase(let forms, pattern: _) = self else { return [] }
         return forms.filter { !$0.contains(where: \.isUppercase) }

@@ -1,12 +1,12 @@
-// Shapes as JSON Schema says them.
+// Conversion of shapes to JSON Schema.
 
 package import Vocabulary
 
 /// Writes the JSON Schema of a shape.
 ///
-/// A schema takes all that a reader of the shape takes, and `null` for a field that may be left
-/// out. It has no `oneOf`, whose faults name every branch: each keyword holds for one type of value
-/// anyway, so the choices of a shape stand side by side.
+/// A schema accepts everything that the shape's decoder accepts, and `null` for an optional field.
+/// It avoids `oneOf`, whose errors list every branch. Each keyword applies to only one type of
+/// value, so the keywords of a shape's choices can be merged instead.
 ///
 /// - SeeAlso: <https://json-schema.org/draft-07/json-schema-validation>
 package struct JSONSchema: Sendable {
@@ -14,8 +14,10 @@ package struct JSONSchema: Sendable {
     package enum Use: Sendable {
         /// Checking whole documents that people write: nothing may be unknown or missing.
         case checking
-        /// Telling programs of fields. It also fits a merge patch, and the fields of a later
-        /// release. It has no `default`, which generated clients would put into their patches.
+        /// Describing fields to programs.
+        ///
+        /// The schema also accepts a merge patch, and the fields of a later release. It has no
+        /// `default`, which generated clients would put into their patches.
         case describing
     }
 
@@ -32,7 +34,7 @@ package struct JSONSchema: Sendable {
     }
 
     let use: Use
-    /// Where a number or a flag is read as the text that it is written as.
+    /// The fields in which a number or a Boolean is read as a string, as written.
     let texts: TextFields
 
     package init(for use: Use, texts: TextFields) {
@@ -40,7 +42,7 @@ package struct JSONSchema: Sendable {
         self.texts = texts
     }
 
-    /// The schema of a whole document; for `describing`, it is one of draft 2020-12 as well.
+    /// Returns the schema of a whole document; for `describing`, it is valid in draft 2020-12 too.
     package func value(of shape: Shape) -> Value { .object(schema(of: shape, at: .other)) }
 
     func schema(of shape: Shape, at place: TextFields.Place) -> Keywords {
@@ -64,7 +66,7 @@ package struct JSONSchema: Sendable {
         return whole.schema
     }
 
-    /// `nil`: anything.
+    /// Returns the types and keywords of one choice, or `nil` if it accepts any value.
     private func part(of shape: Shape, at place: TextFields.Place) -> Part? {
         let scalars = ["string", "number", "boolean"]
         let text = place.isText ? scalars : ["string"]
@@ -113,7 +115,7 @@ package struct JSONSchema: Sendable {
         case .checking:
             return Self.limit("maxProperties", count)
                 .merging(["additionalProperties": .object(schema(of: entry, at: inner))]) { $1 }
-        // A patch removes entries by `null`, however many.
+        // A patch may remove any number of entries with `null`, so there is no size limit.
         case .describing:
             return ["additionalProperties": .object(schema(of: entry.orNull, at: inner))]
         }
@@ -125,7 +127,7 @@ package struct JSONSchema: Sendable {
     private static let size = "^[0-9]+([KMG]i?)?B$"
     private static let instant = "^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ][0-9]{2}:[0-9]{2}:[0-9]{2}.+$"
 
-    /// Editors show the `advice` in place of the pattern.
+    /// Returns the keywords for `pattern`; editors show `advice` instead of the pattern.
     private func matching(_ pattern: String, write advice: String) -> Keywords {
         switch use {
         case .checking:
@@ -144,7 +146,7 @@ package struct JSONSchema: Sendable {
 }
 
 extension Shape {
-    /// The same or `null`.
+    /// This shape, extended to accept `null`.
     package var orNull: Self {
         choices.contains { if case .null = $0 { true } else { false } }
             ? self : .oneOf([self, .null])

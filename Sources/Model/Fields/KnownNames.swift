@@ -9,10 +9,10 @@ package struct KnownNames: Sendable {
     private let fields: [FieldDescription]
     /// The name that each synonym stands for.
     private var meanings: [String: String] = [:]
-    /// Where to go instead, for names that stand for no field of this mapping.
+    /// Specific advice for some names that are not fields of this mapping.
     var advice: [String: Reason] = [:]
 
-    /// `fields`: Each lends its synonyms to the name that it shares.
+    /// Creates the set; each name gets the synonyms of the field of that name in `fields`.
     package init(_ names: [String], like fields: [FieldDescription] = []) {
         ordered = names
         all = Set(names)
@@ -29,7 +29,7 @@ package struct KnownNames: Sendable {
 
     package func contains(_ name: String) -> Bool { all.contains(name) }
 
-    /// The one that `stranger` most probably stands for, or `nil`.
+    /// Returns the known name that was most likely meant by `stranger`, or `nil`.
     package func nearest(to stranger: String) -> String? {
         let plain = String(stranger.lowercased().map { $0 == "-" || $0 == " " ? "_" : $0 })
         if let meant = meanings[plain] { return meant }
@@ -47,7 +47,8 @@ package struct KnownNames: Sendable {
         return Reasons.faults.unknownField(stranger.inMessage, near, near == nil ? ordered : [])
     }
 
-    /// Where the first mapping one level down has `stranger`, as in `shell.environment`.
+    /// Returns the path of the first match for `stranger` one level down, as in
+    /// `shell.environment`.
     private func nestedPath(of stranger: String) -> String? {
         for outer in fields where all.contains(outer.name) {
             let inner = outer.shape.fields.first {

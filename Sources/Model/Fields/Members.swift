@@ -1,15 +1,15 @@
-// What a mapping says, for rules between its fields.
+// Access to a mapping's raw members, for rules that involve several fields.
 
 package import Vocabulary
 
-/// The members of the mapping that an `Owner` is being read from.
+/// The members of the mapping that an `Owner` is being decoded from.
 ///
-/// Fields are named by their properties, so that a name is spelt in its table alone. Finding one
-/// takes O(fields): a rule that every stored job passes looks at the document first.
+/// Fields are identified by key path, so that each name is spelt only in its table. A lookup takes
+/// O(fields), so a rule that runs for every stored job should check the decoded document first.
 package struct Members<Owner: Document> {
     package let place: Place
     private let given: [String: Value]
-    /// The names of those that are written, and of which nothing was read.
+    /// The names of the members that are present but were not decoded.
     var unread: [String] = []
 
     init(_ given: [String: Value], at place: Place) {
@@ -17,41 +17,41 @@ package struct Members<Owner: Document> {
         self.place = place
     }
 
-    /// The same members as those of another type, whose fields stand in the same mapping.
+    /// Reuses the members of `other`, whose type has its fields in the same mapping.
     package init<Other>(_ other: Members<Other>) {
         given = other.given
         place = other.place
         unread = other.unread
     }
 
-    /// What is written under `name`; `null` counts as left out.
+    /// The raw value under `name`; `null` is treated as absent.
     package subscript(name: String) -> Value? {
         guard let value = given[name] else { return nil }
         if case .null = value { return nil }
         return value
     }
 
-    /// What is written for a field.
+    /// The raw value of the field at `path`.
     package subscript(path: PartialKeyPath<Owner>) -> Value? { self[Owner.name(of: path)] }
 
-    /// Whether anything is written for a field.
+    /// Whether the field at `path` is present.
     package func has(_ path: PartialKeyPath<Owner>) -> Bool { self[path] != nil }
 
-    /// Whether a field that has had its turn is written, and could be read.
+    /// Whether an already processed field is present and was decoded.
     package func isRead(_ path: PartialKeyPath<Owner>) -> Bool { isRead(Owner.name(of: path)) }
 
-    /// The same by the field's name.
+    /// Whether the already processed field `name` is present and was decoded.
     package func isRead(_ name: String) -> Bool { self[name] != nil && !unread.contains(name) }
 
-    /// Where a field stands, or would.
+    /// Returns the location of a field, whether or not it is present.
     package func place(of path: PartialKeyPath<Owner>) -> Place { place[Owner.name(of: path)] }
 
-    /// Tells a fault of a field.
+    /// Reports an error in the field at `path`.
     package func fault(_ path: PartialKeyPath<Owner>, _ reason: Reason) {
         place(of: path).fault(reason)
     }
 
-    /// Tells of each of these fields that is left out or empty.
+    /// Reports an error for each of these fields that is absent or empty.
     package func demand(_ paths: [PartialKeyPath<Owner>]) { demand(names: paths.map(Owner.name)) }
 
     func demand(names: [String]) {

@@ -1,12 +1,12 @@
-// Where a value stands in the document that is being read.
+// The location of a value in the document that is being decoded.
 
 package import Vocabulary
 
-/// A place in a document, at which faults can be told.
+/// A location in a document, at which errors can be reported.
 package struct Place {
     package let reading: Reading
     private let parent: String
-    /// Kept apart from `parent`, since most places have no fault and never need their pointer.
+    /// The last path component; separate from `parent`, since most locations never need a pointer.
     private let step: String?
 
     /// The place at a JSON pointer such as `#/spec`.
@@ -20,7 +20,7 @@ package struct Place {
         self.reading = reading
     }
 
-    /// As a JSON pointer.
+    /// The location as a JSON pointer.
     package var pointer: String { step.map { "\(parent)/\($0.pointerEscaped)" } ?? parent }
 
     /// The place of a member.
@@ -29,33 +29,33 @@ package struct Place {
     /// The place of an element.
     package subscript(index: Int) -> Self { self[String(index)] }
 
-    /// Tells a fault: what is there, and what to write instead.
+    /// Reports an error at this location: what is wrong, and what to write instead.
     ///
-    /// `span`: Which characters of the text here are at fault.
+    /// `span` is the range of offending characters in the string.
     package func fault(_ reason: @autoclosure () -> Reason, span: Range<Int>? = nil) {
         if reading.wantsFaults { reading.add(reason(), at: pointer, span: span) }
     }
 
-    /// Tells a fault in the usual form: "this is …; write …".
+    /// Reports an error in the usual form: "this is …; write …".
     package func wrong(_ value: Value, write advice: @autoclosure () -> String) {
         fault(Reasons.faults.wrongValue(value.inMessage, advice()))
     }
 
-    /// Tells a fault unless a bound `holds`, and answers whether the value is to be taken.
+    /// Reports an error unless a constraint `holds`, and returns whether to accept the value.
     package func demand(_ holds: Bool, _ reason: @autoclosure () -> Reason) -> Bool {
         if holds || reading.isLenient { return true }
         fault(reason())
         return false
     }
 
-    /// The same with a fault in the usual form.
+    /// Reports "this is …; write …" unless a constraint `holds`; returns whether to accept `value`.
     package func demand(_ holds: Bool, of value: Value, write: @autoclosure () -> String) -> Bool {
         if holds || reading.isLenient { return true }
         wrong(value, write: write())
         return false
     }
 
-    /// The members of `value`, which has to be a mapping; any name but the `known` is a fault.
+    /// Returns the members of the mapping `value`, and reports every name that is not `known`.
     package func members(of value: Value, known: KnownNames) -> [String: Value]? {
         guard let members = value.object else {
             wrong(value, write: "a mapping with \(known.inWords)")

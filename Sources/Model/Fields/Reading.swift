@@ -1,13 +1,13 @@
-// One pass over a document, which collects what is wrong instead of stopping at it.
+// One decoding pass over a document, which collects errors instead of stopping at the first.
 
 package import CronEval
 package import Vocabulary
 
-/// Where the faults of one document gather, and what its values are held against.
+/// The context for validating one document, and the errors collected so far.
 package final class Reading {
-    /// What time zones are looked up in; `nil` for a document that was checked when it was stored.
+    /// The catalogue of time zones; `nil` for a document that was validated when it was stored.
     package let zones: ZoneCatalog?
-    /// Whether every value of the right type is taken, within its bounds or not, and no fault told.
+    /// Whether to accept every value of the right type, even out of bounds, and report no errors.
     package let isLenient: Bool
     package private(set) var faults: [DocumentFault] = []
 
@@ -21,13 +21,13 @@ package final class Reading {
         isLenient = true
     }
 
-    /// A reading that tells no fault.
+    /// A decoding pass that reports no errors.
     package static var lenient: Reading { Reading(lenient: ()) }
 
-    /// Whether the document was checked when it was written: what needs zones is not done again.
+    /// Whether the document was validated when stored, so checks that need time zones are skipped.
     package var isStored: Bool { zones == nil }
 
-    /// Whether looking for further faults is of use: a refusal tells only so many.
+    /// Whether to look for more errors; a response reports only a limited number.
     package var wantsFaults: Bool { !isLenient && faults.count <= Problem.faultLimit }
 
     func add(_ reason: Reason, at pointer: String, span: Range<Int>?) {
@@ -40,7 +40,7 @@ package final class Reading {
         )
     }
 
-    /// What `read` makes of the document that stands at `pointer`.
+    /// Decodes the document at `pointer` with `read`, and returns the result.
     ///
     /// - Throws: All faults at once.
     package static func result<Result>(

@@ -1,11 +1,11 @@
-// What the readers and writers of JSON and YAML learn from shapes.
+// The string fields and key order that JSON and YAML coding derive from shapes.
 
 package import Vocabulary
 
 extension TextFields {
-    /// Those of `fields` that hold text.
+    /// Collects the `fields` that hold strings.
     ///
-    /// Readers go by the name alone, so a name that takes a number or a flag anywhere is none.
+    /// Parsers match by name alone, so a name that takes a number or Boolean anywhere is excluded.
     package init(among fields: [FieldDescription], and others: Set<String> = []) {
         func names(_ shapes: (Shape) -> [Shape]) -> Set<String> {
             let texts = fields.filter { shapes($0.shape).contains(where: \.isText) }
@@ -22,7 +22,7 @@ extension TextFields {
 }
 
 extension KeyOrder {
-    /// The order of the fields in `shape`, at every depth; free names stand by the alphabet.
+    /// The order of the fields in `shape`, at every depth; arbitrary keys sort alphabetically.
     package init(_ shape: Shape) {
         let isMap = shape.choices.contains { if case .map = $0 { true } else { false } }
         let entry = Shape.oneOf(shape.entries)

@@ -1,13 +1,13 @@
-// What fields may hold, as data: for schemas, the manual, forms and the order of keys.
+// Descriptions of field types as data, for schemas, the manual, forms and the order of keys.
 
 package import Vocabulary
 
-/// What a value may be.
+/// The schema of a value.
 ///
-/// A reader may refuse more than its shape says, such as a schedule that is never due, but it never
-/// takes what its shape excludes. In a mapping, `null` counts as left out.
+/// A decoder may reject more than its shape does, such as a schedule that is never due, but it
+/// never accepts what its shape excludes. In a mapping, `null` is treated as absent.
 package indirect enum Shape: Sendable {
-    /// Free text of at most so many bytes.
+    /// Any string of at most `bytes` bytes.
     case text(bytes: Int)
     case word([String])
     /// Text of a small grammar: `forms` show it to people, the regular expression to programs.
@@ -20,26 +20,26 @@ package indirect enum Shape: Sendable {
     case duration(ClosedRange<Duration>)
     /// Bytes, as a number or as text such as `512MB`.
     case size(ClosedRange<Int>)
-    /// Text by RFC 3339.
+    /// A timestamp in RFC 3339 format.
     case instant
-    /// A text, number or flag, taken as text of at most so many bytes.
+    /// A string, number or Boolean, read as a string of at most `bytes` bytes.
     case scalar(bytes: Int)
     case null
-    /// Somebody else's document, which is passed on as it is.
+    /// An arbitrary document, which is passed through unchanged.
     case data
     case list(of: Shape, count: Int)
-    /// A mapping with names that its writer chooses.
+    /// A mapping with arbitrary keys.
     case map(of: Shape, count: Int)
     case mapping([FieldDescription])
-    /// A mapping whose fields depend on the word in the field called `key`.
+    /// A mapping whose fields depend on the value of the discriminator field `key`.
     case variants(key: String, [Variant])
     case oneOf([Shape])
     /// A shape that descriptions list once, and refer to by its name.
     case named(String, Shape)
-    /// Any part of a shape, as a merge patch has it: nothing is required, and `null` removes.
+    /// A merge patch of a shape: nothing is required, and `null` removes a field.
     case patch(of: Shape)
 
-    /// The fields that go with one word.
+    /// The fields that belong to one value of the discriminator.
     package struct Variant: Sendable {
         package let word: String
         package let fields: [FieldDescription]
@@ -50,7 +50,7 @@ package indirect enum Shape: Sendable {
         }
     }
 
-    /// The fields of the mapping that it is or may be, each name once; else none.
+    /// The fields of every mapping that this shape allows, each name once; empty for other shapes.
     package var fields: [FieldDescription] {
         let all: [FieldDescription] =
             switch self {
@@ -66,7 +66,7 @@ package indirect enum Shape: Sendable {
         return all.filter { seen.insert($0.name).inserted }
     }
 
-    /// The shapes that it is one of, without their names; itself, if it is no choice.
+    /// The shape's alternatives, flattened and unwrapped; the shape itself if it is not a choice.
     package var choices: [Shape] {
         if case .named(_, let shape) = self { return shape.choices }
         if case .patch(of: let shape) = self { return shape.choices }
@@ -74,7 +74,7 @@ package indirect enum Shape: Sendable {
         return shapes.flatMap(\.choices)
     }
 
-    /// The shapes of the entries of the list or map that it is or may be.
+    /// The entry shapes of every list or map that this shape allows.
     package var entries: [Shape] {
         choices.flatMap { choice -> [Shape] in
             if case .list(let entry, count: _) = choice { return entry.choices }
@@ -83,20 +83,22 @@ package indirect enum Shape: Sendable {
         }
     }
 
-    /// Its fields and all that stand in them, each before those that it holds.
+    /// All fields at every depth, each before the fields nested in it.
     package var allFields: [FieldDescription] {
         fields.flatMap { [$0] + $0.shape.allFields } + entries.flatMap(\.allFields)
     }
 }
 
-/// All that is said of a field, apart from the property that holds it.
+/// A field's metadata, independent of the property that holds it.
 package struct FieldDescription: Sendable {
     /// Whether a field may be left out.
     package enum Presence: Equatable, Sendable {
         case optional
         case required
-        /// Exactly one of a mapping's alternatives is written; beside the field `unless`, this one
-        /// may stand too, and is none of them.
+        /// Exactly one of a mapping's alternatives must be present.
+        ///
+        /// If the field `unless` is present, this one may accompany it and does not count as an
+        /// alternative.
         case alternative(unless: String?)
     }
 
@@ -105,13 +107,13 @@ package struct FieldDescription: Sendable {
     /// Whole sentences for the manual, editors and forms; they may have Markdown's backticks.
     package let help: String
     package let traits: Set<Trait>
-    /// What leaving it out comes to, if that can be written.
+    /// The default value, if it can be written in a document.
     package internal(set) var standard: Value?
     package let example: Value?
     package internal(set) var presence = Presence.optional
-    /// What it means if it is a mapping, and something else is written.
+    /// How a value written in place of the field's mapping is expanded.
     package internal(set) var shortForm: ShortForm?
-    /// What other schedulers call it.
+    /// The names that other schedulers use for this field.
     package internal(set) var synonyms: [String] = []
 }
 
@@ -129,18 +131,19 @@ extension FieldDescription {
     }
 }
 
-/// What other code has to know of a field, and would else keep in a list of names.
+/// A property of a field that other code would otherwise track in a list of field names.
 package enum Trait: CaseIterable, Sendable {
-    /// Schedulers go by it, so it is part of a job's outline.
+    /// The field affects scheduling, so it is part of a job's outline.
     case scheduling
     /// A tenant may give a default for it.
     case tenantDefault
-    /// An application's code may declare it; so may all who have ``writableInApp``.
+    /// An application's code may declare the field, as may all callers that ``writableInApp``
+    /// covers.
     case declarableByCode
-    /// A person's token that is held to one app may write it.
+    /// A person's token that is restricted to one app may write the field.
     case writableInApp
-    /// It may name a file on the nodes, or is kept sealed.
+    /// The field's value may name a file on the nodes, or else is stored encrypted.
     case secret
-    /// It has no say in where a secret is sent, so it may change while sealed values are kept.
+    /// The field does not affect where a secret is sent, so changing it keeps encrypted values.
     case keepsSealed
 }

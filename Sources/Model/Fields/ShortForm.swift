@@ -1,8 +1,8 @@
-// Mappings that may be written as something shorter, and what a merge patch makes of them.
+// Short forms of mappings, and how merge patches apply to them.
 
 package import Vocabulary
 
-/// What a value stands for where it takes the place of a field's mapping.
+/// The meaning of a value that is written in place of a field's mapping.
 package enum ShortForm: Equatable, Sendable {
     /// The field of this name: `retries: 3` is `retries: {limit: 3}`.
     case field(String)
@@ -21,10 +21,10 @@ package enum ShortForm: Equatable, Sendable {
 }
 
 extension Shape {
-    /// A merge `patch` with what the `present` document has in short forms that it goes into.
+    /// Adds to a merge `patch` the expansion of each short form in `present` that it modifies.
     ///
-    /// RFC 7396 drops whatever is no mapping where a patch has one, so `retries: {backoff: 5s}`
-    /// would lose the limit of `retries: 3`. Completing a patch a second time changes nothing.
+    /// RFC 7396 discards a non-mapping value where the patch has a mapping, so `retries: {backoff:
+    /// 5s}` would lose the limit of `retries: 3`. Completing a patch a second time changes nothing.
     package func completing(_ patch: Value, of present: Value?) -> Value {
         guard var changes = patch.object else { return patch }
         let fields = fields
@@ -48,7 +48,7 @@ extension FieldDescription {
         let alternatives = shape.fields.filter {
             if case .alternative = $0.presence { true } else { false }
         }
-        // `argv` takes the place of `command`.
+        // An alternative in the patch replaces the old one, as `argv` replaces `command`.
         if alternatives.contains(where: { changes[$0.name] ?? .null != .null }) {
             for alternative in alternatives { kept[alternative.name] = nil }
         }

@@ -1,13 +1,14 @@
-// Whether the calendars a job names can be used by it, and leave it anything to do.
+// Checks that the calendars a job names are usable, and still let the job run on some day.
 
 package import CronEval
 package import Vocabulary
 
 /// Checks a job's use of calendars, which takes more than the job's own document.
 package enum CalendarCheck {
-    /// The faults of `spec`, as far as its calendars go; `pointer` says where the spec stands.
+    /// Returns the calendar errors of `spec`, which is located at `pointer`.
     ///
-    /// `calendars` are those there are, by name; `known` names what could have been meant.
+    /// `calendars` holds the existing calendars by name, and `known` the names to suggest for a
+    /// typo.
     package static func faults(
         of spec: JobSpec,
         calendars: [String: DayCalendar],

@@ -5,7 +5,7 @@ internal import Documents
 internal import Fields
 package import Vocabulary
 
-/// What people write about a calendar.
+/// The user-defined part of a calendar.
 package struct CalendarSpec: Equatable, Sendable {
     package var description = ""
     package var calendar = DayCalendar()
@@ -13,12 +13,12 @@ package struct CalendarSpec: Equatable, Sendable {
     package init() {}
 }
 
-/// A calendar as the list holds it: what people wrote, and what it said before.
+/// A calendar as the job list stores it: its current spec, and its earlier definitions.
 package struct CalendarBody: Equatable, Sendable {
     package static let eraLimit = 4
 
     package var spec: CalendarSpec
-    /// Oldest first; as with a job's eras, the oldest are dropped.
+    /// The earlier definitions, oldest first; as with a job's eras, the oldest are dropped.
     package var eras: [DatedCalendar.Era]
     /// The set of manifests that it was applied with, if it has a name.
     package var applySet: String?
@@ -28,9 +28,9 @@ package struct CalendarBody: Equatable, Sendable {
         self.eras = eras
     }
 
-    /// The calendar under `newSpec` from `instant` on; up to it, what it said holds.
+    /// Returns the calendar with `newSpec` in effect from `instant`, and the old spec until then.
     ///
-    /// An edit that claims to be older than the last one adds no era: what is recorded stays true.
+    /// An edit dated before the previous one adds no era, so that recorded history never changes.
     package func edited(with newSpec: CalendarSpec, at instant: Instant) -> Self {
         var body = self
         body.spec = newSpec
@@ -42,9 +42,9 @@ package struct CalendarBody: Equatable, Sendable {
     }
 }
 
-/// Reads and writes calendars as documents: what people write, and what the list stores.
+/// Decodes and encodes calendars, both as users write them and as the job list stores them.
 package enum CalendarDocument {
-    /// Reads and checks a spec that somebody wrote; `pointer` says where it stands.
+    /// Decodes and validates a user's spec, which is located at `pointer`.
     ///
     /// - Throws: All faults at once.
     package static func decodeSpec(
@@ -54,7 +54,7 @@ package enum CalendarDocument {
         try Reading.result(at: pointer) { CalendarSpec.format.read(value, $0) }
     }
 
-    /// The spec as one would write it: nothing that is the default anyway.
+    /// Encodes `spec`, omitting the fields that have their default values.
     package static func encodeSpec(_ spec: CalendarSpec) -> Value {
         spec.written
     }
@@ -64,14 +64,14 @@ package enum CalendarDocument {
         JSON.bytes(body.written)
     }
 
-    /// Reads what ``encodeBody(_:)`` wrote; a field that this release does not know is a fault.
+    /// Decodes the output of ``encodeBody(_:)``; a field unknown to this release is an error.
     ///
-    /// - Throws: All faults at once; bytes that are no JSON are one fault at `#`.
+    /// - Throws: All faults at once; invalid JSON is one fault at `#`.
     package static func decodeBody(_ bytes: [UInt8]) throws(DocumentFaults) -> CalendarBody {
         try CalendarBody(stored: bytes)
     }
 
-    /// The calendar of a record, for those who work out instants by it.
+    /// Decodes a record into the calendar that is used to compute scheduled times.
     package static func decode(_ record: ObjectRecord) throws(DocumentFaults) -> DatedCalendar {
         let body = try decodeBody(record.body)
         return DatedCalendar(

@@ -56,7 +56,7 @@ extension DayCalendar: Document {
         ),
     ])
 
-    /// A list that may have as many entries as those before it have left room for.
+    /// Returns a list field that shares the calendar's entry limit with the lists before it.
     private static func entries<Entry: CustomStringConvertible & Equatable & Sendable>(
         _ name: String,
         _ path: Field<Self>.Path<[Entry]>,
@@ -93,7 +93,7 @@ extension DatedCalendar.Era: Document {
 extension Format<UInt8> {
     /// The bits of ``DayCalendar/weekdays``.
     fileprivate static var weekdays: Self {
-        // A week begins with Monday where calendars of workdays are kept.
+        // Workday calendars begin the week on Monday.
         let words = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
         let bits = words.indices.map { UInt8(1) << (($0 + 1) % 7) }
         return Format<[String]>.texts(count: words.count, bytes: Limits.tagBytes)
@@ -114,7 +114,7 @@ extension Format {
         room: Int,
         _ parse: @escaping @Sendable (String) throws(CalendarError) -> Entry
     ) -> Self where Content == [Entry] {
-        // More than there is room for is refused below, in words that say what counts.
+        // The count is checked below, with a message that explains which entries count.
         let texts = Format<[String]>.texts(count: .max, bytes: Limits.calendarEntryBytes)
         return Self(.list(of: .text(bytes: Limits.calendarEntryBytes), count: room)) {
             value,
@@ -122,7 +122,8 @@ extension Format {
             guard let sound = texts.read(value, place).map(Set.init) else { return nil }
             let tooMany = Reasons.jobs.calendarTooLarge(Limits.calendarEntries)
             guard place.demand(sound.count <= room, tooMany) else { return nil }
-            // Places are those in the document: what was refused above is not among the texts.
+            // Uses the original list so that error indices are right; `sound` lacks rejected
+            // entries.
             return value.array?.enumerated().compactMap { index, item in
                 guard let text = item.string, sound.contains(text) else { return nil }
                 do throws(CalendarError) {

@@ -1,11 +1,11 @@
-// Reading the bodies that the list stores.
+// Decoding of the object bodies that the job list stores.
 
 internal import Documents
 internal import Fields
 internal import Vocabulary
 
 extension Value {
-    /// Reads a stored body; bytes that are no JSON are one fault at `#`.
+    /// Parses a stored body; invalid JSON is one fault at `#`.
     init(stored bytes: [UInt8]) throws(DocumentFaults) {
         do throws(DocumentError) {
             self = try JSON.parse(bytes, limit: Limits.storedBodyBytes)
@@ -16,7 +16,7 @@ extension Value {
 }
 
 extension Document {
-    /// Reads a stored body, all of which this release has to understand.
+    /// Decodes a stored body strictly, so a field unknown to this release is an error.
     ///
     /// - Throws: All faults at once.
     init(stored bytes: [UInt8]) throws(DocumentFaults) {

@@ -1,4 +1,4 @@
-// What is said of a document that cannot be read, where it may hold a secret.
+// Redaction of parse errors that might quote a secret.
 
 package import Documents
 internal import Fields
@@ -9,9 +9,10 @@ extension DocumentError {
             .map(\.name)
     )
 
-    /// The same without what it quotes of `text`, if a field near it takes a secret.
+    /// Returns the error without its excerpt of `text`, if a nearby field holds a secret.
     ///
-    /// A password that begins with `!`, `*` or `@` is no YAML, and the refusal goes to a CI's log.
+    /// A password that begins with `!`, `*` or `@` is invalid YAML, and the error may reach a CI
+    /// log.
     package func hidingSecrets(in text: [UInt8]) -> Self {
         let lines = text.split(
             separator: UInt8(ascii: "\n"),
@@ -19,7 +20,7 @@ extension DocumentError {
             omittingEmptySubsequences: false
         )
         guard lines.indices.contains(line - 1), quotesAValue else { return self }
-        // A value may stand on the line below its name, and a quote reaches to the line's end.
+        // A value may be on the line below its key, and an excerpt extends to the end of the line.
         let near = lines[..<line].reversed().lazy
             .map {
                 String(decoding: $0, as: UTF8.self).filter {
