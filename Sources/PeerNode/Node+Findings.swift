@@ -1,4 +1,4 @@
-// What a node says of its own health, to systemd and to `rota doctor`.
+// A node's health reports for systemd and `rota doctor`.
 
 internal import API
 internal import Gossip
@@ -13,7 +13,8 @@ extension NodeParts {
         MemberDoctor(settings.member, services, client: client)
     }
 
-    /// The line of `systemctl status`; it comes only if the node's loop and gossip's both turn.
+    /// The line for `systemctl status`; it returns only if the node's and gossip's loops both
+    /// respond.
     func statusLine() async -> String {
         let status = await dispatcher.status
         let doubts = await checks().filter { !$0.isGood }.map(\.name)
@@ -21,7 +22,7 @@ extension NodeParts {
             + (doubts.isEmpty ? "" : "; not ready: \(doubts.joined(separator: ", "))")
     }
 
-    /// What only a node has to be checked for.
+    /// Runs the checks that are specific to nodes.
     func findings() async -> [Finding] {
         let session: Finding =
             await dispatcher.isTrusted
@@ -36,7 +37,8 @@ extension NodeParts {
             + (await PodController(self).findings())
     }
 
-    /// A node that is forgotten when it stops comes back with its key file and nothing else.
+    /// Checks that a transient node's key file is current, since it has nothing else after a
+    /// restart.
     private func keyFindings() -> [Finding] {
         let ring = keys.keys.ring
         guard settings.tags[Member.transientTag] != nil, let path = settings.member.keyFile,
@@ -54,7 +56,7 @@ extension NodeParts {
         return [.fail(.runner, failure, fix: "journalctl -u rota-runner -g failed")]
     }
 
-    /// Tells for a day that `log-limit` has removed logs.
+    /// Warns for one day after `log-limit` has removed logs.
     private func logFindings() -> [Finding] {
         let path = RunnerPaths.logLimitFile(in: settings.member.dataFolder)
         guard let text = ifAvailable({ try SavedText.oneLine(FileStore.read(path)) }),
@@ -80,7 +82,7 @@ extension NodeParts {
         ]
     }
 
-    /// Only what is wrong with the host's rule as it is now.
+    /// Checks the current host rule, and returns only problems.
     private func ruleFindings() -> [Finding] {
         let path = settings.host.ruleFile
         let rule: HostRule
@@ -106,7 +108,7 @@ extension NodeParts {
             }
     }
 
-    /// What a host lacks whose rule allows containers.
+    /// Checks the host's prerequisites for containers, if its rule allows them.
     private func containerFindings(under rule: HostRule) -> [Finding] {
         guard rule.allowsContainers else { return [] }
         let packages = Podman.missingPackages.joined(separator: " ")

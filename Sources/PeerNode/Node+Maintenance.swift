@@ -13,10 +13,11 @@ internal import Runner
 internal import Vocabulary
 
 extension NodeParts {
-    /// The first nodes by name look, so that the store's load does not grow with the fleet.
+    /// The number of nodes, first by name, that check windows, so store load does not grow with the
+    /// fleet.
     private static let windowManagers = 3
 
-    /// Nodes catch up after windows, so that this needs no master.
+    /// Catches up runs after maintenance windows; nodes do this so that it needs no master.
     func catchUpWindows() async {
         await monitor.loop("windows", every: .seconds(5)) {
             guard members.aliveNodes.count(where: { $0.name < name }) < Self.windowManagers else {
@@ -51,12 +52,12 @@ extension NodeParts {
                 try await store.post([write])
                 written = write
             }
-            // Also between two checks of the Pods, so that a lasting failure is listed.
+            // Throw between Pod checks too, so that a lasting failure is reported.
             if let failure = pods.failure { throw failure }
         }
     }
 
-    /// Logs what the store's own health asks people to do.
+    /// Logs the warnings from the store's health check.
     func examineStore() async {
         await monitor.loop("store-health", every: .seconds(60), isSlow: true, startsAtOnce: true) {
             for warning in try await store.examine() {
@@ -78,7 +79,7 @@ extension NodeParts {
         }
     }
 
-    /// One node does this for all.
+    /// Prunes the store if this is the one node chosen to do so.
     func pruneStore() async {
         await monitor.loop("prune", every: settings.retention.interval, isSlow: true) {
             let able = members.aliveNodes.filter { !$0.flags[.sessionLost] }
@@ -87,7 +88,7 @@ extension NodeParts {
             guard TailerChoice.includes(name, among: candidates.map(\.name), count: 1)
             else { return }
             let store = store.forUpkeep
-            // A full store takes no sums, and must be pruned all the more.
+            // A full store rejects the run totals, but pruning must still go ahead.
             let steps: [() async throws -> Void] = [
                 { try await store.addUpRuns() }, { try await pruneRecords(in: store) },
                 { try await store.pruneTotals(at: SystemClock.wall) },
@@ -118,7 +119,7 @@ extension NodeParts {
         }
     }
 
-    /// A job that cannot be read is left out here, and has an incident of its own.
+    /// Returns the definitions of `uids`, omitting unreadable jobs, which raise their own incident.
     private func readableJobs(_ uids: [UID]) async throws -> [UID: JobDefinition] {
         try await replica.definitions(of: uids).compactMapValues { result in
             ifValid { try result.get() }
@@ -127,7 +128,8 @@ extension NodeParts {
 }
 
 extension JobSpec {
-    /// An expired timer waits for a person, unless its job no longer has timers to retry or cancel.
+    /// How long timers in `state` are kept; expired ones wait for a user as long as the job has
+    /// timers.
     func retention(ofTimersIn state: TimerState) -> Duration? {
         state == .expired && timers != nil ? nil : (timers ?? TimerSpec()).keep
     }

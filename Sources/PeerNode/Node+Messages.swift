@@ -51,7 +51,7 @@ extension NodeParts: NotifierHost {
         }
     }
 
-    /// Has the messages of a run sent, and tells the runner what has become of them.
+    /// Sends a run's messages, and reports the outcome to the runner.
     func send(_ messages: MessageOrder, of order: RunOrder) {
         guard case .message(let task) = order.spec.task else { return }
         let sending = Task {
@@ -68,13 +68,14 @@ extension NodeParts: NotifierHost {
     }
 }
 
-/// The runs whose messages are waited for.
+/// Tracks the runs whose messages are still being sent.
 final class Mailings: Sendable {
-    /// For how many runs the output is being mailed.
+    /// The number of runs whose output is being mailed.
     let outputs = Atomic(0)
     let byRun = Mutex<[RunID: Task<Void, Never>]>([:])
 
-    /// What a killed run has not sent stays unsent; that of a lost one goes out all the same.
+    /// Cancels the unsent messages of a run that has ended, as by a kill; a lost run's are still
+    /// sent.
     func ended(_ report: RunReport) {
         let sending = byRun.withLock { $0.removeValue(forKey: report.run) }
         if report.state != .lost { sending?.cancel() }

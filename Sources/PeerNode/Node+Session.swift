@@ -1,4 +1,4 @@
-// A node's session across its lives: noted, resumed, and cleared of runs that nobody has.
+// A node's session across restarts: saving it, resuming it, and closing its orphaned runs.
 
 internal import LockLease
 internal import Membership
@@ -6,7 +6,7 @@ internal import Platform
 internal import Vocabulary
 
 extension NodeParts {
-    /// Keeps the session, going on with that of this node's former life if it still lives.
+    /// Maintains the session, resuming that of this node's previous process if it is still alive.
     func keepSession() async {
         let former = await formerSession()
         await withTaskGroup(of: Void.self) { group in
@@ -26,14 +26,15 @@ extension NodeParts {
             store: store,
             current: { await sessions.current },
             unknown: { await unknownRuns(among: $0) },
-            // Behind what the runner has told: the true end of a run goes first.
+            // Queue this behind the runner's reports, so that a run's real completion goes first.
             finish: { newsQueue.post(.dispatcher(.finish($0))) },
             log: log,
             isUnanswered: { await dispatcher.isUnanswered($0) }
         )
     }
 
-    /// Those of `open` that neither run here nor have an end on its way; `nil`: not known yet.
+    /// Returns the runs in `open` that are neither running here nor being reported; `nil` if not
+    /// yet known.
     private func unknownRuns(among open: [RunRecord]) async -> [RunRecord]? {
         guard let idle = await dispatcher.unknown(among: open, within: .seconds(30)) else {
             return nil
@@ -43,7 +44,8 @@ extension NodeParts {
         return unknown
     }
 
-    /// The session of this node's former life, once the store has said who it is.
+    /// Returns the session of this node's previous process, waiting until the store's identity is
+    /// known.
     private func formerSession() async -> SessionID? {
         let note = SessionFile(dataFolder: settings.member.dataFolder)
         guard note.exists else { return nil }
@@ -55,15 +57,15 @@ extension NodeParts {
                     return nil
                 }
             }
-            // Another session would end the runs of the former one.
+            // Keep waiting, because opening a new session would end the runs of the previous one.
             await Task.pause(for: settings.session.reopenInterval)
         }
         return nil
     }
 
-    /// Remembers a session for the next life, and has the runner keep it from passing for dead.
+    /// Saves a session for the next process, and has the runner hold it so it is not presumed dead.
     ///
-    /// What fails is tried again with the next renewal.
+    /// Failures are retried at the next renewal.
     func noteSession(_ session: SessionID) async {
         let note = SessionFile(dataFolder: settings.member.dataFolder)
         guard noted.last != session || !note.exists else { return }

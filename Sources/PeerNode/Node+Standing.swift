@@ -1,4 +1,4 @@
-// How this node stands in the race for runs: what it tells the others of itself, and people.
+// This node's fitness to claim runs, as reported to other members and to operators.
 
 internal import JobList
 internal import CronEval
@@ -14,14 +14,14 @@ extension NodeParts {
     private static let interval = Duration.milliseconds(500)
     private static let roundsPerLookAtHost = 2
 
-    /// Looks at this node's clock and time zone data, and tells the others how it stands.
+    /// Periodically checks this node's clock and time zone data, and publishes its status.
     func keepStanding() async {
         var clock = ClockWatch()
         var zoneData = ZoneDataWatch(own: zones.release)
         var missingZones = MissingZoneWatch()
         var offer = HostOffer()
         await monitor.loop("node-status", every: .zero) {
-            // Files are read off the loop, which a disk must not hold up.
+            // Read files off the event loop, so that a slow disk cannot block it.
             await renewZones(&zoneData)
             await tellMissingZones(&missingZones)
             let members = gossip.members
@@ -41,14 +41,14 @@ extension NodeParts {
         }
     }
 
-    /// Whether the store has not taken the ends of some runs for too long.
+    /// Whether some run completions have gone unrecorded by the store for too long.
     var areEndsLate: Bool {
         get async {
             await completions.areLate(by: timings.unrecordedEnds, at: SystemClock.monotonic)
         }
     }
 
-    /// Tells the others how busy this node is, and what keeps it out of the race.
+    /// Publishes this node's load, and the flags that keep it from claiming runs.
     func tellStanding() async {
         let status = await dispatcher.status
         let doubts = health.doubts
@@ -72,7 +72,7 @@ extension NodeParts {
         await broker.setOpen(dispatcher.takesRuns && !isOut && !isPassingOn, as: name)
     }
 
-    /// Lets the dispatcher know who takes part in the race.
+    /// Passes the current candidate nodes to the dispatcher.
     func enter(_ members: [Member]) async {
         let status = await dispatcher.status
         var candidates = members.candidates(
@@ -87,7 +87,7 @@ extension NodeParts {
         await dispatcher.members(candidates)
     }
 
-    /// The list here is too old to decide by, or is so no more.
+    /// Records and publishes whether the local replica is stale.
     func noteStale(_ isStale: Bool) async {
         health.change { $0.isStale = isStale }
         let fields: KeyValuePairs = ["revision": "\(await replica.position().revision)"]
@@ -175,7 +175,7 @@ extension NodeParts {
         }
     }
 
-    /// Goes by a time zone database that was installed while this node runs.
+    /// Switches to a time zone database that was installed while this node was running.
     private func renewZones(_ watch: inout ZoneDataWatch) async {
         let former = zones.release
         let news = watch.renewal(found: ZoneInfoFiles.version, at: SystemClock.monotonic)
@@ -186,7 +186,8 @@ extension NodeParts {
         log.info("tzdata.renewed", ["from": former, "to": release])
     }
 
-    /// Tells the others which time zones of jobs this host lacks; goes by them once they are there.
+    /// Publishes which of the jobs' time zones this host lacks, and loads them once they are
+    /// installed.
     private func tellMissingZones(_ watch: inout MissingZoneWatch) async {
         var missing = zones.missing
         if !missing.isEmpty, watch.isTimeToLook(at: SystemClock.monotonic),

@@ -1,4 +1,4 @@
-// What a node finishes before it leaves.
+// A node's graceful shutdown.
 
 internal import Notifier
 internal import MemberAPI
@@ -8,10 +8,10 @@ internal import Synchronization
 internal import Vocabulary
 
 extension NodeParts {
-    /// For each step that waits for the store or a neighbour.
+    /// The timeout for each step that waits for the store or a neighbour.
     private static let stepLimit = Duration.seconds(5)
 
-    /// Gives all that is claimed `grace` to end, and hands on the ends, logs and mail.
+    /// Gives claimed runs `grace` to end, and then flushes their completions, logs and mail.
     func stop(grace: Duration) async {
         let end = SystemClock.monotonic.advanced(by: grace)
         var rest: Duration { max(.zero, SystemClock.monotonic.duration(to: end)) }

@@ -1,4 +1,4 @@
-// Whose runs this node takes, by its host's rule, and how the others hear of that.
+// The tenants that this node serves under its host rule, and how it advertises them.
 
 internal import Membership
 internal import Platform
@@ -7,14 +7,14 @@ internal import Synchronization
 internal import Vocabulary
 internal import Workers
 
-/// What a node tells the others of its host's rule.
+/// The capabilities that a node advertises, based on its host rule.
 struct HostOffer: Equatable, Sendable {
     var served = ServedTenants.all
     var runsContainers = false
     /// The names of Kubernetes clusters, in order.
     var clusters: [String] = []
 
-    /// Writes it into a node's `tags`.
+    /// Writes these capabilities into a node's `tags`.
     func mark(_ tags: inout [String: String]) {
         tags[ServedTenants.tag] = served.tagValue
         tags[ContainerTask.nodeTag] = runsContainers ? "yes" : nil
@@ -44,9 +44,9 @@ final class TenantWatch: Sendable {
         return memory.steady(rule, at: SystemClock.monotonic).keepsTenantsApart
     }
 
-    /// Reads the rule again, and answers whether it offers something else now.
+    /// Rereads the rule, and returns whether the advertised capabilities have changed.
     ///
-    /// One that cannot be read changes nothing here: runs then fail and say why.
+    /// An unreadable rule changes nothing here; runs then fail with an explanation.
     @discardableResult
     func look() -> Bool {
         guard let rule = ifSuccessful({ try host.readRule() }) else { return false }
@@ -66,7 +66,8 @@ final class TenantWatch: Sendable {
 }
 
 extension NodeParts {
-    /// Goes by a rule that was edited while this node runs; `told`: as it was at the last look.
+    /// Applies edits to the rule while the node runs; `told` holds the offer from the previous
+    /// check.
     func lookAtTenants(_ told: inout HostOffer) async {
         tenants.look()
         guard exchange(&told, with: tenants.offer) != tenants.offer else { return }
@@ -90,13 +91,14 @@ extension NodeParts {
 }
 
 extension NodeSettings {
-    /// The owner's tags, and what the node says of its host.
+    /// Returns the tags set by the host's owner, plus those that the node generates.
     func ownTags(offering offer: HostOffer) -> [String: String] {
-        // Where the zone databases of two nodes differ, so may the instants of their jobs.
+        // Nodes with different time zone databases may compute different scheduled times.
         let plain = tags.merging([ZoneDataWatch.tag: ZoneInfoFiles.version]) { $1 }
         var all = plain
         offer.mark(&all)
-        // Or a rule that was taken while the node ran would keep it from starting again.
+        // Drop tags that do not fit, or a rule accepted at run time would keep the node from
+        // restarting.
         let choices = [all.merging(member.pingTags) { $1 }, all]
         return choices.first { GossipSettings.canCarry($0) } ?? plain
     }

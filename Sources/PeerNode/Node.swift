@@ -1,4 +1,5 @@
-// A running node: starts its parts, carries news between them, and ends them in good order.
+// A running node, which starts its components, routes events between them, and stops them
+// gracefully.
 
 internal import Compat
 internal import Notifier
@@ -16,7 +17,7 @@ internal import Scheduler
 internal import Vocabulary
 internal import Workers
 
-/// One `rota-node`, from its first thread to its last.
+/// One `rota-node`, from startup to shutdown.
 package struct Node: Sendable {
     let parts: NodeParts
     let server: MemberServer
@@ -41,13 +42,13 @@ package struct Node: Sendable {
         return Node(parts: parts, server: server)
     }
 
-    /// Where this node serves HTTP.
+    /// The node's HTTP port.
     package var port: Int { server.port }
     package var gossipPort: Int { parts.gossip.boundPort }
 
-    /// Takes part in the cluster until `stopping` yields, then ends in good order.
+    /// Takes part in the cluster until `stopping` yields, then shuts down gracefully.
     ///
-    /// The ladder: claim nothing more, let runs finish for `grace`, end the rest, record every
+    /// The steps are: stop claiming, let runs finish for `grace`, end the rest, record every
     /// outcome, close the session, leave gossip.
     package func run(until stopping: AsyncStream<Void>, grace: Duration) async {
         await withTaskGroup(of: Bool.self) { group in
@@ -72,7 +73,7 @@ package struct Node: Sendable {
                 for await isToldToStop in group where isToldToStop { break }
                 await parts.stop(grace: grace)
             } else {
-                // Nothing was begun; a runner that is still on its way leaves by itself.
+                // Nothing was started, and a runner that is still starting exits by itself.
                 await parts.runner.close()
             }
             group.cancelAll()
@@ -144,16 +145,16 @@ extension NodeParts {
         }
     }
 
-    /// Hands every piece of news to those it concerns, one at a time and in order.
+    /// Routes each event to its consumers, one at a time and in order.
     ///
-    /// A slow store must not hold up what has nothing to do with it: without news of the session's
-    /// trust the runner starts nothing. So what has to be asked of the store is an errand.
+    /// Store calls run in separate tasks, because a slow store must not delay unrelated events: the
+    /// runner starts nothing without updates of the session's trust.
     func carryNews() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await loop.run { await watchTriggers() } }
             group.addTask { await noteTask.run { await noteSession($0) } }
             group.addTask { await listTask.run { _ = await tailer.catchUp() } }
-            // Most of those who listen live on the loop.
+            // Most consumers run on the loop.
             await loop.run { for await item in newsQueue { await carry(item) } }
             triggerWatch.end()
             noteTask.end()
@@ -207,7 +208,7 @@ extension NodeParts {
         case .refresh: listTask.options(())
         case .kill(let order): await runner.kill(order)
         case .successor(let run, let time): await runner.expectSuccessor(of: run, at: time)
-        // It does not wait its turn among the news.
+        // Starts bypass the event queue.
         case .start: break
         }
     }

@@ -42,9 +42,9 @@ package enum NodeCommand {
         ]
     )
 
-    /// Runs the program; answers its exit code.
+    /// Runs the program, and returns its exit code.
     package static func main(_ words: [String]) async -> Int32 {
-        // Nothing for people to type, so the table does not have it.
+        // This command is internal, so it is not in the table.
         if words == [SQLProcess.word] { return await SQLProcess.run() }
         return await MemberProgram.node.main(words, table: table) { invocation in
             switch invocation.path.first {
@@ -115,7 +115,7 @@ package enum NodeCommand {
         host.secretFolders = invocation.texts("secrets")
         host.addresses = invocation.text("task-addresses") ?? ""
         host.taskUser = invocation.text("task-user")
-        // Said at once, rather than by a runner that does not start.
+        // Fail now, rather than later when the runner cannot start.
         if let user = host.taskUser, try HostUser.named(user) == nil {
             throw MemberError("--task-user is \(user.quoted), and there is no such user. Make one")
         }

@@ -6,27 +6,27 @@ package import Platform
 package import Scheduler
 package import Vocabulary
 
-/// Who is told what is in the list: the dispatcher.
+/// The receiver of the job list and its changes, implemented by the dispatcher.
 package protocol ListHolder: Sendable {
-    /// A whole list of jobs, page by page; behind the last, there are no others.
+    /// Loads one page of a full job list; jobs that are absent after the last page no longer exist.
     func load(_ page: JobPage) async
-    /// Calendars of a whole list: they count also where newer ones were known, since the list's
-    /// history may have gone back.
+    /// Loads the calendars of a full job list, replacing even newer ones, since the history may
+    /// have been rolled back.
     func load(_ calendars: [CalendarEntry]) async
     func calendars(_ entries: [CalendarEntry]) async
     func calendarsRemoved(_ names: [ObjectKey]) async
-    /// The list has no other calendars than these.
+    /// Removes every calendar that is not in `kept`.
     func calendarsRemoved(allBut kept: Set<ObjectKey>) async
     func put(_ entries: [JobEntry]) async
     func removed(_ uids: [UID]) async
-    /// Whether this node takes no new runs.
+    /// Sets whether this node is draining, and so takes no new runs.
     func drain(_ isDraining: Bool) async
 }
 
-/// Reads this node's copy of the list, first whole and then change by change.
+/// Loads this node's replica in full, and then follows its changes.
 ///
-/// When the history that it stands on is gone, it reads the whole list again; what is not in there
-/// was deleted meanwhile, and nobody else is going to say so.
+/// If the history at its cursor is gone, it reloads everything. Objects that are then missing were
+/// deleted meanwhile, and no change will report that.
 package struct ListFollower: Sendable {
     private let replica: Replica
     private let feed: ChangeFeed
@@ -53,19 +53,19 @@ package struct ListFollower: Sendable {
         let loader = ListLoader(replica: replica, holder: holder, log: log)
         var cursor: FeedCursor?
         await monitor.loop("job-list", every: .zero) {
-            // A load alone is no success, or it would hide a feed that keeps failing.
+            // A load alone does not count as a success, or it would hide a feed that keeps failing.
             if cursor == nil {
                 let start = try await loader.load()
                 await setDrain(try await replica.record(NodeDocument.key(of: me)))
                 let filter = FeedFilter(kinds: [.calendar, .job, .node])
                 cursor = feed.cursor(since: start, filter: filter)
             }
-            // One that has thrown would only repeat its error.
+            // Discard a cursor that has thrown, since it would only repeat its error.
             if let current = cursor.take(), try await follow(current) { cursor = current }
         }
     }
 
-    /// Applies the next changes; `false` if the history that `cursor` stands on is gone.
+    /// Applies the next changes; returns `false` if the history at `cursor` is gone.
     private func follow(_ cursor: FeedCursor) async throws -> Bool {
         try await withTaskCancellationHandler {
             do throws(FeedError) {
@@ -82,14 +82,15 @@ package struct ListFollower: Sendable {
     }
 
     private func apply(_ items: [FeedItem]) async {
-        // The last word on each counts; `nil`: it is gone.
+        // The last change to each object wins; `nil` means that it is gone.
         var jobs: [UID: JobEntry?] = [:]
         var calendars: [ObjectKey: CalendarEntry?] = [:]
         for item in items {
             switch item {
             case .put(let record):
                 switch record.key.kind {
-                // What an edit that cannot be read has replaced must not race on.
+                // An unreadable edit removes the job, so that its previous version is no longer
+                // scheduled.
                 case .job: jobs[record.uid] = .some(entry(of: record))
                 case .node: await setDrain(record)
                 case .calendar:
@@ -103,7 +104,7 @@ package struct ListFollower: Sendable {
             case .bookmark, .lagging: break
             }
         }
-        // Jobs that name them come after them.
+        // Apply calendars before the jobs that refer to them.
         let gone = calendars.filter { $0.value == nil }.keys.sorted()
         if !gone.isEmpty { await holder.calendarsRemoved(gone) }
         let present = calendars.values.compactMap { $0 }.sorted { $0.name < $1.name }
@@ -114,7 +115,8 @@ package struct ListFollower: Sendable {
         if !changed.isEmpty { await holder.put(changed) }
     }
 
-    /// A body that this release cannot read is said so; it never stops the others.
+    /// Parses a job's record; if this release cannot, it logs that and returns `nil`, so others
+    /// continue.
     private func entry(of record: ObjectRecord) -> JobEntry? {
         do {
             return JobEntry(
@@ -130,7 +132,7 @@ package struct ListFollower: Sendable {
         }
     }
 
-    /// `nil`: nothing is said about this node.
+    /// Applies the drain state in `record` if it is this node's; `nil` means not draining.
     private func setDrain(_ record: ObjectRecord?) async {
         guard let record else { return await holder.drain(false) }
         guard record.key.name == me.text else { return }
@@ -141,7 +143,8 @@ package struct ListFollower: Sendable {
 }
 
 extension CalendarEntry {
-    /// One that this release cannot read is as good as gone: its jobs wait, and say why.
+    /// Parses a calendar's record; an unreadable one counts as deleted, so its jobs wait and report
+    /// why.
     init?(_ record: ObjectRecord, log: DaemonLog) {
         do {
             self.init(

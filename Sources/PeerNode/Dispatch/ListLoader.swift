@@ -1,4 +1,4 @@
-// Brings the whole list into the scheduler's index, from columns.
+// Loading of the whole job list into the scheduler's index, from the replica's columns.
 
 package import JobList
 internal import Manifests
@@ -20,12 +20,12 @@ struct ListLoader: Sendable {
         self.log = log
     }
 
-    /// Loads the list; answers from where its changes have to be followed.
+    /// Loads the job list, and returns the revision from which to follow its changes.
     ///
-    /// What is known of an earlier loading and is not in the list any more is removed.
+    /// Objects from an earlier load that are no longer in the job list are removed.
     func load() async throws(ReplicaError) -> Revision {
         let began = SystemClock.monotonic
-        // Whatever changes while the list is read comes again with its changes.
+        // Changes made during the load are delivered again by the feed.
         let start = await replica.position().revision
         try await loadCalendars()
         let count = try await loadJobs()
@@ -37,7 +37,7 @@ struct ListLoader: Sendable {
         return start
     }
 
-    /// Jobs that name them come after them.
+    /// Loads all calendars, which must precede the jobs that refer to them.
     private func loadCalendars() async throws(ReplicaError) {
         var found: Set<ObjectKey> = []
         var key: ObjectKey?
@@ -68,9 +68,9 @@ struct ListLoader: Sendable {
     }
 }
 
-/// Reads the list's columns as the scheduler takes them.
+/// Reads the replica's job columns as pages for the scheduler.
 package enum ListColumns {
-    /// Hands over all jobs of `replica`, so many a page.
+    /// Passes all jobs of `replica` to `take`, in pages of up to `limit`.
     ///
     /// - Returns: How many were read, and how many this release cannot read.
     package static func read(
@@ -142,10 +142,10 @@ package enum ListColumns {
 private struct OutlineNumbering {
     private var places: [Int64: Int] = [:]
     private var count = 0
-    /// All numbers that came, readable or not.
+    /// The replica's numbers of all outlines seen so far, readable or not.
     private(set) var known: Set<Int64> = []
 
-    /// Fills `page`; answers how many rows are left out because they cannot be read.
+    /// Fills `page`, and returns the number of rows omitted because they cannot be read.
     mutating func take(_ rows: EntryPage, into page: inout JobPage) -> Int {
         for (number, outline) in rows.outlines.sorted(by: { $0.key < $1.key }) {
             known.insert(number)

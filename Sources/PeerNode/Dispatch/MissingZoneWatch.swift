@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// Notices zones that are missing, tells of each once, and says when to look for them again.
+/// Tracks missing time zones, reports each once, and decides when to check for them again.
 package struct MissingZoneWatch: Sendable {
     private static let interval = Duration.seconds(10)
 
@@ -11,14 +11,15 @@ package struct MissingZoneWatch: Sendable {
 
     package init() {}
 
-    /// Those of `missing` that were not missing when last asked, by name.
+    /// Returns the zones in `missing` that were not missing at the previous call, sorted by name.
     package mutating func news(among missing: [String]) -> [String] {
         let news = missing.filter { !told.contains($0) }
         told = Set(missing)
         return news.sorted()
     }
 
-    /// Whether it is time to see if somebody has installed them: a look reads files.
+    /// Whether it is time to check for newly installed zones; checks are spaced out as they read
+    /// files.
     package mutating func isTimeToLook(at now: MonotonicInstant) -> Bool {
         if let lookedAt, lookedAt.duration(to: now) < Self.interval { return false }
         lookedAt = now

@@ -1,39 +1,43 @@
-// What keeps this node out of the race for runs, by its own judgement.
+// The self-detected conditions that keep this node from claiming runs.
 
 internal import Membership
 internal import Gossip
 internal import Synchronization
 internal import Vocabulary
 
-/// The doubts a node has about itself; read from any thread.
+/// A node's self-detected health problems, readable from any thread.
 final class NodeHealth: Sendable {
     struct Doubts: Equatable, Sendable {
-        /// Its copy of the list has been behind the store's for too long.
+        /// Whether the replica has been behind the store for too long.
         var isStale = false
-        /// Its clock is off by more than the bound.
+        /// Whether the node's clock is off by more than the allowed bound.
         var isClockOff = false
-        /// Most clocks differ from each other: everybody's is to be doubted.
+        /// Whether most members' clocks disagree, so that none can be trusted.
         var areClocksSplit = false
-        /// How far the others' clocks are ahead of its own; `nil` without others.
+        /// How far other members' clocks are ahead of this node's; `nil` if there are none.
         var clockOffset: Duration?
-        /// What most of the others' time zone data is, if its own is of another release.
+        /// The most common time zone data release, if this node's is different.
         var otherZoneData: String?
-        /// Its runner does not answer.
+        /// Whether the runner is not responding.
         var isRunnerSilent = false
-        /// Since when it has had no session to rely on.
+        /// The time since which the node has had no trusted session.
         var untrustedSince: MonotonicInstant?
         var clockOffSince: MonotonicInstant?
 
-        /// Whether workers are sent to their next node, lest a wrong clock start their jobs.
+        /// Whether to redirect workers to their next node, so that a wrong clock does not start
+        /// their jobs.
         ///
-        /// That is so for two seconds a minute: a worker without another node must come back.
+        /// This is true for only two seconds a minute, since a worker without another node must
+        /// come back.
         func passesWorkersOn(at now: MonotonicInstant) -> Bool {
             clockOffSince.map { $0.duration(to: now).milliseconds % 60_000 < 2_000 } ?? false
         }
-        /// Output of runs is no longer kept here; this keeps the node out of nothing.
+        /// Whether run output is no longer stored here; this flag does not make the node
+        /// ineligible.
         var isDiskFull = false
 
-        /// Whether that has lasted for ten seconds, which no hiccup of the store does.
+        /// Whether the node has had no trusted session for ten seconds, longer than any brief store
+        /// failure.
         func hasLostSession(at now: MonotonicInstant) -> Bool {
             untrustedSince.map { $0.duration(to: now) >= .seconds(10) } ?? false
         }
@@ -43,7 +47,7 @@ final class NodeHealth: Sendable {
 
     var doubts: Doubts { state.withLock(\.self) }
 
-    /// Changes the doubts; answers what they were before.
+    /// Updates the health state, and returns its previous value.
     @discardableResult
     func change(_ change: (inout Doubts) -> Void) -> Doubts {
         state.withLock { doubts in
@@ -55,7 +59,8 @@ final class NodeHealth: Sendable {
 }
 
 extension [Member] {
-    /// The alive nodes among them, `me` with the doubts that the others may not have heard of yet.
+    /// Returns the live nodes as candidates, giving `me` its local state, which gossip may not have
+    /// yet.
     func candidates(
         _ me: NodeName,
         isDraining: Bool,
@@ -63,7 +68,7 @@ extension [Member] {
     ) -> [Candidate] {
         aliveNodes.map { member in
             var candidate = Candidate(member)
-            // Those who doubt themselves as well may not have been heard yet.
+            // Other nodes distrust their clocks too, but their flags may not have arrived yet.
             if doubts.areClocksSplit { candidate.isClockOff = true }
             guard member.name == me else { return candidate }
             candidate.isDraining = isDraining

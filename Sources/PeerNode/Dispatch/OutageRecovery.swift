@@ -6,12 +6,12 @@ internal import Vocabulary
 ///
 /// The store still counts those as running, and would skip their jobs' due times for overlap.
 struct OutageRecovery: Sendable {
-    /// Several times as long as ``Completions`` waits between two tries.
+    /// The delay before claiming, several times the retry interval of ``Completions``.
     private static let delay = Duration.seconds(2)
 
     private var claimsFrom: MonotonicInstant?
 
-    /// Whether claims wait for a later renewal than the one that was answered at `now`.
+    /// Whether claims must wait for a later renewal than the one that completed at `now`.
     mutating func delaysClaims(isRenewal: Bool, hadLapsed: Bool, at now: MonotonicInstant) -> Bool {
         // A further lapse does not prolong the wait, or a slow store would get no claims at all.
         if hadLapsed, claimsFrom == nil { claimsFrom = now.advanced(by: Self.delay) }

@@ -5,35 +5,35 @@ package import JobList
 package import Platform
 package import Vocabulary
 
-/// Asks the store several times a second what has moved, and fetches it.
+/// Polls the store for changes several times a second, and fetches them.
 package struct StoreWatch: Sendable {
-    /// What the watch has found.
+    /// A change that the watch has detected.
     package enum Update: Sendable {
         case triggers
         case kills
-        /// The list here has been behind the store's for ``patienceWithList``, or is so no more.
+        /// The replica has been behind the store for ``patienceWithList``, or has caught up again.
         case stale(Bool)
     }
 
-    /// What this node lacks, and since when.
+    /// A store position that the replica has not reached, and when that was first seen.
     private struct ReplicationLag {
-        /// Where the store stood then.
+        /// The store's position at `since`.
         let head: Position
         let since: MonotonicInstant
     }
 
-    /// How long gossip has to bring what this node lacks.
+    /// How long to wait for gossip to deliver missing changes before fetching them.
     private static let gossipPatience = Duration.seconds(1)
-    /// How long the list may be behind before it is too old to decide by.
+    /// How long the replica may lag before it counts as stale.
     private static let patienceWithList = Duration.seconds(2)
 
-    /// How long the store is asked to wait for something new.
+    /// The timeout of a long poll of the store.
     private static let patience = Duration.seconds(1)
-    /// The pause while something is outstanding.
+    /// The shortest poll timeout while the replica is behind.
     private static let interval = Duration.milliseconds(200)
-    /// How long a tailer asks the store to wait while edits come: it looks more often then.
+    /// The shorter poll timeout that a tailer uses while edits are arriving.
     private static let briskPatience = Duration.milliseconds(50)
-    /// How long edits are taken to be coming after one has.
+    /// How long after an edit a tailer keeps using the shorter timeout.
     private static let briskness = Duration.seconds(5)
 
     private let store: any LeaseStore
@@ -69,7 +69,7 @@ package struct StoreWatch: Sendable {
                 behindSince: replicationLag?.since,
                 movedAt: movedAt
             )
-            // Before the list is followed, which may take long.
+            // Report triggers before fetching edits, which may take long.
             if pulse.triggers != last?.triggers { await tell(.triggers) }
             if let last, last.head != pulse.head { movedAt = SystemClock.monotonic }
             replicationLag = await follow(pulse.head, replicationLag)
@@ -82,7 +82,8 @@ package struct StoreWatch: Sendable {
         }
     }
 
-    /// The next pulse: at once at the start, soon while this node is behind.
+    /// Returns the store's next pulse: immediately on the first call, and sooner while this node is
+    /// behind.
     private func next(
         after last: StorePulse?,
         behindSince: MonotonicInstant?,
@@ -91,7 +92,8 @@ package struct StoreWatch: Sendable {
         guard let last else { return try await store.pulse() }
         var limit = Self.patience
         if let behindSince {
-            // Soon enough to see what gossip has not brought in time, and not with every edit.
+            // Poll soon enough to catch what gossip has not delivered in time, but not for every
+            // edit.
             let left = Self.gossipPatience - behindSince.duration(to: SystemClock.monotonic)
             limit = max(Self.interval, min(limit, left))
         }
@@ -101,8 +103,8 @@ package struct StoreWatch: Sendable {
         return try await store.pulse(after: last, within: limit)
     }
 
-    /// Whether the list here is where the store is, or, while edits come all the time, where the
-    /// store was at the last look.
+    /// Whether the replica is at the store's position or, during continuous edits, at least at its
+    /// position in the previous poll.
     private func isLevel(with head: Position, last: Position?) async -> Bool {
         let have = await replica.position()
         if have == head { return true }
@@ -110,10 +112,10 @@ package struct StoreWatch: Sendable {
         return have.revision >= last.revision && head.revision > have.revision
     }
 
-    /// Fetches edits if this node is a tailer, or if gossip has not brought them within a second.
+    /// Fetches edits if this node is a tailer, or if gossip has not delivered them within a second.
     ///
-    /// While edits come all the time this node is always a little behind, which is no reason to
-    /// fetch: what it lacked a second ago has to be what it still lacks.
+    /// During continuous edits a node is always slightly behind, so it fetches only if it still
+    /// lacks a change that it lacked a second ago.
     private func follow(_ head: Position, _ known: ReplicationLag?) async -> ReplicationLag? {
         let have = await replica.position()
         guard have != head else { return nil }
@@ -130,7 +132,7 @@ package struct StoreWatch: Sendable {
     }
 }
 
-/// Whether a copy of the list is too old to decide by.
+/// Tracks whether a replica is too stale to schedule from.
 package struct Freshness: Sendable {
     private let patience: Duration
     private var behindSince: MonotonicInstant?
@@ -140,7 +142,7 @@ package struct Freshness: Sendable {
         self.patience = patience
     }
 
-    /// Whether it is stale now, if that has changed.
+    /// Returns whether the replica is now stale, or `nil` if that has not changed.
     package mutating func news(isLevel: Bool, at now: MonotonicInstant) -> Bool? {
         behindSince = isLevel ? nil : behindSince ?? now
         let wasStale = isStale

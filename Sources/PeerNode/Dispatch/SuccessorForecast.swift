@@ -1,4 +1,4 @@
-// Until when each task may go on if this node loses the store.
+// How long each task may keep running if this node loses its connection to the store.
 
 internal import JobList
 internal import LockLease
@@ -8,18 +8,19 @@ internal import Vocabulary
 
 /// Keeps ``RunOrder/successorAt`` of this node's open runs up to date.
 ///
-/// A successor is a run that must not overlap with the task. The forecast has everything that the
-/// cluster would start by itself after a takeover. It cannot have what somebody asks for after this
-/// node has been cut off.
+/// A successor is a run that must not overlap with the task. The forecast covers everything that
+/// the cluster would start automatically after a takeover. It cannot cover runs that users request
+/// after this node has been cut off.
 struct SuccessorForecast: Sendable {
     /// The jobs before a follower, any start of which leads to a run of the follower.
     private struct Chain {
         let upstream: Set<UID>
         let first: UID
         let isSerial: Bool
-        /// When none of them was seen at work; `nil` if one has been since.
+        /// The time at which all upstream jobs were seen idle; `nil` if one has been active since.
         var idleAt: Instant?
-        /// Whether the survey before found one at work, so that it may just be between two jobs.
+        /// Whether the previous survey found an active job, so the chain may just be between two
+        /// jobs.
         var wasBusy = false
 
         init?(before job: UID, in survey: JobSurvey) {
@@ -37,13 +38,17 @@ struct SuccessorForecast: Sendable {
     /// Which runs a task must not overlap with.
     private enum Exclusion: Equatable {
         case nothing
-        /// The task only waits for a person, so not even the jobs after it are in its way.
+        /// The task only waits for approval, so it does not even conflict with downstream jobs.
         case idle
-        /// A repetition, or the next run in a pool. Another node can also watch a Pod at once.
+        /// A retry after node loss, or the next run in a pool.
+        ///
+        /// Another node can also adopt a Pod at once.
         case whatFollowsTakeover
-        /// The job's other runs. If it `queues`, a time that meets the run waits for it.
+        /// The job's other runs.
+        ///
+        /// With `queues`, a scheduled time that overlaps the run waits for it.
         case ownJob(queues: Bool)
-        /// The runs that the jobs before it lead to.
+        /// The job's runs that its upstream jobs trigger.
         case chain
 
         init(of cause: Cause, _ spec: JobSpec, in chain: Chain? = nil) {
@@ -64,28 +69,29 @@ struct SuccessorForecast: Sendable {
 
     private struct Entry {
         let grant: Grant
-        /// The job's times up to here had their verdicts when the run began.
+        /// The job's cursor when the run began; all scheduled times up to it were decided.
         let cursorAtStart: Instant
         var successorAt: Instant
-        /// `nil` for an adopted run until its job was read, which may have been edited.
+        /// The runs to exclude; `nil` for an adopted run until its possibly edited job has been
+        /// read.
         var exclusion: Exclusion?
         /// The job's revision at the last survey.
         var revision: Revision?
         var chain: Chain?
         var hasFollowers = false
-        /// Whether its loss would start a later job of its chain, or its timer's replacement.
+        /// Whether losing the run would start a later job of its chain, or its timer's replacement.
         var isFollowedAfterLoss = false
     }
 
     private var entries: [RunID: Entry] = [:]
-    /// How many starts of each job wait; `nil` until the store has said so.
+    /// The number of waiting starts for each job; `nil` until the store has reported it.
     private var waiting: [UID: Int]?
-    /// Starts that were the only one of their job, and may be running here by now.
+    /// The starts that were their job's only waiting one, and may be running on this node by now.
     private var due: Set<RunKey> = []
     /// First jobs of chains that have just started, whose survey needs no read of the store.
     private var unsurveyed: Set<UID> = []
 
-    /// Follows a run that is about to start, and answers when its successor could begin.
+    /// Tracks a run that is about to start, and returns when its successor could begin.
     mutating func add(
         _ order: RunOrder,
         links: JobLinks,
@@ -102,14 +108,15 @@ struct SuccessorForecast: Sendable {
         return entry.successorAt
     }
 
-    /// Follows a run that a former life of this node has started.
+    /// Tracks a run that this node's previous process started.
     mutating func adopt(_ order: RunOrder) {
         entries[order.grant.run] = entry(of: order, cursor: nil)
     }
 
     mutating func remove(_ run: RunID) { entries[run] = nil }
 
-    /// Takes in `event`, after the scheduler has; answers what to tell the runner and to look up.
+    /// Handles `event` after the scheduler has, and returns the runner updates and surveys to
+    /// perform.
     mutating func handle(
         _ event: DispatchMachine.Event,
         by scheduler: inout SchedulerMachine,
@@ -124,7 +131,7 @@ struct SuccessorForecast: Sendable {
             learn(from: survey)
             return revise(&scheduler, now)
         case .heard(.put(let jobs)):
-            // Not left to the survey, which may need the store.
+            // Update the exclusions now rather than in the survey, which may need the store.
             let running = Dictionary(grouping: entries.values, by: \.grant.key.job)
             for edited in jobs {
                 for entry in running[edited.uid] ?? [] {
@@ -154,7 +161,8 @@ struct SuccessorForecast: Sendable {
         }
     }
 
-    /// Asks about the jobs that may have been edited, and those that depend on their chains.
+    /// Requests a survey of jobs that may have been edited, or whose forecast depends on their
+    /// chain.
     private func survey(_ scheduler: SchedulerMachine, _ now: Instant) -> [DispatchMachine.Action] {
         let open = entries.values.filter { entry in
             scheduler.knownRevision(of: entry.grant.key.job) != entry.revision
@@ -218,7 +226,8 @@ struct SuccessorForecast: Sendable {
         )
     }
 
-    /// `nil` if this node knows too little, as it does just after its start.
+    /// Returns when a successor could begin; `nil` if data is missing, as just after the node
+    /// starts.
     private func forecast(
         for entry: Entry,
         _ scheduler: inout SchedulerMachine,
@@ -239,7 +248,8 @@ struct SuccessorForecast: Sendable {
             let decided = min(scheduler.cursor(of: chain.first) ?? .epoch, idleAt)
             next = scheduler.nextStart(of: chain.first, after: max(key.instant, decided), at: now)
         case .ownJob(let queues):
-            // A cursor that has left starts waiting may be known here before those starts are.
+            // This node may see an advanced cursor before it sees the starts that were queued with
+            // it.
             var decided = entry.grant.cause == .catchUp ? key.instant : entry.cursorAtStart
             if !queues, let cursor = scheduler.cursor(of: key.job), cursor > entry.cursorAtStart {
                 decided = cursor

@@ -4,26 +4,27 @@ internal import LockLease
 internal import Scheduler
 internal import Vocabulary
 
-/// What a node knows of waiting timers: for each job that has some due soon, when to ask.
+/// Tracks when to claim the timers of each job that has some due soon.
 ///
-/// Nothing here grows with the timers. Times are those of the store's clock.
+/// Its size does not depend on the number of timers. All times are on the store's clock.
 struct TimerQueues: Sendable {
-    /// Whose places a job's timers take: those of a tenant's quota, and of one of its pools.
+    /// The tenant quota and the pool that a job's timers count against.
     struct Places: Equatable {
         let tenant: String
         let pool: String?
     }
 
     private struct Queue {
-        /// When a claim may win something.
+        /// The next time at which a claim could win a timer.
         var next: Instant?
         var floor: Instant?
-        /// What has kept the last claim from more, and until when.
+        /// The obstacle that limited the last claim, and the time until which to hold off.
         var hold: (obstacle: TimerOutcome.Obstacle?, until: Instant)?
-        /// Under a pool or a quota, most of a full claim would be read in vain.
+        /// The claim size, reduced under a pool or quota, where most of a full claim would be read
+        /// in vain.
         var limit = batchLimit
         var sent: (claim: TimerClaim, at: MonotonicInstant)?
-        /// The turn in which it has last won anything.
+        /// The turn in which this job last won a timer.
         var served = 0
         var places: Places?
 
@@ -35,7 +36,8 @@ struct TimerQueues: Sendable {
 
     static let summaryInterval = Duration.seconds(2)
     private static let batchLimit = 250
-    /// How late a timer is when a node takes it that is not its first; and one without any lane.
+    /// How overdue a timer must be for a node to claim it outside its lanes, or if it has no lanes
+    /// at all.
     private static let patience = Duration.milliseconds(250)
     private static let longPatience = Duration.seconds(1)
     private static let pauseAfterFailure = Duration.milliseconds(200)
@@ -50,16 +52,16 @@ struct TimerQueues: Sendable {
 
     func claim(of job: UID) -> TimerClaim? { queues[job]?.sent?.claim }
 
-    /// The store's clock, by its last reading.
+    /// Estimates the store's clock from its last reading.
     ///
-    /// Rather ahead than behind: a claim tells the truth.
+    /// The estimate errs ahead, since the response to an early claim corrects it.
     func clock(at now: Moment) -> Instant {
         reading.map { $0.clock.advanced(by: $0.at.duration(to: now.monotonic)) } ?? now.wall
     }
 
     mutating func read(_ clock: Instant, askedAt time: MonotonicInstant) { reading = (clock, time) }
 
-    /// Takes in when the oldest timer of `job` may start, as of `clock`.
+    /// Records when the oldest timer of `job` may start, as of `clock`.
     mutating func count(_ job: UID, oldest: Instant, at clock: Instant, _ standing: TimerAssignment)
     {
         let isFirst = !standing.lanes.isEmpty
@@ -76,7 +78,8 @@ struct TimerQueues: Sendable {
         expect(hint.job, at: isOthers ? hint.at.advanced(by: Self.patience) : hint.at)
     }
 
-    /// This node has freed places of the job's pool or quota, for all jobs that wait for those.
+    /// Wakes all jobs that wait for the pool or quota in which this node has freed capacity of
+    /// `job`.
     mutating func release(_ job: UID) {
         guard let freed = queues[job]?.places else { return }
         for (other, queue) in queues where queue.places?.tenant == freed.tenant {
@@ -87,18 +90,18 @@ struct TimerQueues: Sendable {
         }
     }
 
-    /// The jobs to ask for now; those that have waited longest come first.
+    /// Returns the jobs whose timers should be claimed now, the least recently served first.
     func due(at clock: Instant) -> [UID] {
         queues.filter { $1.wake.map { $0 <= clock } == true }
             .sorted { ($0.value.served, $0.key) < ($1.value.served, $1.key) }.map(\.key)
     }
 
-    /// When the next job will be due that is not yet.
+    /// Returns the earliest time after `clock` at which a job becomes due.
     func wake(after clock: Instant) -> Instant? {
         queues.values.compactMap(\.wake).filter { $0 > clock }.min()
     }
 
-    /// Completes `draft` by what is known of `job`, and notes that it is under way.
+    /// Completes `draft` from the state of the job's queue, and records it as in flight.
     mutating func send(_ draft: TimerClaim, of job: UID, at now: Moment) -> TimerClaim {
         var queue = queues[job] ?? Queue()
         var claim = draft
@@ -137,7 +140,7 @@ struct TimerQueues: Sendable {
         queues[job]?.next = again
     }
 
-    /// The next summary brings it back, if there is reason to.
+    /// Drops the queue of `job`; the next summary restores it if needed.
     mutating func forget(_ job: UID) { queues[job] = nil }
 
     private mutating func expect(_ job: UID, at time: Instant) {

@@ -3,14 +3,14 @@
 package import LockLease
 package import Vocabulary
 
-/// Sees to it that every trigger is heard of once it may be claimed; does nothing itself.
+/// Ensures that every trigger is fetched once it may be claimed; it has no side effects.
 ///
-/// One question is under way at a time, so no older answer overtakes a newer one. What changes
-/// during a question is asked for after it. The alarm goes by elapsed time, so this node's wall
-/// clock has no part in it. The shell must answer every `ask` with `answered` or `failed`.
+/// Only one query is in flight at a time, so responses stay in order. A change during a query
+/// causes another one afterwards. Wake-ups use monotonic time, not this node's wall clock. The
+/// shell must answer every `ask` with `answered` or `failed`.
 package struct TriggerMachine: Sendable {
     package enum Event: Sendable {
-        /// The store's triggers may be others now.
+        /// The store's triggers may have changed.
         case changed
         case answered(TriggerOutlook)
         case failed
@@ -20,7 +20,8 @@ package struct TriggerMachine: Sendable {
     package enum Action: Equatable, Sendable {
         /// Ask the store for its outlook, with ``TriggerMachine/limit``.
         case ask
-        /// Hand the scheduler all that may be claimed, and how many starts of each job wait.
+        /// Pass the scheduler the claimable triggers, and the number of waiting starts for each
+        /// job.
         case list([Trigger], waiting: [UID: Int] = [:])
         case wake(at: MonotonicInstant)
     }
@@ -33,16 +34,18 @@ package struct TriggerMachine: Sendable {
     /// How many triggers of each job are asked for at once.
     package static let limit = 250
     private static let pauseAfterFailure = Duration.milliseconds(200)
-    /// After an answer that could not hold all: the rest comes up as these are done with.
+    /// The poll interval after a truncated response; the rest appears as these triggers are
+    /// handled.
     private static let pauseAfterFullAnswer = Duration.seconds(1)
-    /// While any trigger waits, since nothing tells of a step of the store's clock.
+    /// The longest poll interval while triggers wait, since nothing reports a step of the store's
+    /// clock.
     private static let longestPause = Duration.seconds(10)
 
     private var phase = Phase.idle(alarm: nil)
 
     package init() {}
 
-    /// Takes in what happened at `now`, and says what the shell is to do, in this order.
+    /// Handles `event` at `now`, and returns the actions for the shell to perform in order.
     package mutating func handle(_ event: Event, at now: MonotonicInstant) -> [Action] {
         switch (phase, event) {
         case (.idle, .changed), (.asking(_, isOutdated: true), .failed):
@@ -55,7 +58,7 @@ package struct TriggerMachine: Sendable {
         case (.asking(_, isOutdated: true), .answered(let outlook)):
             return [.list(outlook.due, waiting: outlook.waiting)] + ask(at: now)
         case (.asking(let since, isOutdated: false), .answered(let outlook)):
-            // From the question: the answer may have been long on its way.
+            // Measure from the request, since the response may have been delayed.
             let alarm = pause(after: outlook).map {
                 max(since.advanced(by: $0), now.advanced(by: .milliseconds(1)))
             }
@@ -78,7 +81,7 @@ package struct TriggerMachine: Sendable {
         return alarm.map { [.wake(at: $0)] } ?? []
     }
 
-    /// How long `outlook` holds if the store tells of no change; `nil`: for ever.
+    /// How long `outlook` stays valid unless the store reports a change; `nil` means indefinitely.
     private func pause(after outlook: TriggerOutlook) -> Duration? {
         guard !outlook.due.isEmpty || outlook.next != nil else { return nil }
         let counts = Dictionary(outlook.due.lazy.map { ($0.key.job, 1) }, uniquingKeysWith: +)

@@ -1,17 +1,17 @@
-// The shell around `TriggerMachine`: asks the store, and hands the scheduler what it says.
+// The shell around `TriggerMachine`, which queries the store and passes triggers to the scheduler.
 
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// A node's one way of hearing of triggers.
+/// The only source of a node's triggers.
 struct TriggerWatch: Sendable {
     private let events = Mailbox<TriggerMachine.Event>()
 
-    /// Has the store asked soon, however often this is called meanwhile.
+    /// Requests a query of the store; repeated calls are coalesced.
     func refresh() { events.post(.changed) }
 
-    /// Lets ``run(asking:on:log:list:)`` return once the question under way is answered.
+    /// Makes ``run(asking:on:log:list:)`` return once the current query has completed.
     func end() { events.close() }
 
     /// Watches until ``end()``, or until the surrounding task is cancelled.

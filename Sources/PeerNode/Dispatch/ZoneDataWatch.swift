@@ -2,17 +2,18 @@
 
 package import Vocabulary
 
-/// Notices nodes whose time zone database is of another release than one's own.
+/// Detects nodes whose time zone database release differs from this node's.
 ///
-/// Two releases may name different instants for one schedule; each would be claimed, rightly.
+/// Two releases may yield different times for one schedule, and each would be a valid claim.
 package struct ZoneDataWatch: Sendable {
-    /// The tag under which every node tells its release.
+    /// The tag in which every node reports its release.
     package static let tag = "tzdata"
 
-    /// How long a release has to be there: a package replaces one file after the other.
+    /// How long a new release must be present before use, since a package replaces files one by
+    /// one.
     private static let patience = Duration.seconds(3)
 
-    /// The release that schedules go by here.
+    /// The release that this node uses to evaluate schedules.
     private var own: String
     private var known: [NodeName: String] = [:]
     private var installed: (release: String, since: MonotonicInstant)?
@@ -21,7 +22,7 @@ package struct ZoneDataWatch: Sendable {
         self.own = own
     }
 
-    /// The release to go by from now on, if another than one's own has been installed.
+    /// Returns the release to switch to, once a different one has been installed for long enough.
     package mutating func renewal(found: String, at now: MonotonicInstant) -> String? {
         guard found != own, found != "unknown" else {
             installed = nil
@@ -38,9 +39,9 @@ package struct ZoneDataWatch: Sendable {
         return found
     }
 
-    /// The nodes that differ and did not so when last asked, in the order of their names.
+    /// Returns the nodes whose release newly differs since the previous call, sorted by name.
     ///
-    /// Nodes that do not tell are passed over.
+    /// Nodes that report no release are ignored.
     package mutating func newlyDiffering(
         among alive: [(name: NodeName, tags: [String: String])]
     ) -> [(name: NodeName, release: String)] {
