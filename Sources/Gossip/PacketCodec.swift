@@ -1,15 +1,15 @@
-// Datagrams, unsealed: a version byte, then frames of (type, length, body).
+// The plaintext datagram format: a version byte, then frames of (type, length, body).
 
 package import Vocabulary
 
-/// Turns frames into the bytes of a datagram and back.
+/// Encodes frames into a datagram, and decodes them.
 ///
-/// A reader skips frames of types it does not know, unless the type has bit 7 set, and ignores
-/// what a known frame has beyond the fields it knows: so a release can add both.
+/// Decoding skips unknown frame types unless bit 7 is set, and ignores trailing fields in known
+/// frames, so a release can add both.
 package enum PacketCodec {
-    /// Changes only when an older release could not read the rest at all.
+    /// The format version, which changes only if an older release could not read the rest at all.
     package static let version: UInt8 = 1
-    /// Frames in one datagram; more is not believed.
+    /// The maximum number of frames accepted in one datagram.
     package static let frameLimit = 512
 
     private enum FrameType: UInt8 {
@@ -41,10 +41,10 @@ package enum PacketCodec {
         return writer.bytes.count
     }
 
-    /// The frames of a datagram; any bytes may come in.
+    /// Decodes the frames of a datagram; safe for arbitrary input.
     ///
-    /// Changes that are not news are left out, and of their records nothing is read: of a change
-    /// that is pushed by many only the first is worth it.
+    /// Batches that fail `isNews` are skipped without decoding their records, since many peers push
+    /// the same batch and only the first copy is needed.
     package static func decode(
         _ bytes: [UInt8],
         news isNews: (Revision) -> Bool = { _ in true }
@@ -204,7 +204,7 @@ extension ByteWriter {
         }
     }
 
-    /// Shards mostly lie at the same tick: one base, small differences.
+    /// Writes times as one base plus small deltas, since most shards are at the same tick.
     private mutating func shards(_ shards: [SettledShard]) {
         let base = shards.map(\.through).max() ?? .epoch
         signed(base.unixMilliseconds)

@@ -1,36 +1,36 @@
-// Whether the others are still there: one is asked each interval, in an order of chance.
+// Failure detection: probes one member per interval, in random order.
 
 internal import Vocabulary
 
-/// The probe under way, whose turn is next, and probes passed on for others.
+/// Tracks the probe in flight, the probe order, and the probes relayed for other members.
 struct Prober: Sendable {
     struct Probe: Equatable, Sendable {
         let number: UInt64
         let target: NodeName
         let address: PeerAddress
         let sent: MonotonicInstant
-        /// What our wall clock said then.
+        /// Our wall clock time when the probe was sent.
         var wallClock: Instant?
         var isIndirect = false
-        /// Its host took a stream.
+        /// Whether the target's host accepted a stream connection.
         var isConnected = false
-        /// Others that were asked to help, and those that said that they got no answer either.
+        /// The number of indirect probes requested, and the number that reported no response.
         var helpers = 0
         var nacks = 0
     }
 
-    /// Somebody else's question, sent on under a number of ours.
+    /// Another member's indirect probe, forwarded under one of our own numbers.
     struct Relay: Equatable, Sendable {
         let number: UInt64
         let asker: PeerAddress
         let askersNumber: UInt64
-        /// When we tell the asker that we got no answer; `nil` once we have.
+        /// When to send the requester a nack; `nil` once it has been sent.
         var nackDue: MonotonicInstant?
     }
 
     static let relayLimit = 64
     static let mostBurden = 8
-    /// Who doubts itself this much accuses nobody.
+    /// The local health score at or above which a member may not suspect others.
     static let burdenWithoutVote = 4
     private static let tripCount = 64
     private static let leastTrips = 8
@@ -41,29 +41,29 @@ struct Prober: Sendable {
     var relays: [Relay] = []
     /// When the last datagram came in.
     var heard = MonotonicInstant(sinceBoot: .zero)
-    /// How much we doubt ourselves; it slows us down and makes us patient with others.
+    /// The local health score; higher values slow our probes and lengthen their timeouts.
     ///
     /// - SeeAlso: Lifeguard, section IV-A.
     private(set) var burden = 0
     /// The last round trips, the oldest first.
     private var trips: [Duration] = []
     private var longestTrip = Duration.zero
-    /// Whose host is there while the process is silent, since when, and when to look again.
+    /// When each member with a reachable host went silent, and when to probe it again.
     private var stopped: [NodeName: MonotonicInstant] = [:]
     private var rechecks: [(name: NodeName, due: MonotonicInstant)] = []
     private var lagNoticed: MonotonicInstant?
-    /// When doubt last grew, or faded.
+    /// When `burden` last increased or decayed.
     private var doubted = MonotonicInstant(sinceBoot: .zero)
     private static let doubtFades = Duration.seconds(3)
 
-    /// How long a probe waits before others are asked: four times the longest of the last round
-    /// trips, which is about their 99th percentile, within bounds.
+    /// The timeout before indirect probes start: four times the longest recent round trip (about
+    /// the 99th percentile), within bounds.
     func timeout(_ tuning: GossipTuning) -> Duration {
         guard trips.count >= Self.leastTrips else { return tuning.probeTimeout }
         return min(tuning.longestTimeout, max(tuning.shortestTimeout, longestTrip * 4))
     }
 
-    /// When the others are asked to help, for the probe under way.
+    /// When to start indirect probes for the probe in flight.
     func helpDue(_ tuning: GossipTuning) -> MonotonicInstant? {
         guard let probe, !probe.isIndirect else { return nil }
         return probe.sent + timeout(tuning) * (burden + 1)
@@ -77,14 +77,14 @@ struct Prober: Sendable {
         return next
     }
 
-    /// We were away: the probe under way says nothing about its target.
+    /// Discards the probe in flight after a local stall, which makes its result meaningless.
     mutating func forgive(at now: MonotonicInstant, next: MonotonicInstant) {
         probe = nil
         if due != nil { due = next }
         doubtMyself(by: 2, at: now)
     }
 
-    /// We were late, if not away: counted once per `interval`.
+    /// Raises `burden` after a late wake-up short of a stall, at most once per `interval`.
     mutating func noticeLag(at now: MonotonicInstant, _ interval: Duration) {
         if let lagNoticed, lagNoticed.duration(to: now) < interval { return }
         lagNoticed = now
@@ -96,8 +96,8 @@ struct Prober: Sendable {
         doubted = now
     }
 
-    /// Doubt fades though no probe is answered: there may be nobody left who could answer, and
-    /// then somebody must still say so.
+    /// Decays `burden` over time even without responses, so that a sole survivor can still declare
+    /// the others failed.
     mutating func recover(at now: MonotonicInstant) {
         guard burden > 0, doubted.duration(to: now) >= Self.doubtFades else { return }
         burden -= 1
@@ -116,7 +116,7 @@ struct Prober: Sendable {
         if trips.removeFirst() == longestTrip { longestTrip = trips.max() ?? .zero }
     }
 
-    /// Whether a silent member whose host is there may be accused; if not, it is asked again.
+    /// Whether a silent member with a reachable host may be suspected; if not, schedules a recheck.
     mutating func mayAccuse(
         _ name: NodeName,
         silentSince sent: MonotonicInstant,
@@ -165,16 +165,16 @@ extension GossipMachine {
             wallClock: wallClock
         )
         var frames = [Frame.ping(number, target: target.name, from: sender)]
-        // Whoever is accused hears it first from those who can take the objection.
+        // Send a suspect its suspicion directly, so that it can refute it to us.
         if target.state != .alive { frames.insert(held(target, at: now), at: 0) }
         send(frames, to: target.address)
     }
 
-    /// Neither we nor a helper got an answer in time.
+    /// Handles a probe that timed out both directly and indirectly.
     private mutating func giveUp(_ silent: Prober.Probe, at now: MonotonicInstant) {
         prober.probe = nil
-        // Helpers that do not even say so: it may be us who hear nobody. But not if anybody was
-        // heard meanwhile, or the crash of most of a cluster would make the rest doubt itself.
+        // Missing nacks suggest that the fault is ours, unless any datagram arrived meanwhile.
+        // Without that exception, a crash of most members would make the rest doubt themselves.
         if silent.helpers > 0, 2 * silent.nacks < silent.helpers, prober.heard < silent.sent {
             prober.doubtMyself(by: 1, at: now)
         }
@@ -199,7 +199,7 @@ extension GossipMachine {
         hasNews = true
     }
 
-    /// Asks others to probe the silent one, and tries a stream ourselves.
+    /// Requests indirect probes of the silent target, and also pings it over a stream.
     private mutating func askForHelp() {
         guard var probe = prober.probe else { return }
         let target = probe.target
@@ -236,14 +236,14 @@ extension GossipMachine {
         return nil
     }
 
-    /// Of those who hear of a suspect some ask it soon: it can object, or they confirm.
+    /// Makes a random few of the members probe a new suspect soon, to refute or confirm it.
     mutating func confirmSoon(_ name: NodeName) {
         let lot = Int.random(in: 0..<max(1, roster.presentCount), using: &chance)
         guard lot < tuning.indirectProbes + 1, prober.queue.last != name else { return }
         prober.queue.append(name)
     }
 
-    /// Lets a new member be probed in this round, at a turn of chance.
+    /// Inserts a new member at a random position in the current probe round.
     mutating func queueForProbe(_ name: NodeName) {
         prober.queue.append(name)
         let last = prober.queue.count - 1
@@ -280,10 +280,10 @@ extension GossipMachine {
     }
 
     /// - Parameters:
-    ///   - number: The answered probe's.
-    ///   - sender: Who answered.
-    ///   - address: Where the answer came from; `nil` if on a stream, which takes longer.
-    ///   - now: When.
+    ///   - number: The number of the acknowledged probe.
+    ///   - sender: The member that responded.
+    ///   - address: The response's source address; `nil` for a stream, which is slower.
+    ///   - now: The time of receipt.
     mutating func receiveAck(
         _ number: UInt64,
         from sender: Sender,
@@ -291,7 +291,7 @@ extension GossipMachine {
         now: MonotonicInstant
     ) {
         if let probe = prober.probe, probe.number == number, probe.target == sender.name {
-            // One that a helper passed on tells nothing about the way between us.
+            // A relayed ack does not measure the direct path.
             if address == probe.address { measure(probe, answeredBy: sender, at: now) }
             prober.succeed()
         }
@@ -301,7 +301,7 @@ extension GossipMachine {
         }
     }
 
-    /// What is held about `member`, to be told to somebody.
+    /// Returns a statement frame with our current view of `member`.
     func held(_ member: Member, at now: MonotonicInstant) -> Frame {
         guard let record = roster[member.name] else {
             return .statement(Statement(member, by: me.name))

@@ -1,24 +1,24 @@
-// Which of two claims about a member is believed, and for how long a suspect may object.
+// Resolves conflicting statements about a member, and computes suspicion timeouts.
 
 internal import Vocabulary
 
 extension Roster {
-    /// What a claim did.
+    /// The effect of a statement on the roster.
     enum Verdict: Equatable {
-        /// It says nothing new.
+        /// The statement contains nothing new.
         case known
-        /// It is believed; `isAppearance` when the member was not present before.
+        /// The statement was accepted; `isAppearance` if the member was not present before.
         case news(isAppearance: Bool)
-        /// Another one suspects the same.
+        /// An additional member confirmed an existing suspicion.
         case confirmed
-        /// It is outdated, and whoever believes it should hear better.
+        /// The statement is outdated, and its sender should receive this newer state.
         case outdated(Member)
     }
 
-    /// Weighs one claim.
+    /// Applies one statement to the roster.
     ///
-    /// A claim that somebody failed never makes an alive member failed here, only suspect: after
-    /// a partition both sides hold such claims, and the accused must have its time to object.
+    /// A failure statement only makes an alive member suspect: after a partition both sides hold
+    /// such statements, and the member needs time to refute them.
     mutating func weigh(_ statement: Statement, at now: MonotonicInstant) -> Verdict {
         let claimed = statement.member.standing
         guard let place = place(of: statement.member.name) else {
@@ -41,7 +41,7 @@ extension Roster {
         return .news(isAppearance: !held.isPresent && records[place].member.isPresent)
     }
 
-    /// Starts to suspect a member that did not answer us; `true` if that is news.
+    /// Suspects a member that did not respond to our probe; returns whether that changed anything.
     mutating func suspect(_ name: NodeName, by me: NodeName, at now: MonotonicInstant) -> Bool {
         guard let place = place(of: name) else { return false }
         switch records[place].member.state {
@@ -58,9 +58,9 @@ extension Roster {
         }
     }
 
-    /// Forgets members that are gone for long, and the longest gone beyond the limit.
+    /// Removes members that have been gone too long, and the oldest ones beyond the limit.
     ///
-    /// - Returns: Where those were that failed: they may be there again some day.
+    /// - Returns: The removed members, since failed ones may come back at the same address.
     mutating func reap(at now: MonotonicInstant) -> [Member] {
         var reaped = gone.filter { member in
             guard let since = self[member.name]?.since else { return false }
@@ -81,12 +81,12 @@ extension Roster {
         return reaped
     }
 
-    /// How many that are gone are remembered.
+    /// The maximum number of failed or departed members to keep.
     var goneLimit: Int { max(tuning.goneLimit, 2 * presentCount) }
 
     private mutating func meet(_ statement: Statement, at now: MonotonicInstant) -> Verdict {
         guard records.count < RosterSnapshot.limit, !isForgotten(statement) else { return .known }
-        // Whoever tells of many that are gone must not fill our memory before the next reaping.
+        // A peer that reports many departed members must not fill our memory before the next reap.
         guard statement.member.isPresent || gonePlaces.count < 2 * goneLimit else {
             return .known
         }
@@ -100,7 +100,7 @@ extension Roster {
         return .news(isAppearance: statement.member.isPresent)
     }
 
-    /// Whether everybody forgets this claim by now; else two peers would keep it alive for ever.
+    /// Whether `statement` is past retention; accepting it would let two peers revive it forever.
     private func isForgotten(_ statement: Statement) -> Bool {
         switch statement.member.state {
         case .alive, .suspect: false
@@ -126,7 +126,7 @@ extension Roster {
         return .confirmed
     }
 
-    /// Somebody says that a member present here failed.
+    /// Handles a statement that a member we consider present has failed.
     private mutating func doubt(
         _ place: Int,
         _ statement: Statement,
@@ -183,7 +183,7 @@ extension Roster {
         )
     }
 
-    /// How long a suspect has, by how many others confirmed.
+    /// The suspicion timeout, which shrinks with the number of confirmations.
     ///
     /// - SeeAlso: Dadgar, Phillips and Currey, "Lifeguard", 2017, section IV-B; their formula for
     ///   two expected confirmations gives the three factors.
@@ -192,7 +192,7 @@ extension Roster {
         let least =
             tuning.probeInterval * Double(tuning.suspicionFactor)
             * max(1, RoughLogarithm.decimal(count))
-        // With fewer than two others besides us and the suspect nobody could confirm.
+        // Confirmations need at least two members besides us and the suspect.
         guard count >= 4 else { return least }
         let used = [0, 0.631, 1][min(confirmations, 2)]
         let most = least * Double(tuning.suspicionStretch)

@@ -1,20 +1,20 @@
-// What one peer believes about the others, and which claims change it.
+// One peer's table of the other members, and the operations that update it.
 
 internal import Vocabulary
 
-/// The other members; what happens often costs the same however many there are.
+/// The table of other members; frequent operations take constant time.
 struct Roster: Equatable, Sendable {
     struct Record: Equatable, Sendable {
         var member: Member
-        /// Since when its state has been so.
+        /// When the member entered its current state.
         var since: MonotonicInstant
-        /// While it is suspect.
+        /// The suspicion timer, set while the member is suspect.
         var suspicion: Suspicion?
-        /// What its last answers said of its clock, the oldest first.
+        /// The clock offsets measured by recent probes, oldest first.
         var offsets: [Duration] = []
-        /// Where it is in the list of those present, or of those gone.
+        /// The record's index in `presentPlaces` or `gonePlaces`.
         fileprivate var seat = 0
-        /// What it adds to the digest.
+        /// The member's contribution to the roster digest.
         fileprivate(set) var mark: UInt64 = 0
 
         init(_ member: Member, since: MonotonicInstant, suspicion: Suspicion? = nil) {
@@ -24,23 +24,23 @@ struct Roster: Equatable, Sendable {
         }
     }
 
-    /// How long a suspect has left to object.
+    /// The time that a suspect has to refute its suspicion.
     struct Suspicion: Equatable, Sendable {
         let started: MonotonicInstant
         var deadline: MonotonicInstant
-        /// Who found out, at most three.
+        /// The members that raised or confirmed the suspicion, at most three.
         var accusers: [NodeName]
     }
 
-    /// Ordered by chance and by what happened; every record is in one of the two lists.
+    /// All records, in no particular order; each is in `presentPlaces` or `gonePlaces`.
     private(set) var records: [Record] = []
     private var places: [NodeName: Int] = [:]
     private(set) var presentPlaces: [Int] = []
     private(set) var gonePlaces: [Int] = []
     private var suspectPlaces: [Int] = []
-    /// Who holds an address, as far as known: the last that claimed it.
+    /// The member that most recently advertised each address.
     private var homes: [PeerAddress: NodeName] = [:]
-    /// The same for two peers that believe the same of who is present, this peer not included.
+    /// A digest of the present members, excluding this peer; equal views give equal digests.
     private(set) var digest: UInt64 = 0
     let tuning: GossipTuning
 
@@ -57,19 +57,19 @@ struct Roster: Equatable, Sendable {
     /// - Complexity: O(members).
     var present: [Member] { presentPlaces.map { records[$0].member } }
     var presentCount: Int { presentPlaces.count }
-    /// One of each that is present.
+    /// The hash of each present member.
     var marks: [UInt64] { presentPlaces.map { records[$0].mark } }
     var suspectCount: Int { suspectPlaces.count }
     var gone: [Member] { gonePlaces.map { records[$0].member } }
 
-    /// Whether the member is there to be seen by others at this address.
+    /// Whether a present member advertises `address`.
     func isPresent(at address: PeerAddress) -> Bool {
         guard let name = homes[address], let place = places[name] else { return false }
         let member = records[place].member
         return member.isPresent && member.address == address
     }
 
-    /// Who holds an address, as far as known.
+    /// The member last known to use `address`.
     func member(at address: PeerAddress) -> Member? {
         homes[address].flatMap { self[$0]?.member }
     }
@@ -81,7 +81,7 @@ struct Roster: Equatable, Sendable {
 
     func place(of name: NodeName) -> Int? { places[name] }
 
-    /// The present member that comes next after `name`, and after the last the first.
+    /// The next present member after `name` in name order, wrapping around.
     ///
     /// - Complexity: O(members).
     func successor(of name: NodeName) -> Member? {
@@ -98,7 +98,7 @@ struct Roster: Equatable, Sendable {
         return next.map { records[$0].member }
     }
 
-    /// Gives up suspects whose time is over, and returns their names.
+    /// Marks suspects whose timeout has expired as failed, and returns their names.
     mutating func failOverdue(at now: MonotonicInstant) -> [NodeName] {
         let overdue = suspectPlaces.filter { place in
             records[place].suspicion.map { $0.deadline <= now } ?? false
@@ -113,7 +113,7 @@ struct Roster: Equatable, Sendable {
         return overdue.map { records[$0].member.name }
     }
 
-    /// Gives every suspect `delay` more: we were away and may have missed its objection.
+    /// Extends every suspicion by `delay`, since we stalled and may have missed a refutation.
     mutating func postpone(by delay: Duration, atLeastTo floor: MonotonicInstant) {
         for place in suspectPlaces {
             guard let deadline = records[place].suspicion?.deadline else { continue }
@@ -121,7 +121,7 @@ struct Roster: Equatable, Sendable {
         }
     }
 
-    /// Notes a sign of life: how its sender is, and how far its copy of the list.
+    /// Records the load, health and replica position that `sender` reported directly.
     mutating func recordSignOfLife(_ sender: Sender) {
         guard let place = places[sender.name],
             records[place].member.bootEpoch == sender.bootEpoch
@@ -132,7 +132,7 @@ struct Roster: Equatable, Sendable {
         records[place].member.burden = sender.vitals.burden
     }
 
-    /// Notes what one probe measured.
+    /// Records the round-trip time and clock offset measured by one probe.
     mutating func recordProbe(_ name: NodeName, roundTrip: Duration, clockOffset: Duration?) {
         guard let place = places[name] else { return }
         records[place].member.roundTrip = roundTrip
@@ -144,7 +144,7 @@ struct Roster: Equatable, Sendable {
         records[place].member.clockOffset = ClockSkew.median(of: records[place].offsets)
     }
 
-    /// Our own clock jumped: what was measured with it is corrected.
+    /// Corrects the measured clock offsets after our own clock jumped by `step`.
     mutating func shiftClocks(by step: Duration) {
         for place in records.indices where records[place].member.clockOffset != nil {
             records[place].offsets = records[place].offsets.map { $0 - step }
@@ -194,7 +194,7 @@ struct Roster: Equatable, Sendable {
         if record.suspicion != nil { suspectPlaces.append(place) }
     }
 
-    /// Forgets one that is gone; the last record takes its place.
+    /// Removes a failed or departed member, and moves the last record into its slot.
     mutating func remove(_ place: Int) {
         let record = records[place]
         leaveSeat(of: record)
@@ -245,9 +245,9 @@ struct Roster: Equatable, Sendable {
 }
 
 extension Member {
-    /// What this member adds to the digest of a roster: nothing once it is gone.
+    /// The member's contribution to a roster digest, or 0 once it is gone.
     ///
-    /// Suspicion is left out: it is one peer's doubt for a while, and no difference to reconcile.
+    /// Suspicion is excluded, because it is temporary and local to a peer and needs no reconciling.
     var mark: UInt64 {
         guard isPresent else { return 0 }
         var hash: UInt64 = 0xcbf2_9ce4_8422_2325
@@ -258,7 +258,7 @@ extension Member {
 }
 
 extension MonotonicInstant {
-    /// The next whole microsecond, which every timer can keep.
+    /// The time rounded up to a whole microsecond, a resolution that every timer supports.
     var roundedUp: Self {
         let (seconds, attoseconds) = sinceBoot.components
         let microseconds = (attoseconds + 999_999_999_999) / 1_000_000_000_000

@@ -1,11 +1,11 @@
-// Hints that are worth more the sooner they arrive; what they say is also in the store.
+// Time-sensitive hints between members, whose information is also in the store.
 
 package import Vocabulary
 
-/// A shard whose instants have their verdicts up to a point.
+/// A virtual shard whose scheduled times were all run or skipped up to some point.
 package struct SettledShard: Hashable, Sendable, CustomStringConvertible {
     package let shard: VirtualShard
-    /// Every instant of the shard's jobs up to here is decided.
+    /// The time up to which every scheduled time of the shard's jobs is decided.
     package let through: Instant
 
     package init(shard: VirtualShard, through: Instant) {
@@ -16,21 +16,20 @@ package struct SettledShard: Hashable, Sendable, CustomStringConvertible {
     package var description: String { "shard \(shard.number) through \(through)" }
 }
 
-/// What one peer tells others beside the list and the membership.
+/// A message between peers that concerns neither the job list nor the membership.
 package enum Signal: Equatable, Sendable {
-    /// Repeated until acknowledged; delivered once per order sent.
+    /// A kill order, resent until acknowledged and delivered once per order sent.
     case kill(KillOrder)
-    /// Best effort, once to everybody.
+    /// These virtual shards are settled; broadcast once, best effort.
     case settled([SettledShard])
-    /// The sender has no slot for what is due in these shards up to then: best effort, once to
-    /// everybody.
+    /// The sender has no slot for runs due in these shards by then; broadcast once, best effort.
     case passed([SettledShard])
-    /// Where jobs have started whose route asks for that: best effort, once to everybody.
+    /// Where jobs started, for routes that use the last node; broadcast once, best effort.
     case ran([LastNode])
-    /// There are new triggers in the store: best effort, once to everybody.
+    /// The store has new triggers; broadcast once, best effort.
     case triggers
-    /// The store has a failure or a message for the notifier: best effort, once to everybody.
+    /// The store has a failure or a message for the notifier; broadcast once, best effort.
     case post
-    /// Timers of a job will be due soon: best effort, once to everybody.
+    /// A job's timers will be due soon; broadcast once, best effort.
     case timers(TimerHint)
 }

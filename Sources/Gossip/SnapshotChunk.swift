@@ -1,18 +1,18 @@
-// A piece of a copy of the list on its way to a member that starts afresh.
+// A piece of a replica snapshot, sent to a member that needs a full copy.
 
 package import Vocabulary
 
-/// Some objects in key order, as bytes that only whoever keeps copies can read.
+/// A range of objects in key order, in an encoding that only the replica code reads.
 ///
-/// Gossip carries them without looking inside; the digest is over `rows` and checked before any
-/// of it is believed.
+/// Gossip treats the bytes as opaque. The digest covers `rows`, and is verified before they are
+/// used.
 package struct SnapshotChunk: Equatable, Sendable {
-    /// Where the sender's copy stood when this was read.
+    /// The position of the sender's replica when the chunk was read.
     package var position: Position
-    /// The sender has dropped tombstones up to here.
+    /// The revision up to which the sender has dropped tombstones.
     package var tombFloor: Revision
     package var count: Int
-    /// Nothing comes after this in key order.
+    /// Whether this is the last chunk in key order.
     package var isLast: Bool
     package var digest: Digest
     package var rows: [UInt8]

@@ -1,10 +1,10 @@
-// Questions and answers on streams, unsealed.
+// The plaintext format of requests and responses on streams.
 
 package import Vocabulary
 
-/// Turns what is said on a stream into bytes and back.
+/// Encodes and decodes stream messages.
 package enum StreamCodec {
-    /// One message, whole; a shell cuts it into frames and refuses more than this.
+    /// The size limit for a whole message, which the transport enforces and splits into frames.
     package static let messageLimit = 64 << 20
 
     private enum RequestType: UInt8 {
@@ -95,7 +95,7 @@ package enum StreamCodec {
         return writer.bytes
     }
 
-    /// A question; any bytes may come in.
+    /// Decodes a request; safe for arbitrary input.
     package static func decodeRequest(
         _ bytes: [UInt8]
     ) throws(GossipCodecError) -> StreamRequest {
@@ -119,7 +119,7 @@ package enum StreamCodec {
         }
     }
 
-    /// An answer; any bytes may come in.
+    /// Decodes a response; safe for arbitrary input.
     package static func decodeReply(_ bytes: [UInt8]) throws(GossipCodecError) -> StreamReply {
         var reader = try opened(bytes)
         let code = try reader.byte()
@@ -143,7 +143,7 @@ package enum StreamCodec {
         }
     }
 
-    /// How many bytes `batch` adds to an answer.
+    /// How many bytes `batch` adds to a response.
     package static func size(of batch: ChangeBatch) -> Int {
         var writer = ByteWriter()
         writer.batch(batch)
@@ -162,7 +162,7 @@ package enum StreamCodec {
 
 extension ByteWriter {
     mutating func sheet(_ value: RosterSnapshot) {
-        // Blocks, so that a later release may say more in each.
+        // Entries are length-prefixed, so that a later release can append fields.
         var entry = ByteWriter()
         entry.sender(value.sender)
         block(entry.bytes)
@@ -213,7 +213,7 @@ extension ByteReader {
         var statements: [Statement] = []
         for _ in 0..<(try count("members", upTo: RosterSnapshot.limit)) {
             entry = try inner("a member", upTo: WireLimit.entry)
-            // One member that this release cannot read must not keep us from all the others.
+            // One entry that this release cannot decode must not invalidate the others.
             if let statement = ifValid({ try entry.statement() }) { statements.append(statement) }
         }
         return RosterSnapshot(sender: sender, statements: statements)

@@ -1,15 +1,15 @@
-// How many members may fall under suspicion in a while.
+// Rate-limits new suspicions of members.
 
 internal import Vocabulary
 
-/// Suspicions that may still begin here; objections are never held back.
+/// A token bucket for new suspicions; refutations are never limited.
 ///
-/// Without it a network that loses much ends in everybody accusing everybody.
+/// Without it, heavy packet loss would lead to every member suspecting every other.
 struct SuspicionBudget: Equatable, Sendable {
     private var left = 0.0
     private var filled: MonotonicInstant?
 
-    /// Takes one, if there is one, when `count` members are known.
+    /// Takes a token if one is available; the refill rate grows with the member `count`.
     mutating func spend(at now: MonotonicInstant, members count: Int) -> Bool {
         let rate = 2 + Double(count) / 100
         let most = 2 * rate
@@ -27,8 +27,7 @@ struct SuspicionBudget: Equatable, Sendable {
 }
 
 extension GossipMachine {
-    /// Whether doubt about a member may be believed: there is a budget, and those who doubt their
-    /// own health have no say.
+    /// Whether to accept a suspicion, which needs budget and an accuser that is itself healthy.
     mutating func mayDoubt(_ statement: Statement, at now: MonotonicInstant) -> Bool {
         switch statement.member.state {
         case .alive, .left: return true

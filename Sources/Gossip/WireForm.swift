@@ -1,8 +1,8 @@
-// The wire form of members and of entries of the list.
+// The wire format of members and job list entries.
 
 internal import Vocabulary
 
-/// How long each thing may be on the wire; longer is a fault of the sender.
+/// Size limits on the wire; exceeding one is the sender's error.
 enum WireLimit {
     static let name = 127
     static let address = 255
@@ -11,7 +11,7 @@ enum WireLimit {
     static let zones = 4
     static let zone = 64
     static let body = 16 << 20
-    /// One statement of a sheet: far more than the fields known today.
+    /// The limit for one statement in a roster snapshot, far above what today's fields need.
     static let entry = 16 << 10
     static let text = 1_024
     static let records = 1 << 20
@@ -48,7 +48,7 @@ extension ByteWriter {
         number(UInt64(value.load.slots))
         byte(value.burden)
         word(value.rosterDigest)
-        // 0 says that there is none; nobody's clock is right before 1970.
+        // 0 encodes a missing time; a clock before 1970 is wrong anyway.
         let milliseconds = value.wallClock?.unixMilliseconds ?? -1
         number(milliseconds < 0 ? 0 : UInt64(milliseconds) + 1)
     }
@@ -121,7 +121,7 @@ extension ByteReader {
         PeerAddress(try text("an address", upTo: WireLimit.address))
     }
 
-    /// Bounded, so that there is always a later one.
+    /// Reads a boot epoch, bounded so that it can always be incremented.
     mutating func bootEpoch() throws(GossipCodecError) -> UInt64 {
         try number("a boot epoch", upTo: 1 << 62)
     }
@@ -219,7 +219,7 @@ extension ByteReader {
         return ChangeBatch(previous: previous, position: position, records: records)
     }
 
-    /// The revision of the batch that begins here, which is left to be read.
+    /// Peeks at the revision of the next batch without consuming it.
     func batchRevision() throws(GossipCodecError) -> Revision {
         var reader = self
         _ = try reader.position()

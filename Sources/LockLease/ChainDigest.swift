@@ -1,9 +1,9 @@
-// The digest that chains one commit to the one before it, the same at the store and at every copy.
+// The digest that chains each commit to the previous one, in the store and in every replica.
 
 internal import Sealing
 package import Vocabulary
 
-/// Computes and checks the digests of the list's history.
+/// Computes and checks the digests of the job list's history.
 package enum ChainDigest {
     /// The digest of the history up to and including the commit `revision`.
     ///
@@ -37,18 +37,18 @@ package enum ChainDigest {
         return Hashing.digest(form.bytes)
     }
 
-    /// What an ``ObjectRecord/digest`` is to be for this body; a deleted object has an empty body.
+    /// The expected ``ObjectRecord/digest`` for `body`; a deleted object has an empty body.
     package static func digest(ofBody body: [UInt8]) -> Digest {
         Hashing.digest(body)
     }
 
-    /// The same of a part of an array.
+    /// The expected record digest for a body given as an array slice.
     package static func digest(ofBody body: ArraySlice<UInt8>) -> Digest {
         Hashing.digest(body)
     }
 }
 
-/// Bytes that two different sequences of fields never share: every text carries its length.
+/// An unambiguous encoding of a sequence of fields, in which every string is length-prefixed.
 private struct CanonicalForm {
     var bytes: [UInt8] = []
 

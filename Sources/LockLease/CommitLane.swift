@@ -1,15 +1,15 @@
-// Which of a node's claims and ends may wait for each other.
+// Partitions a node's claims and run completions into independent queues.
 
-/// Calls of one lane go in order and in batches; no lane waits for another.
+/// A queue of store calls that are batched in order; no lane blocks another.
 ///
-/// A call in the wrong lane is slower, never wrong: the store decides by its own copy of the job.
+/// A call in the wrong lane is slower but still correct: the store uses its own copy of the job.
 package enum CommitLane: Hashable, Sendable {
     /// Jobs without a ``JobFlow``, of all tenants.
     case plain
-    /// One tenant's chains, parts and pools.
+    /// One tenant's chains, shards and pools.
     case flows(tenant: String)
 
-    /// The tenant whose flows it has.
+    /// The tenant whose flows use this lane, or `nil` for the plain lane.
     package var tenant: String? {
         switch self {
         case .plain: nil

@@ -1,9 +1,9 @@
-// How many connections a store's server allows, and how many members take.
+// How many connections a store's server allows, and how many the members use.
 
 /// The connections that a server has for a cluster.
 package enum ConnectionBudget: Equatable, Sendable {
-    /// A pooler shares out the server's connections, and passes on no notifications.
+    /// A pooler multiplexes the server's connections, and does not forward notifications.
     case pooled
-    /// `hasLogs`: The database also has a log store, to which each node needs one more.
+    /// Direct connections; with `hasLogs`, each node needs one more for the database's log store.
     case direct(available: Int, perMember: Int, hasLogs: Bool)
 }

@@ -2,9 +2,9 @@
 
 package import Vocabulary
 
-/// Writes records in the bytes that stores keep, in Base64; every later release reads those.
+/// Encodes records as Base64 of the stores' binary format, which every later release can read.
 package enum BackupForm {
-    /// The text that ``objects(in:)`` reads.
+    /// Encodes `objects` for ``objects(in:)``.
     package static func text(of objects: [SavedObject]) -> String {
         var writer = CompactWriter()
         writer.put(each: objects) { writer, object in
@@ -14,10 +14,10 @@ package enum BackupForm {
         return Base64Codec.text(writer.bytes)
     }
 
-    /// The text that ``past(in:)`` reads.
+    /// Encodes runs and skips for ``past(in:)``.
     package static func text(of past: [RunEvent]) -> String { Base64Codec.text(past.bytes) }
 
-    /// The text that ``ledger(in:)`` reads; keys under `local/` are one store's own, and left out.
+    /// Encodes entries for ``ledger(in:)``, omitting the store-specific keys under `local/`.
     package static func text(of ledger: [LedgerEntry]) -> String {
         var writer = CompactWriter()
         writer.put(each: ledger.filter { !$0.key.hasPrefix("local/") }) { writer, entry in
@@ -27,7 +27,7 @@ package enum BackupForm {
         return Base64Codec.text(writer.bytes)
     }
 
-    /// The text that ``timers(in:)`` reads.
+    /// Encodes `timers` for ``timers(in:)``.
     package static func text(of timers: [TimerRecord]) -> String {
         var writer = CompactWriter()
         writer.put(each: timers) { writer, timer in
@@ -38,7 +38,7 @@ package enum BackupForm {
         return Base64Codec.text(writer.bytes)
     }
 
-    /// The timers in `text`; `nil` if no backup can hold one of them.
+    /// Decodes the timers in `text`, or returns `nil` if any is invalid in a backup.
     package static func timers(in text: String) -> [TimerRecord]? {
         var reader = CompactReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
         let timers = ifValid {
@@ -60,7 +60,7 @@ package enum BackupForm {
             && timer.attempts.allSatisfy { isID($0.run.text) && $0.fence.rawValue < Int64.max / 2 }
     }
 
-    /// The entries in `text`; `nil` if no backup can hold one of them.
+    /// Decodes the ledger entries in `text`, or returns `nil` if any is invalid in a backup.
     package static func ledger(in text: String) -> [LedgerEntry]? {
         var reader = CompactReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
         let entries = ifValid {
@@ -72,7 +72,7 @@ package enum BackupForm {
         return isSound == true && reader.isAtEnd ? entries : nil
     }
 
-    /// The objects in `text`; `nil` if no backup can hold one of them.
+    /// Decodes the objects in `text`, or returns `nil` if any is invalid in a backup.
     package static func objects(in text: String) -> [SavedObject]? {
         guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)) else { return nil }
         var reader = CompactReader(bytes)
@@ -85,7 +85,7 @@ package enum BackupForm {
         return objects
     }
 
-    /// The runs and skips in `text`; `nil` if no backup can hold one of them.
+    /// Decodes the runs and skips in `text`, or returns `nil` if any is invalid in a backup.
     package static func past(in text: String) -> [RunEvent]? {
         guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)),
             let past = ifValid({ try [RunEvent](bytes) }), past.allSatisfy(isSound)
@@ -93,7 +93,7 @@ package enum BackupForm {
         return past
     }
 
-    /// Every member would refuse a commit whose body is not that of its digest.
+    /// Whether `object` is valid; every member would reject a body that does not match its digest.
     private static func isSound(_ object: SavedObject) -> Bool {
         let record = object.record
         return record.key.kind.isBackedUp && isID(record.uid.text)
@@ -120,7 +120,7 @@ package enum BackupForm {
             && text.utf8.allSatisfy { $0 > 0x20 && $0 != UInt8(ascii: "/") }
     }
 
-    /// The years 1 to 9999.
+    /// Whether `instant` is within the years 1 to 9999.
     private static func isTime(_ instant: Instant) -> Bool {
         (-62_135_596_800_000...253_402_300_799_999).contains(instant.unixMilliseconds)
     }

@@ -1,18 +1,18 @@
-// Which backup something is from, and where the numbers of a restored cluster go on.
+// Identifies a backup, and determines where a restored cluster's numbering resumes.
 
 package import Vocabulary
 
-/// Names one backup, and says how far the history of its cluster went.
+/// A backup's identity, and the point in its cluster's history at which it was taken.
 package struct BackupMark: Equatable, Sendable {
-    /// The old cluster may have begun so many epochs after the backup, one with each acceptance.
+    /// The epochs reserved for the old cluster, which starts one for each accepted restore.
     private static let spareEpochs: UInt32 = 9
-    /// Far below the epoch whose first number would not fit into 64 bits.
+    /// The epoch limit, far below where an epoch's first number would overflow 64 bits.
     private static let epochLimit: UInt32 = 1_000_000
 
     package let id: String
     /// When the backup began, by the time that the members agreed on.
     package let madeAt: Instant
-    /// The head of the list at that time.
+    /// The job list's head revision when the backup began.
     package let revision: Revision
 
     package init(id: String, madeAt: Instant, revision: Revision) {
@@ -21,13 +21,13 @@ package struct BackupMark: Equatable, Sendable {
         self.revision = revision
     }
 
-    /// The last epoch that is left to the old cluster; a restored one begins beyond it.
+    /// The last epoch reserved for the old cluster; a restored cluster starts after it.
     package var lastEpoch: UInt32 { revision.epoch + Self.spareEpochs }
 
-    /// Where the fences of a job go on that is restored at `now`.
+    /// The value from which fencing tokens resume for a job restored at `now`.
     ///
-    /// They count the milliseconds since the backup. So a second restore of the same file begins
-    /// above the fences of the first, unless a job has started a thousand runs a second.
+    /// It grows by one per millisecond since the backup, so a second restore of the same file
+    /// starts above the first one's tokens, unless a job has started a thousand runs a second.
     func fenceFloor(at now: Instant) -> Fence {
         let age = max(0, madeAt.duration(to: now).milliseconds)
         let halfAnEpoch = StoreHistory.firstNumber(ofEpoch: 1) / 2
@@ -42,7 +42,7 @@ package struct BackupMark: Equatable, Sendable {
         ]
     }
 
-    /// Reads what ``value`` wrote, or `nil` for anything else.
+    /// Decodes ``value``, or returns `nil` for anything else.
     package init?(_ value: Value) {
         guard let id = value["id"]?.string, BackupForm.isID(id),
             let madeAt = value["made"]?.string.flatMap({ Instant(rfc3339: $0) }),

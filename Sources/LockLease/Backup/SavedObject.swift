@@ -1,11 +1,11 @@
-// An object of the list on its way from one store to another.
+// A job list object in transit between two stores.
 
 package import Vocabulary
 
 /// An object as a backup holds it.
 package struct SavedObject: Equatable, Sendable {
     package let record: ObjectRecord
-    /// Of a job: every instant up to here had its verdict.
+    /// For a job, the time up to which every scheduled time was run or skipped.
     package let cursor: Instant
 
     package init(_ record: ObjectRecord, cursor: Instant) {
@@ -15,9 +15,9 @@ package struct SavedObject: Equatable, Sendable {
 
     /// The edit that restores the object with its uid, version, times and author.
     ///
-    /// It conflicts with any object of its name, a deleted one too. The same commit skips a job's
-    /// instants from ``cursor`` until now with the reason `history`, and raises its fence. A job
-    /// without a `gate` starts nothing until somebody edits it.
+    /// It conflicts with any object of the same name, even a deleted one. The same commit skips a
+    /// job's scheduled times from ``cursor`` until now with the reason `history`, and raises its
+    /// fencing token. A job without a `gate` starts no runs until it is edited.
     package func edit(from backup: BackupMark, gate: JobGate?) -> ObjectEdit {
         let gate = record.key.kind == .job && !record.isDeleted ? gate ?? .closed : nil
         var edit = ObjectEdit(
@@ -32,14 +32,14 @@ package struct SavedObject: Equatable, Sendable {
 }
 
 extension ObjectKind {
-    /// Whether backups hold such objects: all but those that belong to one cluster and its hosts.
+    /// Whether backups include this kind; kinds tied to one cluster and its hosts are excluded.
     package var isBackedUp: Bool { self != .member && self != .keyring }
 }
 
 extension Trigger {
-    /// What a backup holds in its place: the old cluster may still start it, so no other does.
+    /// The skip that replaces this trigger in a backup, since the old cluster may still start it.
     ///
-    /// `nil` unless it is an instant of the schedule or of a chain, which needs a verdict.
+    /// `nil` unless it comes from a schedule or a chain, whose times must be either run or skipped.
     package var savedSkip: RunEvent? {
         cause.isOfSchedule || cause == .after
             ? .skipped(key.job, name, .single(key.instant, because: .history)) : nil

@@ -1,38 +1,38 @@
-// What people can order of one instant, and what comes of it.
+// User commands that act on one scheduled time, and their outcomes.
 
 package import Vocabulary
 
-/// An order of a person; given twice, it finds nothing left to do.
+/// An idempotent user command for a flow.
 package enum FlowOrder: Equatable, Sendable {
-    /// Runs again what has not gone well of an instant, from `job` on, and what follows that.
+    /// Reruns the unsuccessful work of a scheduled time from the given job on, and what follows it.
     case retry(UID, Instant, by: String)
-    /// Ends what runs of an instant, from `job` on, and lets nothing more of it start.
+    /// Kills a scheduled time's runs from the given job on, and prevents any further starts.
     case kill(UID, Instant, by: String)
     /// Closes an open run of a job without waiting for its node.
     case decide(UID, RunID, RunState, reason: Reason)
-    /// Gives an instant of any job its next attempt; the jobs after it wait for that.
+    /// Starts the next attempt for any job's scheduled time; downstream jobs wait for it.
     case rerun(Rerun)
-    /// Records an attempt that a person has made by other means; the jobs after it go on.
+    /// Records an attempt that a user made outside Rota, which lets downstream jobs proceed.
     case mark(Mark)
-    /// Takes back those of these starts of one job's backfill that have not begun.
+    /// Cancels these backfill starts of one job, unless they have begun.
     case takeBack([RunKey])
-    /// A node's order: closes a run whose Pod nobody watches, and opens `as` for the same Pod.
+    /// Issued by a node: closes a run whose Pod is unwatched, and opens `as` for the same Pod.
     case adopt(UID, RunID, as: RunID, by: NodeName, SessionID)
-    /// Closes a run whose Pod nobody has seen end, and leaves that Pod to itself.
+    /// Closes a run whose Pod was never seen to finish, and abandons that Pod.
     case giveUp(UID, RunID)
-    /// Changes nothing; is refused if the chain of this first job is busy.
+    /// Changes nothing, but is refused if the chain that this job leads is busy.
     case askTurn(UID)
-    /// Changes nothing; answers what the order would come to.
+    /// A dry run, which returns the order's outcome without changing anything.
     indirect case plan(Self)
 
     package struct Rerun: Equatable, Sendable {
-        /// Which instants that have gone well run once more.
+        /// Which scheduled times may be rerun even though they succeeded.
         package enum Scope: Sendable {
-            /// None: the person believes that it has failed.
+            /// None, because the user believes that the run failed.
             case failure
-            /// Those from which nothing has followed.
+            /// Only scheduled times that triggered nothing downstream.
             case alone
-            /// Any, with all its parts.
+            /// Any scheduled time, with all of its shards.
             case again
         }
 
@@ -40,7 +40,7 @@ package enum FlowOrder: Equatable, Sendable {
         package let instant: Instant
         package let scope: Scope
         package let author: String
-        /// The attempt that it is to be, as a plan has said; `nil`: the next.
+        /// The expected attempt number from a dry run, or `nil` for the next one.
         package var attempt: Int?
 
         package init(_ job: UID, _ instant: Instant, _ scope: Scope, by author: String) {
@@ -54,14 +54,14 @@ package enum FlowOrder: Equatable, Sendable {
     package struct Mark: Equatable, Sendable {
         package let job: UID
         package let instant: Instant
-        /// One that has gone well.
+        /// The state to record, which must be a successful one.
         package let state: RunState
-        /// The id that its record gets.
+        /// The id for the new run record.
         package let run: RunID
         package let author: String
         package var reason = ""
         package var results: [String: String] = [:]
-        /// Whether it is taken also after another instant has been in its serial chain.
+        /// Whether to accept the mark even if another scheduled time has entered the serial chain.
         package var isForced = false
 
         package init(_ job: UID, _ instant: Instant, as state: RunState, _ run: RunID, by: String) {
@@ -74,28 +74,28 @@ package enum FlowOrder: Equatable, Sendable {
     }
 }
 
-/// What a ``FlowOrder`` has come to.
+/// The result of a ``FlowOrder``.
 package struct FlowOutcome: Equatable, Sendable {
     /// Why nothing was done.
     package enum Obstacle: Equatable, Sendable {
-        /// This job runs or waits at the instant.
+        /// The named job is running or waiting for this scheduled time.
         case underWay(String)
         case wentWell
-        /// The jobs before it have not ended as it wants.
+        /// The upstream jobs have not finished with the required outcomes.
         case notReached
-        /// Its chain has one instant at a time, and has this one now.
+        /// The chain runs one scheduled time at a time, and is currently running this one.
         case chainBusy(Instant)
-        /// Its chain is serial, and this instant has been in it since.
+        /// The chain is serial, and this other scheduled time has entered it since.
         case overtaken(Instant)
     }
 
-    /// The names of the jobs that it has changed something of.
+    /// The names of the jobs that the order affected.
     package var jobs: [String] = []
-    /// Of a rerun or a mark: which attempt that is.
+    /// The attempt number, for a rerun or a mark.
     package var attempt: Int?
-    /// Of a rerun: how many parts run, if they are known and not all.
+    /// For a rerun of only some shards, their number, if known.
     package var parts: Int?
-    /// How many starts were taken back.
+    /// The number of starts that were cancelled.
     package var takenBack = 0
     package var obstacle: Obstacle?
 

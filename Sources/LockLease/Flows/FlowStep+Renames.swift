@@ -1,13 +1,13 @@
-// A follower's steps name the jobs before it, so a rename rewrites them.
+// Rewrites a downstream job's steps when an upstream job that they name is renamed.
 
 package import Vocabulary
 
 extension LeaseStore {
-    /// The writes that give the kept steps of `follower` the new names of the jobs before it.
+    /// Returns the writes that update upstream job names in the retained steps of `follower`.
     ///
-    /// They fail their commit if one of its steps has changed meanwhile.
+    /// The commit fails if any of those steps has changed in the meantime.
     ///
-    /// - Complexity: Two reads, O(kept steps).
+    /// - Complexity: Two reads, O(retained steps).
     package func stepWrites(
         of follower: UID,
         after renames: JobRenames
@@ -19,7 +19,7 @@ extension LeaseStore {
         guard let index else { return writes }
         let keys = (index.over + index.open).map { FlowStep.key(follower, $0) }
         let found = try await ledger(keys: keys)
-        // etcd compares few keys at once. A change to an older step shows in the index.
+        // etcd limits comparisons per commit. A change to an older step also changes the index.
         writes += keys.suffix(index.open.count + 1).map { .expect($0, found[$0]) }
         for key in keys {
             let step = decoded(found[key], at: key) { try FlowStep($0) }

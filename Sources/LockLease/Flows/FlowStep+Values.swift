@@ -3,16 +3,16 @@
 internal import Vocabulary
 
 extension FlowStep {
-    /// The most bytes that the values of all parts may have together.
+    /// The size limit in bytes for the results of all shards combined.
     private static let partResultBytes = 16_384
-    /// And counted once for each follower: one commit writes all copies, and must fit every store.
+    /// The limit on shard results summed over all followers, whose copies must fit in one commit.
     static let copiedListBytes = 262_144
-    /// Room for all dropped results that one run can report; parts may report more.
+    /// The most dropped results tracked by name: enough for one run, though shards may exceed it.
     private static let namedLimit = 128
 
-    /// Gives each parameter that it lacks its value, which then holds for all its attempts.
+    /// Resolves each unset parameter; the value then applies to all of the step's attempts.
     ///
-    /// What the chain was started with goes before the schedule's values, and those before the
+    /// The chain's start parameters take precedence over the schedule's, and those over the
     /// defaults.
     mutating func settleParameters(by snapshot: ClaimContext?, at instant: Instant) {
         for (name, parameter) in snapshot?.parameters ?? [:]
@@ -22,15 +22,15 @@ extension FlowStep {
         }
     }
 
-    /// Has its parameters settled anew.
+    /// Clears the parameters so that they are resolved again.
     mutating func forgetParameters() {
         startParameters = [:]
         inputs = inputs.filter { !$0.key.hasPrefix(InputName.parameterPrefix) }
     }
 
-    /// Takes in the results of a last attempt; `part`: its number, if it is one.
+    /// Merges the results of a final attempt; `part` is its shard number, if it has one.
     ///
-    /// Of parts that set the same name, the one with the highest number counts.
+    /// If several shards set the same name, the highest-numbered shard wins.
     mutating func take(_ given: [String: String], dropped lost: [String: ResultLoss], part: Int?) {
         var all = results
         for (name, value) in given where part ?? .max >= parts.owners[name] ?? 0 {
@@ -44,7 +44,7 @@ extension FlowStep {
         if let part { collect(given, of: part) }
     }
 
-    /// Notes that a part has `lost` these results; call it before they are taken in.
+    /// Records that a shard dropped the results `lost`; call this before merging its results.
     mutating func note(lost: some Sequence<String>, byPartThatWentWell wentWell: Bool) {
         guard !wentWell else { return parts.lostByFailed.subtract(lost) }
         parts.lostByFailed.formUnion(
@@ -52,9 +52,10 @@ extension FlowStep {
         )
     }
 
-    /// Takes a person's results in the place of what has failed; parts that went well keep theirs.
+    /// Replaces the results of failed work with a user's; successful shards keep theirs.
     ///
-    /// Among the values of all parts, a person's stands for the first that has failed.
+    /// In the list of all shards' values, the user's value takes the place of the first failed
+    /// shard.
     mutating func take(byHand given: [String: String]) {
         guard let place = parts.failed.min() else {
             parts = StepParts()
@@ -68,7 +69,7 @@ extension FlowStep {
             parts.owners[name] = nil
         }
         take(given, dropped: [:], part: place)
-        // Enough for a second mark to take the place of this one.
+        // Keep enough state for a second mark to replace this one.
         var kept = StepParts()
         kept.results = parts.results
         kept.owners = parts.owners
@@ -76,7 +77,7 @@ extension FlowStep {
         parts = kept
     }
 
-    /// Forgets what the failed parts have set or lost, since they run again.
+    /// Clears the results that failed shards set or dropped, since those shards run again.
     mutating func forgetValuesOfFailedParts() {
         let failed = Set(parts.failed)
         for name in exchange(&parts.lostByFailed, with: []) { dropped[name] = nil }
@@ -104,12 +105,12 @@ extension FlowStep {
             let largest = parts.results.keys.max(by: { (size($0), $0) < (size($1), $1) })
         {
             parts.results[largest] = nil
-            // Whatever the limit of names: a list that began again would lack its first values.
+            // Ignore `namedLimit` here, or the list would restart without its first values.
             dropped[ResultName.partsPrefix + largest] = .parts
         }
     }
 
-    /// What `{{after.JOB.NAME}}` is for its job, or why it is nothing though it may have been set.
+    /// The value of `{{after.JOB.NAME}}` for this step's job, or the reason it may have been lost.
     func result(_ name: String) -> (value: String?, loss: ResultLoss?) {
         if let loss = dropped[name] { return (nil, loss) }
         if let value = results[name] { return (value, nil) }
@@ -126,9 +127,9 @@ extension FlowStep {
         return ("[" + texts.joined(separator: ",") + "]", nil)
     }
 
-    /// What the record of the run `key` keeps of it.
+    /// The step's values to store in the record of the run `key`.
     ///
-    /// Large inputs stand only with the first part: every commit has to fit every store.
+    /// Large inputs are stored only with the first shard, since every commit must fit every store.
     func values(for key: RunKey) -> RunValues {
         var values = RunValues()
         values.origin = origin
@@ -140,11 +141,11 @@ extension FlowStep {
         return values
     }
 
-    /// What the `runs` of one instant tell of a step that is not kept; they come oldest first.
+    /// Rebuilds a step that is not retained from the `runs` of its scheduled time, oldest first.
     init(rebuiltFrom runs: [RunRecord], isWaiting: Bool, under flow: JobFlow) {
         self.init()
         guard let first = runs.first, let last = runs.last else { return }
-        // A run of the whole stands for all parts before it.
+        // An unsharded run supersedes all earlier shard runs.
         let since = runs.lastIndex { !$0.cause.isPart } ?? 0
         let counted = runs[since...].filter { $0.cause.isPart == last.cause.isPart }
         let states = Dictionary(counted.map { ($0.key.shard.index, $0.state) }) { $1 }.values
@@ -168,13 +169,13 @@ extension FlowStep {
         }
         guard flow.isFollower else { return }
         if case .manual = first.cause { isAlone = first.key.attempt == 1 && !first.values.isMark }
-        // It has run, so the jobs before it had ended as it wants.
+        // The job ran, so its upstream jobs must have had the required outcomes.
         for need in flow.needs where !isAlone {
             heard[need.name] = need.end == .failed ? .failed : .succeeded
         }
     }
 
-    /// A part without a record may never have run, and counts as lost.
+    /// Rebuilds the shards' state; a shard without a record may never have run, and counts as lost.
     private mutating func rebuildParts(from runs: [RunRecord]) {
         guard let count = runs.last?.key.shard.count else { return }
         let own = runs.filter { $0.key.shard.count == count }
@@ -183,7 +184,7 @@ extension FlowStep {
         let nodes = (1...count).compactMap { number -> NodeName? in
             if case .part(let node)? = newest[number]?.cause { node } else { nil }
         }
-        // Nothing says whose the missing parts of a broadcast were, so it is divided anew.
+        // The nodes of a broadcast's missing shards are unknown, so it must be sharded again.
         guard nodes.isEmpty || nodes.count == count else { return }
         parts.count = count
         parts.issued = count
