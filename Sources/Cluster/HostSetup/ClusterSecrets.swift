@@ -1,15 +1,15 @@
-// What a host must have to be a member.
+// The secrets that a host needs to be a cluster member.
 
 internal import API
 internal import Membership
 
-/// What `init` makes, and what a master hands to an invited host.
+/// The secrets that `init` creates, and that a master sends to an invited host.
 struct ClusterSecrets: Sendable {
     var ring: KeyRing
     var storeURL: String
     /// The certificates that members trust, in PEM.
     var authority: String
-    /// For masters only.
+    /// The certificate authority's private key, which only masters receive.
     var authorityKey: String?
 }
 

@@ -1,8 +1,8 @@
-// The first question of `init` and `join` to a store.
+// Retries the first store request of `init` and `join`.
 
 internal import LockLease
 
-/// Asks up to five times: a database that has just been installed answers slowly at first.
+/// Calls `ask` up to five times, because a newly installed database responds slowly at first.
 func patiently<Answer>(
     pausing pause: Duration = .seconds(1),
     _ ask: () async throws -> Answer

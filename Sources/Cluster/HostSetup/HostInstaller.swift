@@ -32,16 +32,16 @@ struct HostInstaller {
     private static let installedFolder = "/opt/rota/current"
 
     private(set) var plan = HostPlan()
-    /// The store that the command line names, if it does.
+    /// The store URL from the command line, if one was given.
     let givenStore: String?
     private let programs: [MemberProgram]
-    /// As whom the members will run.
+    /// The user that the members will run as.
     private var user = HostUser.own
     private let mayStart: Bool
-    /// The script that gives this host users and units, if no package has.
+    /// The script that creates this host's users and systemd units, if no package has done so.
     private let installer: String?
 
-    /// Checks what `invocation` says; a master's host has a node as well.
+    /// Validates the options in `invocation`; a master's host also gets a node.
     init(_ invocation: Invocation, for program: MemberProgram) throws {
         programs = program == .master ? [.master, .node] : [.node]
         givenStore =
@@ -84,14 +84,14 @@ struct HostInstaller {
         return "/" + whole.split(separator: "/").joined(separator: "/")
     }
 
-    /// What the members of this host will be called.
+    /// The names of the members that this host will run.
     var names: [NodeName] {
         get throws { try programs.map { try MemberOptions.name(plan.name(of: $0)) } }
     }
 
-    /// Settles where others find this host, unless the command line has.
+    /// Chooses this host's advertised address, unless the command line sets one.
     ///
-    /// `seen`: The address from which a master saw this host come.
+    /// `seen` is the source address from which a master received this host's request.
     mutating func chooseAddress(seen: String = "") {
         guard plan.address == nil else { return }
         let own = Machine.addresses + ["127.0.0.1:0", "[::1]:0"].compactMap { SocketAddress($0) }
@@ -101,9 +101,9 @@ struct HostInstaller {
         }
     }
 
-    /// Installs what runs from an unpacked folder, and makes the folders of settings and data.
+    /// Runs the installer of an unpacked release, and creates the settings and data folders.
     ///
-    /// Those that are there stay as they are.
+    /// Existing folders are left unchanged.
     mutating func prepareHost() throws {
         if let installer {
             guard try Terminal.run(#""$1""#, arguments: [installer]) == 0,
@@ -122,14 +122,14 @@ struct HostInstaller {
         )
     }
 
-    /// Does `work` as the user of the members: what fails here would fail there.
+    /// Runs `work` as the members' user, so that it fails wherever the members would.
     func asMember<Result>(_ work: () async throws -> Result) async throws -> Result {
         try await user.act(work)
     }
 
     /// Writes secrets and settings.
     ///
-    /// The key comes last: until it is there, all can be done again.
+    /// The cluster key is written last: until it exists, the whole setup can be repeated.
     func write(_ secrets: ClusterSecrets) throws {
         let layout = plan.layout
         let secret: UInt32 = user.userID == HostUser.ownID ? 0o600 : 0o640
@@ -159,7 +159,7 @@ struct HostInstaller {
         try FileStore.give(path, to: HostUser.ownID, group: user.groupID, mode: mode)
     }
 
-    /// Has systemd start the members, now and at every boot; or says how they are started.
+    /// Starts the members and enables them at boot with systemd, or prints how to start them.
     func start() throws {
         for program in programs {
             guard mayStart else {

@@ -5,10 +5,10 @@ internal import Platform
 
 /// The two folders of a host, and the files in them.
 package struct HostLayout: Equatable, Sendable {
-    /// That of the packages.
+    /// The layout that the system packages use.
     package static let system = Self(settingsFolder: "/etc/rota", dataFolder: "/var/lib/rota")
 
-    /// The system's for root, and one below the home folder for everybody else.
+    /// The system layout for root, or a layout in the home folder for any other user.
     static var ofCaller: Self {
         guard HostUser.ownID != 0 else { return .system }
         let folders = UserFolders(Terminal.environment, home: HostUser.own.home)

@@ -3,17 +3,17 @@
 internal import CommandTable
 package import Platform
 
-/// Name, address, ports and folders of a host; as it is made, the plan of the packages.
+/// A host's name, address, ports and folders; the defaults match the packaged settings.
 ///
-/// The packages' files are right for an ordinary host, so that setting one up leaves them
-/// unchanged, and no upgrade has to ask about them.
+/// The packaged files suit an ordinary host, so setup leaves them unchanged, and package upgrades
+/// do not prompt about modified files.
 package struct HostPlan: Sendable {
     package var layout = HostLayout.system
-    /// The node's name; the master's has `-master` behind it.
+    /// The node's name; the master's name adds the suffix `-master`.
     package var name = "{host}"
-    /// Where others find the host; `nil`: at its IPv4 address, looked up at each start.
+    /// The advertised address, or `nil` to look up the host's IPv4 address at each start.
     package var address: SocketAddress?
-    /// The first of four: HTTPS of master and node, gossip of master and node.
+    /// The first of four consecutive ports: master HTTPS, node HTTPS, master gossip, node gossip.
     package var port = 8_470
     package var taskUser: String? = "rota-task"
 
@@ -21,10 +21,10 @@ package struct HostPlan: Sendable {
 
     func name(of program: MemberProgram) -> String { program == .master ? name + "-master" : name }
 
-    /// The file of `program` with this plan in it.
+    /// Returns the settings file of `program` with this plan applied.
     ///
-    /// `present`: The file as it is. What its owner has set there stays, unless this plan departs
-    /// from that of the packages in the same setting.
+    /// `present` is the file's current text. Its settings are kept, except those for which this
+    /// plan differs from the packaged default.
     package func settingsText(
         of program: MemberProgram,
         over present: String? = nil

@@ -94,7 +94,7 @@ package enum InitCommand {
         return answer.isEmpty ? nil : answer
     }
 
-    /// Two keys on one store would be two halves of a cluster that never hear of each other.
+    /// Rejects a store in use: a second key would split the cluster into two isolated halves.
     private static func demandUnused(_ store: any LeaseStore) async throws {
         _ = try await patiently { try await store.identify() }
         let start = MemberDocument.key(of: NodeName(""))
@@ -106,18 +106,18 @@ package enum InitCommand {
         )
     }
 
-    /// By loopback, which stays right when the host gets another address.
+    /// Returns the master's loopback URL, which stays valid if the host's address changes.
     private static func masterURL(_ plan: HostPlan) -> String {
         let host = plan.address.flatMap { $0.isLoopback ? $0.host : nil } ?? "127.0.0.1"
         return "https://" + SocketAddress.join(host, plan.port)
     }
 
-    /// Saves the context for the caller, and under sudo also for the person who typed it.
+    /// Saves the context for the current user and, under sudo, also for the invoking user.
     private static func save(_ context: ClusterContext) async throws {
         let environment = Terminal.environment
         let person =
             HostUser.ownID == 0 ? try environment["SUDO_USER"].flatMap(HostUser.named) : nil
-        // `sudo -E` keeps the person's home, where a file of root's would be in the way.
+        // `sudo -E` keeps the invoking user's home, where a root-owned file would block that user.
         let folders = UserFolders(person == nil ? environment : [:], home: HostUser.own.home)
         try save(context, in: folders)
         guard let person, person.userID != 0 else { return }

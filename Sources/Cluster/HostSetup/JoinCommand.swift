@@ -1,4 +1,4 @@
-// `rota-node join` and `rota-master join`: a further host, by an invitation.
+// `rota-node join` and `rota-master join`: add a host to a cluster with an invitation.
 
 internal import API
 internal import ClusterAccess
@@ -12,9 +12,9 @@ internal import Platform
 internal import StoreOpening
 internal import Vocabulary
 
-/// Makes this host a member; it writes nothing until master and store have both answered.
+/// Makes this host a member, writing nothing until both the master and the store have responded.
 package enum JoinCommand {
-    /// The command as `program` has it.
+    /// Returns the `join` command definition for `program`.
     package static func command(of program: MemberProgram) -> Command {
         Command(
             "join",
@@ -116,7 +116,7 @@ package enum JoinCommand {
         )
     }
 
-    /// A host with a store of its own would start every run a second time.
+    /// Checks that `url` is the cluster's store; a host with a different one would duplicate runs.
     private static func demandStore(_ id: String, at url: String) async throws {
         let advice =
             url.hasPrefix("sqlite:")

@@ -10,9 +10,9 @@ internal import Platform
 internal import StoreOpening
 internal import Vocabulary
 
-/// Checks a member from its own host, whether it runs or not, and needs no master.
+/// Checks a member from its own host, without a master and whether or not it is running.
 ///
-/// The daemon's own program does it, so that settings are judged as they are at a start.
+/// The daemon's own binary runs the checks, so settings are validated exactly as at startup.
 package enum LocalDoctor {
     package static let command = Command(
         "doctor",
@@ -46,7 +46,7 @@ package enum LocalDoctor {
         return 0
     }
 
-    /// With whose rights the member's files are looked at; `nil` if it was never set up.
+    /// Returns the user to inspect the member's files as; `nil` if it was never set up.
     private static func user(of given: Invocation) -> HostUser? {
         guard let folder = given.text("data") else { return nil }
         let keys = ["cluster-key-file", "tls-authority-key"].compactMap(given.text)
@@ -79,7 +79,7 @@ package enum LocalDoctor {
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = SocketAddress.join(MemberAddress.host(of: settings), port)
         var findings = [Finding.ok(.settings, "its settings are right")]
-        // With a new connection: those of a running member have signed in with an earlier password.
+        // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen
         let store = await Finding.store {
             try openStore(settings.storeURL, isThere: true, witness: HistoryWitness(seen: seen))

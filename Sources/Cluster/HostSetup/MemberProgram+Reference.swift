@@ -1,4 +1,4 @@
-// A daemon's page of the reference.
+// Generates a daemon's reference page.
 
 package import CommandTable
 

@@ -1,4 +1,4 @@
-// What each daemon can be told, by flags or in its file.
+// The settings of each daemon, given as flags or in its settings file.
 
 package import CommandTable
 internal import Membership
@@ -109,12 +109,13 @@ extension MemberProgram {
         }
     }
 
-    /// The flags that may stand in its file.
+    /// The flags that may also appear in the daemon's settings file.
     package var settings: [Option] { options.filter { $0 != MemberOptions.configOption } }
 
-    /// The file of settings that `invocation` names, or else this host's own, if it has one.
+    /// Returns the settings file that `invocation` names, or else this host's default, if it
+    /// exists.
     ///
-    /// A command line that says where store or data are needs no file, and is given none unasked.
+    /// The default file is not used if the command line gives the store or the data folder.
     package func settingsPath(for invocation: Invocation) -> String? {
         if let path = invocation.text("config") { return path }
         guard !["store", "store-file", "data"].contains(where: invocation.flag) else { return nil }
@@ -123,9 +124,10 @@ extension MemberProgram {
         )
     }
 
-    /// Calls `work` with `invocation` and the file's settings of `options`.
+    /// Calls `work` with `invocation`, completed by the file's settings for `options`.
     ///
-    /// - Throws: What is wrong with the file; what `work` throws, with the line of the setting.
+    /// - Throws: An error in the file, or the error of `work` with the line of the setting at
+    ///   fault.
     package func withSettings<Result>(
         _ invocation: Invocation,
         for options: [Option],

@@ -11,12 +11,12 @@ package enum MemberProgram: String, CaseIterable, Sendable {
     case master
     case node
 
-    /// As it is typed, and as its unit is called.
+    /// The name of the executable and of its systemd unit.
     package var name: String { "rota-\(rawValue)" }
 
-    /// Runs one invocation; `run` finds the settings of the program's file among its options.
+    /// Runs one command line, passing `run` the options merged with the program's settings file.
     ///
-    /// - Returns: 0 done, 1 failed, 2 the command line was wrong.
+    /// - Returns: 0 on success, 1 on failure, or 2 for an invalid command line.
     package func main(
         _ words: [String],
         table: CommandTable,
@@ -54,8 +54,8 @@ package enum MemberProgram: String, CaseIterable, Sendable {
             return try await run()
         } catch {
             say("\(program): \(error)")
-            // Five quick ends within ten seconds, and systemd starts a unit no more: a disk or a
-            // network that is a little late would keep this host out for good.
+            // systemd stops restarting a unit after five exits within ten seconds. Without this
+            // delay, a slightly late disk or network would keep this host down permanently.
             if ServiceManager.hasStartedUs { await Task.pause(for: .seconds(3)) }
             return 1
         }

@@ -1,47 +1,47 @@
-// A copy that can be compared with others' and with its own disk.
+// The interface for checking a replica against other replicas and against its own disk.
 
 package import Gossip
 package import Vocabulary
 
-/// What the audit needs of a copy of the list.
+/// The replica operations that an audit needs.
 package protocol AuditedList: ReplicatedList {
-    /// What all live rows come to, and where the copy stands.
+    /// Returns the replica's position and the bucket checksums of all live rows.
     func audit() async -> (position: Position, sums: BucketSums)
-    /// The live rows in some buckets, as they are on the disk.
+    /// Returns the digests of the live rows in `buckets`, as read from disk.
     ///
-    /// - Complexity: One reading of all rows, on the reader's thread: about 2 s for a million.
+    /// - Complexity: One scan of all rows, on the reader's thread: about 2 s for a million.
     func marks(
         in buckets: [Int]
     ) async throws(ReplicaError) -> (marks: [RowDigest], position: Position)
-    /// Puts the store's rows in the place of what is there; `nil` stands for no object.
+    /// Replaces local rows with the store's; a `nil` record means that the object does not exist.
     ///
-    /// Rows newer than the copy are left out: their changes are on their way.
+    /// Rows newer than the replica are skipped, because their changes will arrive normally.
     ///
-    /// - Returns: The keys of the rows that were others.
+    /// - Returns: The keys of the rows that differed.
     func fix(
         _ rows: [(key: ObjectKey, record: ObjectRecord?)]
     ) async throws(ReplicaError) -> [ObjectKey]
-    /// Reads the next `limit` rows and compares them with what they should be.
+    /// Reads the next `limit` rows and verifies their digests and checksums.
     ///
-    /// - Returns: At the end of a pass over all rows, what it came to; `nil` before.
+    /// - Returns: The report if this completes a pass over all rows, or else `nil`.
     func scrub(limit: Int) async throws(ReplicaError) -> ScrubReport?
-    /// Tells up to where members still need changes; see ``ReplicaSettings/keptBatches``.
+    /// Sets the revision after which members need changes; see ``ReplicaSettings/keptBatches``.
     func keep(neededAfter revision: Revision?) async throws(ReplicaError)
 }
 
-/// What one reading of all rows has found.
+/// The result of one scrub pass over all rows.
 package struct ScrubReport: Equatable, Sendable {
     /// Rows whose bodies do not match their digests.
     package var damaged: [ObjectKey]
-    /// Buckets whose rows are not those that were written there.
+    /// Buckets whose rows on disk do not match the recorded checksum.
     package var changedBuckets: [Int]
 
     package var isClean: Bool { damaged.isEmpty && changedBuckets.isEmpty }
 }
 
-/// A reading of all rows under way.
+/// The state of a scrub pass in progress.
 struct ScrubPass {
-    /// Up to here rows are counted in ``sums``.
+    /// The key of the last row included in ``sums``.
     var lastKey: ObjectKey?
     private(set) var sums = BucketSums()
     var damaged: [ObjectKey] = []

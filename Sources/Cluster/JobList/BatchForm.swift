@@ -1,4 +1,4 @@
-// The bytes of a batch's records in the replica's log.
+// The binary encoding of a batch's records in the replica's log.
 
 internal import Vocabulary
 
@@ -28,7 +28,7 @@ enum BatchForm {
         return writer.bytes
     }
 
-    /// The records of a batch that took `revision`, or `nil` if `bytes` are no batch.
+    /// Decodes the records of the batch at `revision`; returns `nil` if `bytes` are malformed.
     static func records(_ bytes: [UInt8], revision: Revision) -> [ObjectRecord]? {
         var reader = FormReader(bytes)
         guard reader.byte() == format, let count = reader.number(), count <= bytes.count else {

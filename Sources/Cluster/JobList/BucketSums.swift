@@ -1,12 +1,12 @@
-// Sums over the list by which two copies, or a copy and its disk, are compared.
+// Checksums of the job list, for comparing two replicas or a replica with its disk.
 
 internal import Sealing
 package import Vocabulary
 
-/// How many rows a bucket has, and the sum of their digests modulo 2^128.
+/// A bucket's row count, and the sum of its row digests modulo 2^128.
 ///
-/// A sum and not an exclusive or, so that a row which is there twice does not vanish; and it can be
-/// kept while rows come and go, which a digest over all of them could not.
+/// Unlike XOR, a sum does not cancel out a duplicated row. Unlike a digest of all rows, it can be
+/// updated incrementally as rows are added and removed.
 package struct BucketSum: Equatable, Sendable {
     package var count: Int64 = 0
     package var sum: UInt128 = 0
@@ -27,9 +27,9 @@ package struct BucketSum: Equatable, Sendable {
     }
 }
 
-/// All buckets of one copy.
+/// The checksums of all buckets of one replica.
 ///
-/// Tombstones count nowhere: members drop them at their own time.
+/// Tombstones are excluded, because members drop them at different times.
 package struct BucketSums: Equatable, Sendable {
     package static let count = 4_096
 
@@ -44,7 +44,7 @@ package struct BucketSums: Equatable, Sendable {
         set { buckets[bucket] = newValue }
     }
 
-    /// One digest over all; two copies with the same rows have the same.
+    /// A digest of all buckets, which is equal for replicas with the same rows.
     ///
     /// - Complexity: O(``count``), about 0.1 ms.
     package var root: Digest { Hashing.digest(bytes) }
@@ -57,7 +57,7 @@ package struct BucketSums: Equatable, Sendable {
         return bytes
     }
 
-    /// `nil` unless they are ``bytes`` of some sums.
+    /// Decodes the format of ``bytes``; returns `nil` if the length is wrong.
     package init?(bytes: [UInt8]) {
         guard bytes.count == Self.count * 24 else { return nil }
         let numbers = stride(from: 0, to: bytes.count, by: 8).map { place in
@@ -96,7 +96,7 @@ private struct FowlerNollVo {
 
     mutating func add(_ bytes: some Sequence<UInt8>) {
         for byte in bytes { state = (state ^ UInt64(byte)) &* 0x100_0000_01B3 }
-        // A byte that is in no UTF-8 keeps "a" and "bc" apart from "ab" and "c".
+        // 0xFF never occurs in UTF-8, so it distinguishes "a" and "bc" from "ab" and "c".
         state = (state ^ 0xFF) &* 0x100_0000_01B3
     }
 

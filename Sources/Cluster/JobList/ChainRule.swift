@@ -1,25 +1,25 @@
-// What a batch is to a copy of the list: the next one, an old one, one too far on, or a lie.
+// Classifies a batch for a replica: next, already applied, too far ahead, diverged or invalid.
 
 internal import LockLease
 internal import Vocabulary
 
-/// Decides whether a batch follows.
+/// Decides whether a batch continues a replica's history.
 enum ChainRule {
     enum Verdict: Equatable {
         case follows
-        /// Applied already, or older than all that is kept.
+        /// The batch was already applied, or is older than the retained log.
         case known
         case gap
         case diverged
-        /// The batch contradicts itself: why.
+        /// The batch is internally inconsistent, for the given reason.
         case refused(String)
     }
 
-    /// Judges `batch` for a copy that stands at `have`.
+    /// Classifies `batch` for a replica at the position `have`.
     ///
-    /// A batch that contradicts itself says nothing about this copy's history, only about who sent
-    /// it; one that is sound but joins elsewhere says that one of the two histories is not the
-    /// store's. `digest` answers what this copy's log has as the digest of a revision, if any.
+    /// An inconsistent batch indicates a faulty sender, not a problem with this replica. A valid
+    /// batch that does not link to this history means that one of the two histories is not the
+    /// store's. `digest` returns the digest of a revision from this replica's log, if it is there.
     static func judge(
         _ batch: ChangeBatch,
         at have: Position,
@@ -38,7 +38,7 @@ enum ChainRule {
         return batch.previous.revision > have.revision ? .gap : .diverged
     }
 
-    /// Whether each of `batches` is sound; that they follow one another is known.
+    /// Whether each of `batches` is valid, assuming that they are already known to be consecutive.
     static func isChain(_ batches: [ChangeBatch]) -> Bool {
         batches.allSatisfy { validationError(in: $0) == nil }
     }

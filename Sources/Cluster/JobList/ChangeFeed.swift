@@ -6,11 +6,11 @@ internal import Platform
 internal import Synchronization
 package import Vocabulary
 
-/// What a watcher wants to see.
+/// Selects the objects whose changes a watcher receives.
 package struct FeedFilter: Equatable, Sendable {
-    /// `nil`: every tenant's.
+    /// The tenants to watch, or `nil` for all.
     package var tenants: Set<String>?
-    /// Jobs alone unless told otherwise: other kinds may carry secrets.
+    /// The kinds to watch; only jobs by default, because other kinds may contain secrets.
     package var kinds: Set<ObjectKind>
 
     package init(tenants: Set<String>? = nil, kinds: Set<ObjectKind> = [.job]) {
@@ -18,29 +18,29 @@ package struct FeedFilter: Equatable, Sendable {
         self.kinds = kinds
     }
 
-    /// The name plays no part: a listing relies on that to skip a tenant's whole kind.
+    /// Whether `key` matches; the name is ignored, which lets a listing skip a tenant's whole kind.
     package func matches(_ key: ObjectKey) -> Bool {
         kinds.contains(key.kind) && tenants?.contains(key.tenant) != false
     }
 }
 
-/// One thing a watcher is told.
+/// One event delivered to a watcher.
 package enum FeedItem: Equatable, Sendable {
     case put(ObjectRecord)
     case delete(ObjectRecord)
-    /// Everything up to here has been handed over by this very cursor.
+    /// This cursor has delivered every change up to the given revision.
     case bookmark(Revision)
-    /// The watcher is far behind `head`, by so many revisions; said once until it has caught up.
+    /// The watcher lags `head` by `behind` revisions; not repeated until it has caught up.
     case lagging(behind: UInt64, head: Revision)
 }
 
-/// Why a watcher gets nothing more.
+/// The reason a watch ended.
 package enum FeedError: Error, Equatable, Sendable {
-    /// The wanted history is gone, or was never this list's: list again.
+    /// The requested revision was compacted or was never in this history; list again.
     case compacted(floor: Revision, head: Revision)
-    /// The wanted revision is of a history that the store no longer has: list again.
+    /// The requested revision belongs to a history that the store no longer has; list again.
     case reset(head: Revision)
-    /// This copy has not got there in time: ask again later, or somebody else.
+    /// This replica did not reach the revision in time; retry later or on another member.
     case future(head: Revision)
     case unavailable(String)
     case cancelled
@@ -72,24 +72,24 @@ package struct FeedSettings: Equatable, Sendable {
     package var futurePatience = Duration.seconds(5)
     /// How many batches or records a cursor reads at a time; also bounded by the replica's bytes.
     package var pageLimit = 1_000
-    /// A watcher that is further behind than either is told so.
+    /// A watcher that exceeds either of these thresholds is notified that it is lagging.
     package var lagRevisions: UInt64 = 100_000
     package var lagAge = Duration.seconds(300)
 
     package init() {}
 }
 
-/// Wakes cursors when the replica moves.
+/// Wakes cursors when the replica advances.
 ///
-/// A watcher costs its cursor and nothing else: there is no queue that it could fall behind on,
-/// since it reads from the replica's log at its own pace.
+/// A watcher costs only its cursor. It reads the replica's log at its own pace, so there is no
+/// per-watcher queue that could grow.
 package final class ChangeFeed: Sendable {
     private struct State {
-        /// `nil` until the replica first moved.
+        /// The replica's latest revision, or `nil` until it first advances.
         var head: Revision?
         var waiters: [UInt64: Waiter] = [:]
         var waiterCount: UInt64 = 0
-        /// When the armed timer rings.
+        /// When the armed timer fires.
         var alarm: MonotonicInstant?
     }
 
@@ -102,7 +102,7 @@ package final class ChangeFeed: Sendable {
     let settings: FeedSettings
     private let state: Mutex<State>
 
-    /// A feed that follows `replica` by itself.
+    /// Creates a feed and registers it as an observer of `replica`.
     package init(_ replica: Replica, settings: FeedSettings = FeedSettings()) {
         self.replica = replica
         self.settings = settings
@@ -120,9 +120,9 @@ package final class ChangeFeed: Sendable {
         for waiter in waiters { waiter.continuation.resume() }
     }
 
-    /// A cursor that stands behind `revision`, or, for `nil`, before the whole list.
+    /// Returns a cursor that starts after `revision`, or with a full listing if that is `nil`.
     ///
-    /// Costs nothing until its first ``FeedCursor/next(timeout:)``.
+    /// The cursor costs nothing until its first ``FeedCursor/next(timeout:)``.
     package func cursor(
         since revision: Revision?,
         filter: FeedFilter = FeedFilter(),
@@ -134,14 +134,14 @@ package final class ChangeFeed: Sendable {
     /// How many cursors are waiting right now.
     package var waiting: Int { state.withLock { $0.waiters.count } }
 
-    /// Whether the replica is at `revision`, as far as it has told.
+    /// Whether the last revision that the replica reported is `revision`.
     func isKnown(toStandAt revision: Revision) -> Bool {
         state.withLock { $0.head == revision }
     }
 
-    /// Returns once the replica is elsewhere than at `seen`, at `deadline`, or when woken.
+    /// Waits until the replica moves from `seen`, `deadline` passes, or the waiter is woken.
     ///
-    /// `handle` takes the number that ``wake(_:)`` knows this wait by, and answers whether to wait.
+    /// `handle` receives this wait's id for ``wake(_:)``, and returns whether to keep waiting.
     func wait(
         whileAt seen: Revision,
         until deadline: MonotonicInstant,
@@ -149,7 +149,7 @@ package final class ChangeFeed: Sendable {
     ) async {
         await withCheckedContinuation { continuation in
             let (number, alarm) = state.withLock { state -> (UInt64?, MonotonicInstant?) in
-                // What was written between the caller's read and here must not be slept through.
+                // Do not sleep if a change was written since the caller's read.
                 guard state.head == nil || state.head == seen else { return (nil, nil) }
                 state.waiterCount += 1
                 let waiter = Waiter(deadline: deadline, continuation: continuation)
@@ -174,12 +174,12 @@ package final class ChangeFeed: Sendable {
         replica.loop.call(at: due) { [weak self] in self?.ring(at: due) }
     }
 
-    /// Wakes who has waited long enough and arms one timer for the rest.
+    /// Wakes the waiters whose deadline has passed, and arms one timer for the rest.
     private func ring(at due: MonotonicInstant) {
         let (expired, next) = state.withLock { state -> ([Waiter], MonotonicInstant?) in
             let expired = state.waiters.filter { $0.value.deadline <= due }
             for number in expired.keys { state.waiters[number] = nil }
-            // An earlier timer than the armed one rang; the armed one is still to come.
+            // A superseded timer fired; the current one is still pending.
             guard state.alarm == due else { return (Array(expired.values), nil) }
             state.alarm = state.waiters.values.map(\.deadline).min()
             return (Array(expired.values), state.alarm)

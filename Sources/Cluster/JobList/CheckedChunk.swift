@@ -1,22 +1,22 @@
-// All the work on a chunk of the list that needs no file.
+// Verifies and preprocesses a snapshot chunk without any file access.
 
 package import Gossip
 internal import Manifests
 internal import Sealing
 internal import Vocabulary
 
-/// A chunk whose rows agree with their digests, with what a copy derives from each.
+/// A snapshot chunk with verified row digests, and the data that a replica derives from each row.
 ///
-/// Making one takes about as long as writing it, and any thread may do it.
+/// Creating one takes about as long as writing it, and can be done on any thread.
 package struct CheckedChunk: Sendable {
     struct Row: Sendable {
         let fields: RawRow
         let bucket: Int
-        /// What it counts as in its bucket.
+        /// The digest that the row contributes to its bucket's checksum.
         let digest: Digest
-        /// The uid of a living job.
+        /// The uid, if the row is a job that is not deleted.
         let job: UID?
-        /// Of a living job that this release can read.
+        /// The outline, if the row is a live job that this release can parse.
         let outline: CutOutline?
     }
 
@@ -25,7 +25,7 @@ package struct CheckedChunk: Sendable {
     private(set) var firstKey: ObjectKey?
     private(set) var lastKey: ObjectKey?
 
-    /// - Throws: ``ReplicaError/refused(_:)`` for a chunk that contradicts its digests.
+    /// - Throws: ``ReplicaError/refused(_:)`` if the chunk does not match its digests.
     package init(_ chunk: SnapshotChunk) throws(ReplicaError) {
         self.chunk = chunk
         let bytes = chunk.rows
@@ -45,7 +45,7 @@ package struct CheckedChunk: Sendable {
     }
 }
 
-/// The bytes of a job's outline, and the digest by which equal ones are found.
+/// A job's encoded outline, and the digest used to deduplicate it.
 struct CutOutline: Sendable {
     let bytes: [UInt8]
     let digest: Digest

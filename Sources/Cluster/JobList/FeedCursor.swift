@@ -1,4 +1,4 @@
-// One watcher's place in the list's history.
+// A watcher's position in the history of the job list.
 
 internal import LockLease
 internal import Manifests
@@ -6,18 +6,18 @@ internal import Platform
 internal import Synchronization
 package import Vocabulary
 
-/// A watcher's place: a revision, and nothing that grows while the watcher is slow.
+/// A watcher's position in the feed, whose size does not grow however slow the watcher is.
 ///
-/// Every change after the start is handed over exactly once, in order, and all changes of one
-/// revision in one answer; a hole is an error, never a silence. A cursor has one reader: a second
-/// ``next(timeout:)`` may only be called after the first one answered.
+/// Every change after the start is delivered exactly once and in order, and all changes of one
+/// revision arrive together. A gap is always reported as an error. A cursor has one reader: do not
+/// call ``next(timeout:)`` again before the previous call has returned.
 package final class FeedCursor: Sendable {
     private enum Phase {
-        /// Nothing read yet; the wanted start.
+        /// Nothing has been read yet; holds the requested start revision.
         case starting(Revision?)
-        /// Handing over the list as it was at `base`; it goes on behind `after`.
+        /// Delivering the job list as of `base`, continuing after the key `after`.
         case listing(base: Revision, after: ObjectKey?)
-        /// The list is through; what changed meanwhile, up to `goal`, comes before the bookmark.
+        /// The listing is done; changes made during it, up to `goal`, precede the bookmark.
         case settling(at: Revision, goal: Revision)
         case live(Revision)
         case ended(FeedError)
@@ -27,13 +27,13 @@ package final class FeedCursor: Sendable {
         var phase: Phase
         var waiter: UInt64?
         var isCancelled = false
-        /// The watcher has been told that it is far behind, and is not through yet.
+        /// Whether the watcher was notified that it is lagging and has not caught up yet.
         var isLagging = false
-        /// How often the copy had been fixed when this cursor began.
+        /// The replica's fix count when this cursor started.
         var fixes: Int?
     }
 
-    /// What one reading brought, and how far it goes.
+    /// The records from one read, and the revision that it reached.
     private struct Page {
         var records: [ObjectRecord]
         var reached: Revision
@@ -51,8 +51,8 @@ package final class FeedCursor: Sendable {
         state = Mutex(State(phase: .starting(revision)))
     }
 
-    /// From where a new cursor would go on without a hole; `nil` until the first bookmark of a
-    /// listing, because half a list has no place in history.
+    /// The revision from which a new cursor can resume without a gap; `nil` until a listing's first
+    /// bookmark, because a partial listing corresponds to no revision.
     package var resumable: Revision? {
         switch state.withLock({ $0.phase }) {
         case .starting(let revision): revision
@@ -61,7 +61,7 @@ package final class FeedCursor: Sendable {
         }
     }
 
-    /// Ends the watch from anywhere; a `next` under way throws ``FeedError/cancelled``.
+    /// Ends the watch from any thread; a pending `next` throws ``FeedError/cancelled``.
     package func cancel() {
         let waiter = state.withLock { state in
             state.isCancelled = true
@@ -71,12 +71,12 @@ package final class FeedCursor: Sendable {
         if let waiter { feed.wake(waiter) }
     }
 
-    /// What comes next; waits for it, at most `timeout`.
+    /// Returns the next items, waiting for at most `timeout`.
     ///
-    /// - Returns: At least one item: puts and deletes, or a bookmark when a listing is complete and
-    ///   when nothing came for `timeout`.
-    /// - Throws: ``FeedError``; the cursor has ended then and throws the same again.
-    /// - Complexity: One page of the replica's log or list.
+    /// - Returns: At least one item: puts and deletes, or a bookmark when a listing completes or
+    ///   nothing arrives within `timeout`.
+    /// - Throws: ``FeedError``, which ends the cursor; later calls throw the same error.
+    /// - Complexity: One page of the replica's log or objects.
     package func next(timeout: Duration) async throws(FeedError) -> [FeedItem] {
         let deadline = SystemClock.monotonic.advanced(by: timeout)
         do throws(FeedError) {
@@ -89,8 +89,8 @@ package final class FeedCursor: Sendable {
         }
     }
 
-    /// Checks the start, waiting for a revision that this copy has not seen yet, so that a refusal
-    /// comes before anything was sent.
+    /// Validates the start revision, waiting if this replica has not reached it yet, so that any
+    /// error is thrown before data is sent.
     ///
     /// - Throws: ``FeedError/compacted(floor:head:)``, ``FeedError/reset(head:)``,
     ///   ``FeedError/future(head:)``.
@@ -104,7 +104,7 @@ package final class FeedCursor: Sendable {
         }
     }
 
-    /// Goes on by one page; `nil` if there was nothing in it for this watcher.
+    /// Advances by one page; returns `nil` if it has no items for this watcher.
     func step(until deadline: MonotonicInstant) async throws(FeedError) -> [FeedItem]? {
         try await noticeFixing()
         switch state.withLock({ $0.phase }) {
@@ -118,7 +118,7 @@ package final class FeedCursor: Sendable {
         }
     }
 
-    /// What was fixed has no revision of its own that would bring it: list again.
+    /// Forces a new listing if rows were fixed, because a fix has no revision to deliver it.
     private func noticeFixing() async throws(FeedError) {
         let fixes = feed.replica.fixCount.withLock(\.self)
         let before = state.withLock { state in
@@ -152,9 +152,9 @@ package final class FeedCursor: Sendable {
         }
     }
 
-    /// One page of the list as it was at `base`.
+    /// Returns one page of the job list as of `base`.
     ///
-    /// Records that changed since are left out here: their change comes after the list, once.
+    /// Records changed since then are omitted; each change is delivered once, after the listing.
     private func list(
         base: Revision,
         after key: ObjectKey?
@@ -163,7 +163,7 @@ package final class FeedCursor: Sendable {
             () async throws(ReplicaError) -> (records: [ObjectRecord], position: Position) in
             try await feed.replica.snapshot(after: key, limit: feed.settings.pageLimit)
         }
-        // A copy that started afresh meanwhile has no list to go on with.
+        // The replica was reset in the meantime, so the listing cannot continue.
         guard position.revision >= base else {
             throw .compacted(floor: position.revision, head: position.revision)
         }
@@ -171,7 +171,7 @@ package final class FeedCursor: Sendable {
             try advance(to: .settling(at: base, goal: position.revision))
             return nil
         }
-        // A watcher of a few keys or calendars reads at most a page of each tenant's jobs.
+        // Skip unwatched kinds, so a key or calendar watcher reads at most one job page per tenant.
         let reached = filter.matches(last.key) ? last.key : last.key.endOfKind
         try advance(to: .listing(base: base, after: reached))
         let items = records.compactMap { record -> FeedItem? in
@@ -201,7 +201,7 @@ package final class FeedCursor: Sendable {
         after revision: Revision,
         until deadline: MonotonicInstant
     ) async throws(FeedError) -> [FeedItem]? {
-        // What is known to have nothing new need not be read.
+        // Skip the read if the replica is known to have no new changes.
         if feed.isKnown(toStandAt: revision), SystemClock.monotonic < deadline {
             state.withLock { $0.isLagging = false }
             try await wait(whileAt: revision, until: deadline)
@@ -210,7 +210,7 @@ package final class FeedCursor: Sendable {
         guard let page = try await page(after: revision) else {
             state.withLock { $0.isLagging = false }
             let head = await feed.replica.position().revision
-            // The copy went back: a damaged file was set aside, and its successor starts empty.
+            // The replica went backwards: a damaged file was replaced by an empty one.
             guard head >= revision else {
                 throw .compacted(floor: await feed.replica.floor, head: head)
             }
@@ -223,11 +223,11 @@ package final class FeedCursor: Sendable {
         try advance(to: .live(page.reached))
         let items = notice + items(of: page.records)
         guard items.isEmpty else { return items }
-        // Others' changes never end; a watcher of few still learns in time how far it is.
+        // Filtered-out changes may never stop, so still send a bookmark by the deadline.
         return SystemClock.monotonic < deadline ? nil : [.bookmark(page.reached)]
     }
 
-    /// The notice that the watcher is far behind, if it is and has not been told.
+    /// Returns a `lagging` item if the watcher is far behind and has not been notified yet.
     private func lag(at revision: Revision, before page: Page) async -> [FeedItem] {
         guard !state.withLock({ $0.isLagging }) else { return [] }
         let head = await feed.replica.position().revision
@@ -291,7 +291,7 @@ package final class FeedCursor: Sendable {
         }
     }
 
-    /// Waits until the replica is elsewhere than at `seen`, the deadline, or the end of the watch.
+    /// Waits until the replica moves from `seen`, the deadline passes, or the watch is cancelled.
     private func wait(
         whileAt seen: Revision,
         until deadline: MonotonicInstant
@@ -313,7 +313,7 @@ package final class FeedCursor: Sendable {
         if !move(to: phase) { throw .cancelled }
     }
 
-    /// Takes the next phase, unless the watch has ended.
+    /// Enters `phase`, or returns `false` if the watch was cancelled.
     private func move(to phase: Phase) -> Bool {
         state.withLock { state in
             guard !state.isCancelled else { return false }
@@ -324,9 +324,9 @@ package final class FeedCursor: Sendable {
 }
 
 extension FeedMode {
-    /// Why a watch cannot begin behind `revision`, or `nil`.
+    /// Returns an error if a watch cannot start after `revision`.
     fileprivate func refusal(of revision: Revision, _ place: FeedPlace) -> FeedError? {
-        // Where an earlier stretch of history ended is in the log or nowhere.
+        // Only the log records where an earlier epoch ended.
         if !place.isKnown, revision.isOfOtherEpoch(than: place.head) {
             return .reset(head: place.head)
         }
@@ -341,14 +341,15 @@ extension FeedMode {
 }
 
 extension ObjectKey {
-    /// A key behind all valid names of this tenant and kind, and never before this one.
+    /// A key that sorts after all valid names of this tenant and kind, and never before this key.
     fileprivate var endOfKind: ObjectKey {
         ObjectKey(tenant: tenant, kind: kind, name: max(name, "\u{10FFFF}"))
     }
 }
 
 extension Revision {
-    /// Whether it belongs to an earlier stretch of history; before all of them is no stretch.
+    /// Whether this revision's epoch differs from that of `head`; epoch 0 precedes all and is
+    /// exempt.
     fileprivate func isOfOtherEpoch(than head: Revision) -> Bool {
         epoch != head.epoch && epoch > 0 && head.epoch > 0
     }

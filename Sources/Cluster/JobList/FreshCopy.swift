@@ -1,4 +1,4 @@
-// A copy of the list in the making: a file beside the replica's, loaded in key order.
+// A new replica file, loaded from a snapshot in key order next to the current one.
 
 internal import Gossip
 internal import LockLease
@@ -6,22 +6,22 @@ internal import Platform
 internal import SQLite
 internal import Vocabulary
 
-/// Loads chunks into a file of its own, on a thread of its own.
+/// Loads snapshot chunks into a separate file, on a dedicated thread.
 ///
 /// The file has no journal and is not synced while it grows: a crash leaves only a file that the
-/// next start removes. Indexes are built once all rows are there. Memory does not grow with the
-/// list: two page caches and the chunk at hand.
+/// next start removes. Indexes are built after all rows are loaded. Memory use is independent of
+/// the job list's size: two page caches and the current chunk.
 actor FreshCopy: ListInstallation {
     private nonisolated let loop = EventLoop(name: "replica-fresh")
     private let path: String
-    /// Where the replica stood when this was begun.
+    /// The replica's position when this installation began.
     nonisolated let began: Position
     private var done = InstallProgress()
-    /// Rows only, until all are there.
+    /// The connection used while rows are loading, before indexes exist.
     private var loading: Connection?
-    /// With indexes, so that changes can be applied.
+    /// The loaded and indexed file, to which changes can be applied.
     private var file: ReplicaFile?
-    /// What has left a chunk half written; without a journal, that cannot be undone.
+    /// The error that left a chunk half written, which cannot be rolled back without a journal.
     private var failure: ReplicaError?
     private var sums = BucketSums()
     private var live: Int64 = 0
@@ -31,7 +31,7 @@ actor FreshCopy: ListInstallation {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// A copy that is to replace the replica at `path`, which stands at `position`.
+    /// Creates a copy that will replace the replica at `path`, currently at `position`.
     init(beside path: String, at position: Position) {
         self.path = Self.path(beside: path)
         began = position
@@ -43,7 +43,7 @@ actor FreshCopy: ListInstallation {
 
     private static func path(beside path: String) -> String { path + ".fresh" }
 
-    /// Removes what an earlier process did not finish.
+    /// Removes any unfinished copy left by a previous process.
     static func discard(_ path: String) {
         let path = self.path(beside: path)
         for suffix in ["", "-wal", "-shm", "-journal"] { FileStore.discard(path + suffix) }
@@ -151,7 +151,7 @@ actor FreshCopy: ListInstallation {
         return connection
     }
 
-    /// All rows are there: what makes a replica of them.
+    /// Turns the loaded rows into a replica by writing indexes, metadata and checksums.
     private func index(_ connection: Connection) throws(SQLiteError) {
         try outlines.write(to: connection)
         for index in ReplicaSchema.indexes { try connection.execute(index) }
@@ -172,7 +172,7 @@ actor FreshCopy: ListInstallation {
 }
 
 extension Connection {
-    /// Inserts `count` rows, many with one statement, which keeps its place in the table's tree.
+    /// Inserts `count` rows with multi-row statements, which keep their position in the B-tree.
     fileprivate func insert(
         _ count: Int,
         into table: String,

@@ -1,30 +1,30 @@
-// How a whole list gets into a copy: chunks, then what changed while they were read.
+// Snapshot installation: first the chunks, then the changes made while they were read.
 
 package import Gossip
 internal import LockLease
 internal import Sealing
 package import Vocabulary
 
-/// How far an installation is, and what it needs next.
+/// The progress of a snapshot installation, and its next step.
 package struct InstallProgress: Equatable, Sendable {
     package enum Step: Equatable, Sendable {
-        /// The next chunk of a copy that has `base` in its history; `nil`: of any.
+        /// Fetch the next chunk from a replica whose history has `base`, or from any if `nil`.
         case chunk(after: ObjectKey?, base: Position?)
         /// The changes after `revision`, which bring all chunks to one position.
         case changes(after: Revision)
         case finished(Position)
     }
 
-    /// Where the first chunk was read: from here on changes are applied again.
+    /// The position at which the first chunk was read, from which changes are replayed.
     package private(set) var base: Position?
-    /// The last key taken.
+    /// The last key loaded.
     package private(set) var lastKey: ObjectKey?
     package private(set) var isListed = false
-    /// Up to where some chunk was read: before that the rows belong to no one position.
+    /// The highest revision of any chunk; the rows are inconsistent until replay reaches it.
     package private(set) var goal = Revision.zero
-    /// How far the changes have come.
+    /// The position up to which changes have been replayed.
     package private(set) var reached = Position.start
-    /// The highest floor of tombstones that any chunk was read above.
+    /// The highest tombstone floor of any chunk.
     package private(set) var tombFloor = Revision.zero
     package private(set) var count = 0
 
@@ -36,10 +36,10 @@ package struct InstallProgress: Equatable, Sendable {
         return reached.revision >= goal ? .finished(reached) : .changes(after: reached.revision)
     }
 
-    /// Takes note of a chunk; `nil` for a last key if it had no rows.
+    /// Records a loaded chunk; `key` is its last key, or `nil` if it had no rows.
     ///
-    /// - Throws: ``ReplicaError/refused(_:)`` for one that was read before the first: the changes
-    ///   since the first would not fix it.
+    /// - Throws: ``ReplicaError/refused(_:)`` if the chunk is older than the first, because
+    ///   replaying the changes since the first would not bring it up to date.
     package mutating func took(
         _ chunk: SnapshotChunk,
         lastKey key: ObjectKey?
@@ -68,20 +68,20 @@ package struct InstallProgress: Equatable, Sendable {
     private func max(_ lhs: Revision, _ rhs: Revision) -> Revision { lhs < rhs ? rhs : lhs }
 }
 
-/// A copy in the making, beside the one that serves meanwhile.
+/// A snapshot being installed while the current replica keeps serving.
 package protocol ListInstallation: Sendable {
     func progress() async -> InstallProgress
-    /// Takes the chunk that ``InstallProgress/next`` asks for.
+    /// Adds the chunk that ``InstallProgress/next`` asks for.
     ///
-    /// - Throws: ``ReplicaError/refused(_:)`` for a chunk that contradicts its digests or comes out
-    ///   of order; what was taken before stays.
+    /// - Throws: ``ReplicaError/refused(_:)`` if the chunk does not match its digests or is out of
+    ///   order; earlier chunks are kept.
     func add(_ chunk: SnapshotChunk) async throws(ReplicaError)
-    /// The same of a chunk that was checked while the one before it was taken.
+    /// Adds a chunk that was already verified while the previous one was being written.
     func add(_ checked: CheckedChunk) async throws(ReplicaError)
-    /// Takes changes after what has been reached.
+    /// Applies the changes that follow the position reached so far.
     ///
-    /// - Throws: ``ReplicaError/refused(_:)`` if they do not follow: this history has to be begun
-    ///   again with ``ReplicatedList/dropInstallation()``.
+    /// - Throws: ``ReplicaError/refused(_:)`` if they do not continue this history; start over with
+    ///   ``ReplicatedList/dropInstallation()``.
     func amend(_ batches: [ChangeBatch]) async throws(ReplicaError)
 }
 
@@ -105,7 +105,7 @@ extension SnapshotChunk {
         )
     }
 
-    /// Its records, each checked against its digest.
+    /// Returns the chunk's records, each verified against its digest.
     ///
     /// - Throws: ``ReplicaError/refused(_:)``.
     package func records() throws(ReplicaError) -> [ObjectRecord] {
@@ -132,7 +132,7 @@ extension SnapshotChunk {
         return records
     }
 
-    /// Hands over every row in key order, each checked against its own digest and the chunk's.
+    /// Calls `take` for each row in key order, after verifying the chunk's digest and the row's.
     func forEachRow(
         _ take: (RawRow, ObjectKey) throws(ReplicaError) -> Void
     ) throws(ReplicaError) {

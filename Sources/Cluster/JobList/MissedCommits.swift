@@ -1,10 +1,10 @@
-// Whether a copy that is behind is better off with the whole list.
+// Decides whether a lagging replica should catch up from a snapshot.
 
 package import Vocabulary
 
 /// The commits that a copy lacks.
 package struct MissedCommits {
-    /// Below so many changes, by estimate, it matters more that watchers keep their place.
+    /// Below this estimated number of changes, replay is preferred so watchers keep their position.
     package static let leastForSnapshot = 100_000
     private static let samples: UInt64 = 3
     private static let largeCommit = 2_500
@@ -24,9 +24,10 @@ package struct MissedCommits {
         self.least = least
     }
 
-    /// Judges by the median of a few commits, so that one import does not count for all.
+    /// Whether a snapshot is cheaper than replaying the missed commits.
     ///
-    /// `read` answers the commit after a revision; of a short backlog none is read.
+    /// Uses the median size of a few commits, so that one import does not skew the estimate. `read`
+    /// returns the commit after a revision, and is not called for a short backlog.
     package func callsForSnapshot<Failure>(
         of list: any ReplicatedList,
         read: (Revision) async throws(Failure) -> ChangeBatch?
@@ -43,7 +44,7 @@ package struct MissedCommits {
         return reaches(max(least, await list.count / 3), at: sizes.sorted()[sizes.count / 2])
     }
 
-    /// Whether there are so many `changes`, if each commit has `size`.
+    /// Whether the missed commits total at least `changes`, if each has `size` changes.
     private func reaches(_ changes: Int, at size: Int) -> Bool {
         size > 0 && commits >= changes / size
     }

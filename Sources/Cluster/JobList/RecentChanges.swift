@@ -1,12 +1,12 @@
-// The newest changes of the copy, in memory: whoever follows closely need not read the disk.
+// An in-memory cache of the replica's newest changes, so up-to-date readers avoid the disk.
 
 internal import Synchronization
 internal import Vocabulary
 
-/// Where the copy stands, and the last batches that led there.
+/// The replica's position, and the most recent batches that led to it.
 ///
-/// Written by the replica after each commit, read from any thread. It holds only what is on the
-/// disk too, so that nobody is told of a change that the end of this process would take back.
+/// Written by the replica after each commit, and read from any thread. It holds only changes that
+/// are also on disk, so no reader sees a change that a process crash would lose.
 final class RecentChanges: Sendable {
     fileprivate struct State {
         var position: Position
@@ -16,11 +16,11 @@ final class RecentChanges: Sendable {
         var sizes: [Int] = []
         var bytes = 0
         var isClosed = false
-        /// Some of it is in the log alone.
+        /// Whether some batches are logged but not yet applied to the objects.
         var isWaiting = false
     }
 
-    /// About so many bytes are kept, and so many batches.
+    /// The cache's limits, in approximate bytes and in batches.
     static let byteLimit = 256 << 10
     static let countLimit = 512
 
@@ -33,17 +33,17 @@ final class RecentChanges: Sendable {
     /// Whether the objects on the disk are behind the log.
     var isWaiting: Bool { state.withLock { $0.isWaiting } }
 
-    /// The objects on the disk are where the log is.
+    /// Records that the objects on disk have caught up with the log.
     func settled() { state.withLock { $0.isWaiting = false } }
 
     var position: Position { state.withLock { $0.position } }
 
-    /// The copy came to stand at `position` otherwise than by ``append(_:)``.
+    /// Clears the cache when the replica reaches `position` other than through ``append(_:)``.
     func restart(at position: Position) {
         state.withLock { $0 = State(position: position, start: position) }
     }
 
-    /// Answers no more than where the copy stood.
+    /// Empties and closes the cache, which then reports only the replica's last position.
     func close() {
         state.withLock { state in
             state = State(position: state.position, start: state.position)
@@ -51,7 +51,7 @@ final class RecentChanges: Sendable {
         }
     }
 
-    /// `batches` were committed, each following the one before it.
+    /// Records newly committed `batches`, which must be consecutive.
     func append(_ batches: [ChangeBatch], isWaiting: Bool = false) {
         guard let last = batches.last else { return }
         state.withLock { state in
@@ -66,7 +66,7 @@ final class RecentChanges: Sendable {
             let isTooMuch =
                 state.bytes > Self.byteLimit || state.batches.count > Self.countLimit
             guard isTooMuch else { return }
-            // A part at a time, so that not every batch moves all others.
+            // Evict several batches at once, so that not every append shifts the arrays.
             var (count, left) = (0, state.bytes)
             while left > Self.byteLimit * 3 / 4
                 || state.batches.count - count > Self.countLimit * 3 / 4
@@ -78,7 +78,7 @@ final class RecentChanges: Sendable {
         }
     }
 
-    /// What leads up to `floor` is not kept any longer.
+    /// Drops the batches up to and including `floor`.
     func forget(through floor: Revision) {
         state.withLock { state in
             let count = state.batches.prefix { $0.position.revision <= floor }.count
@@ -86,8 +86,8 @@ final class RecentChanges: Sendable {
         }
     }
 
-    /// The batches after `revision`, at most `limit` and about `bytes` of them; `nil` if it takes
-    /// the log to tell.
+    /// Returns up to `limit` batches after `revision`, totalling at most about `bytes`; `nil` on a
+    /// cache miss, when the log must be read.
     func changes(after revision: Revision, limit: Int, bytes: Int) -> [ChangeBatch]? {
         state.withLock { state in
             guard !state.isClosed else { return nil }
@@ -103,7 +103,7 @@ final class RecentChanges: Sendable {
         }
     }
 
-    /// What a batch counts as in a page.
+    /// The estimated size of `batch` in bytes, as counted against a page's limit.
     private static func size(of batch: ChangeBatch) -> Int {
         batch.records.reduce(256) { $0 + $1.body.count + 160 }
     }
@@ -117,7 +117,7 @@ extension RecentChanges.State {
         sizes.removeFirst(count)
     }
 
-    /// Where the batch that follows `revision` is; `nil` if that is not among these positions.
+    /// Returns the index of the batch after `revision`, or `nil` if that revision is not cached.
     fileprivate func place(after revision: Revision) -> Int? {
         if revision == start.revision { return 0 }
         var (low, high) = (0, batches.count)

@@ -1,4 +1,4 @@
-// Comparing the copy with others' and with what the disk has made of it.
+// Checks the replica against other replicas and against its own rows on disk.
 
 package import Gossip
 internal import LockLease
@@ -8,11 +8,11 @@ internal import Synchronization
 package import Vocabulary
 
 extension Replica: AuditedList {
-    /// More would be another list rather than a damaged one.
+    /// The maximum number of row digests returned; more suggests a different job list, not damage.
     static let markLimit = 200_000
 
     package func audit() -> (position: Position, sums: BucketSums) {
-        // Sums that are behind belong to no position.
+        // Checksums that lag the log are not valid for the position.
         guard ifSuccessful({ try settle() }) != nil else { return (.start, file.sums) }
         return (file.meta.position, file.sums)
     }
@@ -74,7 +74,7 @@ extension Replica: AuditedList {
             return meta
         }
         guard !fixed.isEmpty else { return [] }
-        // Readers have seen what was there before, and no revision tells them.
+        // Readers have seen the old rows, and no new revision will notify them of the fix.
         fixCount.withLock { $0 += 1 }
         announce()
         return fixed
@@ -104,7 +104,7 @@ extension Replica: AuditedList {
         file.scrub = nil
         let changed = file.sums.differences(from: pass.sums)
         if !changed.isEmpty {
-            // From here on the sums say what the disk has; comparing with others finds the rows.
+            // Adopt the disk's checksums, so that comparing with other replicas finds the bad rows.
             try write { file, meta throws(SQLiteError) in
                 for bucket in changed { file.set(bucket, to: pass.sums[bucket]) }
                 return meta
