@@ -4,43 +4,43 @@ internal import Manifests
 internal import SQLite
 package import Vocabulary
 
-/// One job's row of the list's columns.
+/// One job's row in the `entry` table, which holds the columns for the scheduler's index.
 package struct ListEntry: Equatable, Sendable {
     package var uid: UIDBits
-    /// Numbers are never given out twice; `nil`: the document cannot be read by this release.
+    /// The outline's number, which is never reused; `nil` if this release cannot parse the job.
     package var outline: Int64?
     package var revision: Revision
     package var createdAt: Instant
 }
 
-/// Some rows of the list's columns.
+/// One page of the `entry` table.
 package struct EntryPage: Sendable {
-    /// Those of the usual form.
+    /// The entries of jobs whose uids have the standard form.
     package var entries: [ListEntry] = []
-    /// Jobs with uids of another form.
+    /// The uids that do not have the standard form.
     package var others: [UID] = []
-    /// Outlines that the page's entries name and that were not known, or why one cannot be read.
+    /// The outlines that the entries use and the caller does not have yet, or their parse errors.
     package var outlines: [Int64: Result<JobOutline, DocumentFaults>] = [:]
-    /// Where the next page begins; `nil`: this was the last.
+    /// The start of the next page, or `nil` if this is the last.
     package var next: Int64?
-    /// How many objects there are; no fewer than jobs.
+    /// The number of live objects, which is an upper bound on the number of jobs.
     package var total = 0
 }
 
-/// A job as its document says it, with the digest that a grant must name.
+/// A job's parsed definition, with the digest that a grant must match.
 package struct JobDefinition: Equatable, Sendable {
     package let name: ObjectKey
     package let digest: Digest
     package let spec: JobSpec
     package var body = StoredBody()
     package let links: JobLinks
-    /// Of an executor task: the tokens of the app's executors, by address.
+    /// For an executor task, the tokens of the app's executors, keyed by address.
     package var executors: [String: String] = [:]
-    /// With `shards: nodes`: the nodes for it that hold a session, and that gossip does not hear.
+    /// With `shards: nodes`, the eligible nodes that hold a session but are unreachable by gossip.
     package var unheardNodes: [NodeName] = []
-    /// The values of the tenant's secrets that it names, as far as they can be had.
+    /// The values of the tenant secrets that the job references, where available.
     package var secrets = OpenedSecrets()
-    /// When the first jobs of its preconditions were made.
+    /// The creation times of the first jobs of this job's preconditions, keyed by uid.
     package var births: [UID: Instant] = [:]
 
     package init(name: ObjectKey, digest: Digest, spec: JobSpec, links: JobLinks = JobLinks()) {
@@ -52,12 +52,12 @@ package struct JobDefinition: Equatable, Sendable {
 }
 
 extension Replica {
-    /// Rows of the list's columns, `limit` at most, from `start` on.
+    /// Returns at most `limit` rows of the `entry` table, beginning at `start`.
     ///
-    /// Pages are read one after another while the list goes on: what a page has not, or has in an
-    /// older state, changed after the first page was read.
+    /// Pages do not share a snapshot: any job that is missing or outdated in a page changed after
+    /// the first page was read.
     ///
-    /// - Complexity: O(rows), on the reader's thread; no document is touched.
+    /// - Complexity: O(rows), on the reader's thread; no job document is read.
     package nonisolated func entries(
         from start: Int64,
         limit: Int,
@@ -105,9 +105,10 @@ extension Replica {
         }
     }
 
-    /// What the jobs of `uids` are, those that are there; each is read and checked on its own.
+    /// Returns the definitions of the existing jobs in `uids`, each parsed and validated
+    /// separately.
     ///
-    /// - Complexity: One look-up each, on the reader's thread.
+    /// - Complexity: One lookup per job, on the reader's thread.
     package nonisolated func definitions(
         of uids: [UID]
     ) async throws(ReplicaError) -> [UID: Result<JobDefinition, DocumentFaults>] {

@@ -1,27 +1,29 @@
-// How much of the past is kept: batches in the log, and tombstones.
+// Retention and compaction of the replica's log and tombstones.
 
 internal import LockLease
 internal import SQLite
 package import Vocabulary
 
 extension Replica {
-    /// Batches and tombstones looked at in one go, so that no reader waits long for the writer.
+    /// The batches and tombstones examined per compaction, limited so that readers do not wait
+    /// long.
     private static let dropLimit = 2_000
 
-    /// Tells up to where members still need changes, and drops what nobody does.
+    /// Sets the revision after which members still need changes, and compacts the log.
     ///
-    /// - Parameter revision: The least position among members that are there or were within the
-    ///   hour; `nil`: nobody needs any.
+    /// - Parameter revision: The lowest position of any member seen within the last hour, or `nil`
+    ///   if no member needs changes.
     /// - Throws: ``ReplicaError`` if the file cannot be written.
     package func keep(neededAfter revision: Revision?) throws(ReplicaError) {
         needed = revision
         try compact(afterApplying: 0)
     }
 
-    /// Below this a deletion may have been forgotten.
+    /// The revision below which tombstones may have been dropped.
     package var tombFloor: Revision { file.meta.tombFloor }
 
-    /// Drops at most a few times what was just added, once a tenth more than wanted is kept.
+    /// Compacts once retention is exceeded by a tenth, dropping at most twice `count` batches or
+    /// `dropLimit`, whichever is more.
     func compact(afterApplying count: Int) throws(ReplicaError) {
         let meta = file.meta
         guard meta.nextLogged > meta.firstLogged else { return }
@@ -62,7 +64,7 @@ extension Replica {
         return newest
     }
 
-    /// The same at every commit but for those that drop something.
+    /// Returns the oldest log entry, which is cached because only compaction changes it.
     private func oldestLogged() throws(ReplicaError) -> LogEntry? {
         if let known = file.oldest, known.number == file.meta.firstLogged { return known }
         file.oldest = try logged(from: file.meta.firstLogged, limit: 1).first
@@ -84,16 +86,16 @@ struct LogEntry: Equatable {
     let bytes: Int64
 }
 
-/// Decides what of the past may go.
+/// Decides which log entries and tombstones may be dropped.
 ///
-/// Time is the store's, as the newest batch has it: no clock of this machine decides.
+/// Ages are measured from the store's timestamp on the newest batch, never by the local clock.
 struct FloorRule {
     let settings: ReplicaSettings
-    /// Members need what comes after this.
+    /// The revision after which members still need changes.
     let needed: Revision?
     let newest: Instant
 
-    /// Whether it is time to begin: a tenth more than wanted is there.
+    /// Whether compaction should begin, which allows the log to exceed its size limits by a tenth.
     func isWorthDropping(_ oldest: LogEntry, in meta: ReplicaMeta) -> Bool {
         isSurplus(oldest, in: meta, slack: 10)
     }
@@ -102,7 +104,7 @@ struct FloorRule {
         isSurplus(entry, in: meta, slack: .max)
     }
 
-    /// `slack`: Begin only beyond the limit and this part of it.
+    /// Whether `entry` may be dropped, with the count and byte limits each raised by 1/`slack`.
     private func isSurplus(_ entry: LogEntry, in meta: ReplicaMeta, slack: Int64) -> Bool {
         let count = meta.nextLogged - entry.number
         let (most, bytes) = (Int64(settings.keptBatches), Int64(settings.keptBytes))
@@ -112,7 +114,7 @@ struct FloorRule {
                 || age > settings.keptAge
         else { return false }
         guard let needed, entry.position.revision > needed else { return true }
-        // A member that is behind is waited for, but not for ever.
+        // Retain entries for a lagging member, but only up to twice the limits.
         return count > 2 * most || meta.logBytes > 2 * bytes
     }
 
@@ -123,7 +125,7 @@ struct FloorRule {
 }
 
 extension ReplicaFile {
-    /// Up to which revision tombstones may go; `nil`: none.
+    /// Returns the highest revision whose tombstones may be dropped, or `nil` if there is none.
     fileprivate func tombstonesEnd(
         below floor: Revision,
         by rule: FloorRule,

@@ -1,4 +1,4 @@
-// Taking over a whole list: made beside the replica's file, then put in its place.
+// Installs a snapshot by building a new file next to the replica's and swapping it in.
 
 internal import LockLease
 internal import Platform
@@ -37,7 +37,7 @@ extension Replica {
             await dropInstallation()
             return position
         } catch {
-            // Whole as it is, it need only wait: whoever begins next finds it finished.
+            // Keep a complete copy after a temporary error, so the next attempt finds it finished.
             if case .unavailable = error {
                 pauseInstallation()
             } else {
@@ -60,7 +60,7 @@ extension Replica {
         return try result.get()
     }
 
-    /// Puts the file at `path` in this one's place; nothing suspends in here.
+    /// Replaces the replica's file with the one at `path`, without suspending.
     private func swapIn(
         _ path: String,
         at position: Position,
@@ -70,7 +70,7 @@ extension Replica {
         if have != began, have.revision >= position.revision { return have }
         do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
         do throws(ReplicaError) {
-            // The log of the old file would be taken for the new one's.
+            // SQLite would mistake the old file's WAL for the new file's.
             guard !FileStore.exists(settings.path + "-wal") else {
                 throw .unavailable(
                     "another program has \(settings.path) open, so that a newer copy of the list "

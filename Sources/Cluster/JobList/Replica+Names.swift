@@ -1,18 +1,19 @@
-// What jobs are called now, for records that were stored before a rename.
+// Looks up the current names of jobs, for records that were stored before a rename.
 
 package import LockLease
 internal import SQLite
 internal import Vocabulary
 
 extension Replica {
-    /// The names in this copy; a deleted job keeps its last one for as long as its tombstone.
+    /// Resolves job names from this replica; a deleted job keeps its name while its tombstone
+    /// exists.
     ///
-    /// While the copy cannot be read, names stay as they were stored.
+    /// If the replica cannot be read, records keep their stored names.
     package nonisolated var jobNames: JobNames {
         JobNames { jobs in await ifAvailable { try await self.names(of: jobs) } ?? [:] }
     }
 
-    /// One transaction, which reads no body.
+    /// Looks up the names of `jobs` in one transaction, without reading their bodies.
     private nonisolated func names(of jobs: Set<UID>) async throws(ReplicaError) -> [UID: ObjectKey]
     {
         try await reading { connection throws(SQLiteError) in

@@ -1,4 +1,4 @@
-// Reading the copy of the list: one object, pages of objects, pages of history.
+// Reads from the replica: single objects, pages of objects, and pages of history.
 
 package import Gossip
 internal import LockLease
@@ -26,11 +26,11 @@ extension Replica {
         }
     }
 
-    /// Objects of one kind that are not deleted, in key order after `key`; empty at the end.
+    /// Returns live objects of one kind in key order after `key`; the result is empty at the end.
     ///
-    /// A page holds at most `limit` objects and about ``ReplicaSettings/pageBytes``, so a page that
-    /// is shorter than `limit` is not yet the last. Tenant `nil` stands for every tenant's,
-    /// ordered by tenant, then name.
+    /// A page holds at most `limit` objects and about ``ReplicaSettings/pageBytes``, so a short
+    /// page is not necessarily the last. A `nil` tenant selects all tenants, ordered by tenant,
+    /// then name.
     package nonisolated func records(
         kind: ObjectKind,
         tenant: String?,
@@ -40,8 +40,8 @@ extension Replica {
         let word = SQLValue.text(kind.rawValue)
         guard let tenant else {
             let start = key ?? ObjectKey(tenant: "", kind: kind, name: "")
-            // Without the plus, SQLite sorts all remaining jobs for each page. Other kinds are
-            // sought tenant by tenant, and not among a million jobs.
+            // Without the unary plus, SQLite sorts all remaining jobs for each page. Other kinds
+            // are looked up tenant by tenant, to avoid scanning a million jobs.
             let place =
                 kind == .job
                 ? "(tenant, kind, name)>(?, ?, ?) AND +kind=?"
@@ -52,7 +52,7 @@ extension Replica {
                 limit: limit
             ).records
         }
-        // A key of another tenant or kind lies wholly before or wholly behind this tenant's page.
+        // A key of another tenant or kind sorts before or after this tenant's entire range.
         let first = ObjectKey(tenant: tenant, kind: kind, name: "")
         if let key, key.tenant != tenant || key.kind != kind, key > first { return [] }
         let name = key.map { $0 > first ? $0.name : "" } ?? ""
@@ -63,7 +63,7 @@ extension Replica {
         ).records
     }
 
-    /// One step in the index for each tenant.
+    /// A query for the distinct tenants, which takes one index seek per tenant.
     private static let tenants = """
         WITH RECURSIVE next(name) AS (
             SELECT min(tenant) FROM object
@@ -82,8 +82,8 @@ extension Replica {
             let values: [SQLValue] = [.text(tenant), .text(kind.rawValue)]
             let own = "WHERE tenant=? AND kind=?"
             let all = try connection.integer("SELECT count(*) FROM object \(own)", values)
-            // Only a row says whether it is deleted. So this reads the tenant's rows, or
-            // everybody's deleted ones if those are fewer.
+            // Checking for deletion requires reading the row. So scan either the tenant's rows or
+            // all tenants' tombstones, whichever are fewer.
             let tombstones = try connection.integer(
                 "SELECT count(*) FROM (SELECT 1 FROM object WHERE deleted=1 LIMIT ?)",
                 [.integer(all)]
@@ -143,7 +143,7 @@ extension Replica {
                 position: meta.position,
                 tombFloor: meta.tombFloor,
                 count: count,
-                // There may be no more; then the next chunk says so, without rows.
+                // Only an empty chunk marks the end, even if this one has the last rows.
                 isLast: count == 0,
                 digest: Hashing.digest(rows),
                 rows: rows
@@ -185,11 +185,11 @@ extension Replica {
         return found
     }
 
-    /// The newest state of everything that changed after `revision`, tombstones included, in the
-    /// order of those changes; about `limit` records, all of a revision or none of it.
+    /// Returns the latest state of each object changed after `revision`, including tombstones, in
+    /// order of change; about `limit` records, never splitting a revision.
     ///
-    /// - Throws: ``ReplicaError/compacted(floor:)`` below the floor of tombstones: a deletion might
-    ///   be missing.
+    /// - Throws: ``ReplicaError/compacted(floor:)`` below the tombstone floor, where a deletion
+    ///   might be missing.
     nonisolated func latest(
         after revision: Revision,
         limit: Int
@@ -219,7 +219,7 @@ extension Replica {
         return (found, meta.position)
     }
 
-    /// What this copy's history says about `revision`, which may be any.
+    /// Locates an arbitrary `revision` relative to this replica's history.
     nonisolated func place(of revision: Revision) async throws(ReplicaError) -> FeedPlace {
         try await reading { connection throws(SQLiteError) in
             let meta = try connection.soundMeta()
@@ -257,7 +257,7 @@ extension Replica {
         }
     }
 
-    /// Reads beside the writer; what turns out to be damaged is replaced by a fresh file.
+    /// Runs a read concurrently with the writer, replacing the file if it proves to be corrupt.
     nonisolated func reading<Result: Sendable>(
         _ work: @Sendable (Connection) throws(SQLiteError) -> Result
     ) async throws(ReplicaError) -> Result {
@@ -272,17 +272,17 @@ extension Replica {
     }
 }
 
-/// How a revision lies to one copy's history.
+/// The bounds of a replica's history, and whether a given revision is part of it.
 struct FeedPlace: Equatable, Sendable {
     let head: Revision
     let floor: Revision
     let tombFloor: Revision
-    /// Whether it is certain to be part of this history.
+    /// Whether the revision is known to be part of this history.
     let isKnown: Bool
 }
 
 extension Connection {
-    /// The replica's state; a file without one is no replica.
+    /// Returns the replica's metadata, treating a file without any as corrupt.
     func soundMeta() throws(SQLiteError) -> ReplicaMeta {
         guard let meta = try meta() else {
             throw SQLiteError(code: SQLiteError.corrupt, message: "there is no meta row", sql: "")
@@ -290,7 +290,7 @@ extension Connection {
         return meta
     }
 
-    /// Where the log has `revision`.
+    /// Returns the log entry number and position of `revision`, or `nil` if it is not in the log.
     func logged(
         _ revision: Revision
     ) throws(SQLiteError) -> (number: Int64, position: Position)? {

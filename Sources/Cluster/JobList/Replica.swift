@@ -1,4 +1,4 @@
-// The copy of the list on this machine's disk, which follows the store commit by commit.
+// The local on-disk replica of the job list, which follows the store commit by commit.
 
 internal import LockLease
 package import Platform
@@ -6,34 +6,34 @@ internal import SQLite
 internal import Synchronization
 package import Vocabulary
 
-/// The list on disk: objects, a log of the last batches, and the position both belong to.
+/// The job list on disk: the objects, a log of recent batches, and their common position.
 ///
-/// Runs on a thread of its own, so reading and writing never hold up the caller's loop. Commits are
-/// not synced one by one: what a power cut takes is fetched again, the store being the truth. A
-/// file that turns out to be damaged is renamed to `….damaged-<instant>` and a fresh one is started
-/// at ``Position/start``, to be filled from a snapshot.
+/// Runs on a dedicated thread, so its I/O never blocks the caller's event loop. Commits are not
+/// synced individually: anything lost in a power failure is refetched, since the store is the
+/// source of truth. A corrupt file is renamed to `….damaged-<instant>`, and a new one starts at
+/// ``Position/start``, to be filled from a snapshot.
 package actor Replica: ReplicatedList {
-    /// Where this actor runs; the feed's timers run there too.
+    /// The event loop that runs this actor and the feed's timers.
     package nonisolated let loop: EventLoop
     private nonisolated let observers = Mutex<[@Sendable (Position) -> Void]>([])
     nonisolated let settings: ReplicaSettings
-    /// How often rows were fixed behind the readers' backs.
+    /// The number of times that rows were fixed without a new revision to notify readers.
     nonisolated let fixCount = Mutex(0)
     /// Reads pages on a thread and a connection of its own, so that no reader delays a write.
     nonisolated let reader: ReplicaReader
-    /// What this copy came by last, for those who follow it closely.
+    /// A cache of the newest changes, for readers that are nearly up to date.
     nonisolated let recent: RecentChanges
     private let lock: FileLock
-    /// How long the objects may be behind the log, unless somebody reads them.
+    /// How long the objects may lag the log, unless a read forces them to catch up.
     private static let settlingPause = Duration.milliseconds(200)
 
     var file: ReplicaFile
     private var isSettlingPlanned = false
     private var isClosed = false
     private var quarantineCount: Int64 = 0
-    /// Up to where members that are there, or were within the hour, still need changes.
+    /// The revision after which members seen within the last hour still need changes.
     var needed: Revision?
-    /// The copy that is to replace this one, and whether somebody is working on it.
+    /// The copy being built to replace this one, and whether a caller is working on it.
     var fresh: (copy: FreshCopy, isTaken: Bool)?
     /// Where damaged files were put since this replica was opened.
     package var filesSetAside: [String] = []
@@ -53,7 +53,7 @@ package actor Replica: ReplicatedList {
         do throws(ReplicaError) {
             (file, damaged) = try ReplicaFile.open(settings.path)
         } catch {
-            // What is not ours is left as it was, without our lock beside it.
+            // Do not leave our lock file next to a file that may not be ours.
             FileStore.discard(ReplicaLock.path(settings.path))
             throw error
         }
@@ -71,28 +71,28 @@ package actor Replica: ReplicatedList {
         loop.stop()
     }
 
-    /// Calls `observer` on the replica's thread after every change of position, for ever.
+    /// Registers `observer` permanently, to run on the replica's thread after each position change.
     ///
-    /// It must not wait: the replica's next call waits for it.
+    /// The observer must not block, because the replica's next call waits for it.
     package nonisolated func observe(_ observer: @escaping @Sendable (Position) -> Void) {
         observers.withLock { $0.append(observer) }
     }
 
-    /// Lets go of the file, so that it can be opened again; every later call that reads or writes
-    /// throws ``ReplicaError/unavailable(_:)``.
+    /// Releases the file so that it can be reopened; all later reads and writes throw
+    /// ``ReplicaError/unavailable(_:)``.
     package func close() async {
         isClosed = true
         recent.close()
         await reader.close()
         if let fresh { await fresh.copy.discard() }
         fresh = nil
-        // Without it the next process does so.
+        // Apply the pending log entries; if this fails, the next process applies them.
         bestEffort { try file.change { meta throws(SQLiteError) in meta } }
         bestEffort { try file.close() }
         lock.unlock()
     }
 
-    /// Where this copy stands on the disk; asked without waiting for what it is doing.
+    /// Returns the replica's on-disk position, without waiting for the actor.
     package nonisolated func position() async -> Position { recent.position }
 
     /// How many objects are not deleted.
@@ -111,7 +111,7 @@ package actor Replica: ReplicatedList {
         return result.outcome ?? .applied(file.meta.position)
     }
 
-    /// Applies `batches` in one transaction and tells of it.
+    /// Applies `batches` in one transaction and notifies the observers.
     private func commit(_ batches: [ChangeBatch]) throws(ReplicaError) -> ReplicaFile.Application {
         let (result, applied) = try attempt { file throws(SQLiteError) in
             try file.apply(batches, mayWait: true)
@@ -126,20 +126,20 @@ package actor Replica: ReplicatedList {
         return result
     }
 
-    /// Brings the objects to where the log is.
+    /// Applies the pending log entries to the objects.
     func settle() throws(ReplicaError) {
         guard !file.waiting.isEmpty else { return }
         try write { _, meta in meta }
     }
 
-    /// Has the objects follow the log, with whatever else comes in the meantime.
+    /// Schedules applying the pending log entries, together with any that arrive in the meantime.
     private func settleSoon() {
         guard !file.waiting.isEmpty, !isSettlingPlanned else { return }
         isSettlingPlanned = true
         loop.call(at: SystemClock.monotonic.advanced(by: Self.settlingPause)) { [weak self] in
             self?.assumeIsolated { replica in
                 replica.isSettlingPlanned = false
-                // What does not work now is tried again, and told to whoever reads or writes.
+                // Retry on failure; the next read or write reports the error.
                 do throws(ReplicaError) { try replica.settle() } catch { replica.settleSoon() }
             }
         }
@@ -208,7 +208,7 @@ package actor Replica: ReplicatedList {
         quarantineCount = file.quarantineCount
     }
 
-    /// What the copy has come past is settled: the store has decided.
+    /// Removes quarantine entries up to the current position, which the store has resolved.
     private func forgetQuarantine() throws(ReplicaError) {
         let position = file.meta.position.revision
         _ = try attempt { file throws(SQLiteError) in
@@ -252,7 +252,7 @@ package actor Replica: ReplicatedList {
         }
     }
 
-    /// A reader found what it was reading, `generation`, to be damaged.
+    /// Replaces the file after a reader found it corrupt, unless `generation` is already outdated.
     func noticeDamage(in generation: Int) throws(ReplicaError) {
         guard !isClosed, reader.generation.current == generation else { return }
         do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
@@ -285,11 +285,11 @@ private enum ReplicaLock {
 }
 
 extension ReplicaFile {
-    /// What came of applying batches in one transaction.
+    /// The result of applying batches in one transaction.
     enum Application {
         case all
         case stopped(ApplyOutcome)
-        /// The batch of this revision contradicts its own digests; its elders are applied.
+        /// The batch at this revision does not match its digests; earlier batches were applied.
         case refused(Revision, String)
 
         var outcome: ApplyOutcome? {
@@ -297,9 +297,9 @@ extension ReplicaFile {
         }
     }
 
-    /// Applies `batches` up to the first that does not follow; answers also which were.
+    /// Applies `batches` up to the first that does not follow, and also returns the applied ones.
     ///
-    /// With `mayWait`, a few are only logged: the objects follow with the next ``change(_:)``.
+    /// With `mayWait`, a small set is only logged; the next ``change(_:)`` updates the objects.
     func apply(
         _ batches: [ChangeBatch],
         mayWait: Bool = false
@@ -347,18 +347,18 @@ extension ReplicaFile {
     }
 
     var quarantineCount: Int64 {
-        // In doubt there is one, so that the table is looked at again.
+        // On error, assume one entry, so that the table is checked again.
         ifSuccessful { try connection.integer("SELECT count(*) FROM quarantine") } ?? 1
     }
 }
 
 extension ChangeBatch {
-    /// When the store made it, by its own clock.
+    /// The batch's commit time, by the store's clock.
     var madeAt: Instant { records.first?.updatedAt ?? .epoch }
 }
 
 extension SQLiteError {
-    /// Whether the file itself is at fault, so that no repetition helps.
+    /// Whether the file itself is corrupt, so that retrying cannot help.
     var isDamage: Bool { [Self.corrupt, Self.notADatabase].contains(primaryCode) }
 }
 

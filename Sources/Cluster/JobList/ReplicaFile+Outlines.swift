@@ -1,18 +1,18 @@
-// What the scheduler's index needs of each job, as columns beside the documents.
+// Maintains the per-job columns and outlines that the scheduler's index is built from.
 
 internal import Manifests
 internal import SQLite
 internal import Sealing
 internal import Vocabulary
 
-/// Outlines by number while many rows are entered, so that each is looked up in memory.
+/// Caches outline numbers and reference counts in memory during a bulk load.
 struct OutlineCounts {
-    /// More would take too much memory; what is forgotten may get a second number.
+    /// The entry limit, which bounds memory; an evicted outline may get a second number.
     private static let limit = 100_000
 
     private var numbers: [Digest: (number: Int64, users: Int64)] = [:]
 
-    /// The number of an outline for one more user.
+    /// Returns the number of `outline`, and increments its reference count.
     mutating func acquire(
         _ outline: CutOutline,
         in connection: Connection
@@ -28,7 +28,7 @@ struct OutlineCounts {
         return number
     }
 
-    /// Writes how many users each has, and forgets them.
+    /// Writes the reference counts to the database and clears the cache.
     mutating func write(to connection: Connection) throws(SQLiteError) {
         let statement = try connection.prepare("UPDATE outline SET users=? WHERE number=?")
         for (number, users) in numbers.values where users != 1 {
@@ -45,7 +45,7 @@ struct OutlineCounts {
 struct EntryRow {
     static let columns = 8
 
-    /// That of its job's row in `object`.
+    /// The number of the job's row in `object`.
     let number: Int64
     let uid: UID
     /// `nil` for a job that this release cannot read.
@@ -67,9 +67,9 @@ struct EntryRow {
 }
 
 extension Connection {
-    /// Brings the entry of the object in row `number` in step with `record`.
+    /// Updates the entry of the object in row `number` to match `record`.
     ///
-    /// `isNew`: There was no such row before.
+    /// `isNew` means that the row did not exist before.
     func enter(_ record: ObjectRecord, in number: Int64, isNew: Bool) throws(SQLiteError) {
         guard record.key.kind == .job else { return }
         let old = isNew ? nil : try outline(of: number)
@@ -91,7 +91,7 @@ extension Connection {
                 created: record.createdAt.unixMilliseconds
             )
         )
-        // Given back last, so that an outline that stays is not made anew.
+        // Release the old outline last, so that an unchanged one is not deleted and recreated.
         if let old { try releaseOutline(old) }
     }
 
@@ -106,7 +106,7 @@ extension Connection {
         try prepare("INSERT OR REPLACE INTO entry VALUES (?, ?, ?, ?, ?, ?, ?, ?)").run(entry.bind)
     }
 
-    /// Makes the columns for a file that has none, from its documents.
+    /// Builds the entries from the job documents, for a file that has none.
     func enterAll() throws(SQLiteError) {
         let objects = try prepare(
             """
@@ -136,9 +136,10 @@ extension Connection {
         try counts.write(to: self)
     }
 
-    /// Makes the columns anew if release 0.1.0 has written some: it left most tenants out.
+    /// Rebuilds the entries if release 0.1.0 wrote any outlines, since it usually omitted the
+    /// tenant.
     func addTenantsToOutlines() throws(SQLiteError) {
-        // The tenant comes last, and no other member ends in a quotation mark.
+        // The tenant is the last field, and no other field ends in a quotation mark.
         let sql = "SELECT EXISTS(SELECT 1 FROM outline WHERE substr(body, -2, 1)<>x'22')"
         guard try integer(sql) == 1 else { return }
         try inTransaction { () throws(SQLiteError) in
