@@ -104,7 +104,7 @@ public struct Worker: Sendable {
     }
 }
 
-/// An error from the worker library, with advice on how to fix it.
+/// The reason a worker operation failed, with a remedy where one is known.
 public struct WorkerError: Error, Equatable, CustomStringConvertible {
     /// One sentence for the person who starts the worker.
     public let description: String

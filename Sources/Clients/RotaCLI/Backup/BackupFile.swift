@@ -72,7 +72,7 @@ struct BackupReader {
     private(set) var summary = BackupSummary()
     /// The file offsets of the pages after the first, in restore order.
     ///
-    /// The job list comes last but for timers, because a job can start as soon as it is restored.
+    /// Jobs can start as soon as they are restored, so only timers come after the job list.
     private(set) var offsets: [Int] = []
     /// The offsets of the pages that may be too large for a store.
     private(set) var largeOffsets: [Int] = []

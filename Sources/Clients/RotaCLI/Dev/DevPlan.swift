@@ -42,8 +42,7 @@ package struct DevPlan: Sendable {
         nodes = Array(members.dropFirst())
     }
 
-    /// Returns how many nodes have used a folder with these entries; any not started would be
-    /// missing.
+    /// Returns how many nodes have used a folder with these entries, so that all are started again.
     package static func nodeCount(among names: [String]) -> Int {
         (1...nodeLimit).last { names.contains(nodeName($0)) } ?? 0
     }
