@@ -13,7 +13,7 @@ extension Operations {
         return Restore(operations: self, caller: caller)
     }
 
-    /// The backup whose restore has begun and not ended, and the object that says so.
+    /// The backup whose restore is unfinished, and the marker object that records this.
     func unfinishedRestore() async throws(Problem) -> (mark: BackupMark, record: ObjectRecord)? {
         let record = try await ask { store async throws(StoreError) in
             try await store.object(Restore.key)
@@ -23,7 +23,7 @@ extension Operations {
         return (mark, record)
     }
 
-    /// The refusal that an unfinished restore causes, by this member's copy of the list.
+    /// The error caused by an unfinished restore, according to this member's replica.
     package func restoreTrouble() async throws(Problem) -> Problem? {
         guard let record = try await editor.replica.object(Restore.key), !record.isDeleted,
             let body = JSON.parseIfValid(record.body)
@@ -32,20 +32,22 @@ extension Operations {
     }
 }
 
-/// The store's part of a restore; every step may be made again, through any master.
+/// Writes the store's part of a restore; every step can be repeated, through any master.
 ///
-/// Add the ledger, runs and skips first, and then the objects in the order of the backup: a job
-/// starts as soon as it is there. Timers come last.
+/// Add the ledger, runs and skips first, and then the objects in the order of the backup, since a
+/// job starts as soon as it exists. Timers come last.
 package struct Restore: Sendable {
-    /// Is there while a restore lasts; every release reads its kind, and no backup holds it.
+    /// The key of the marker that exists during a restore.
+    ///
+    /// Every release can read its kind, and no backup includes it.
     static let key = ObjectKey(tenant: "system", kind: .keyring, name: "restore")
 
     let operations: Operations
     let caller: Caller
 
-    /// Begins to restore `backup`, or goes on with it, in an epoch that its cluster never had.
+    /// Begins or resumes the restore of `backup`, in an epoch that its original cluster never had.
     ///
-    /// - Throws: That the cluster is not empty, or that it holds a part of another backup.
+    /// - Throws: If the cluster is not empty, or holds part of another backup.
     package func begin(_ backup: BackupMark) async throws(Problem) {
         if let unfinished = try await operations.unfinishedRestore() {
             guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
@@ -65,7 +67,7 @@ package struct Restore: Sendable {
             )
         }
         try await operations.ask { store async throws(StoreError) in
-            // Accepting twice would lose the runs of the jobs that are back already.
+            // Accepting twice would lose the runs of jobs that are already restored.
             guard try await store.identify().head.revision.epoch <= backup.lastEpoch else { return }
             _ = try await store.acceptHistory(beyond: backup.lastEpoch)
         }
@@ -90,9 +92,9 @@ package struct Restore: Sendable {
         } while last != nil
     }
 
-    /// The backup called `id`.
+    /// The backup with `id` that is being restored.
     ///
-    /// - Throws: That its restore has not begun, or is over.
+    /// - Throws: If its restore has not begun, or is over.
     package func backup(_ id: String) async throws(Problem) -> BackupMark {
         guard let mark = try await operations.unfinishedRestore()?.mark, mark.id == id else {
             throw Refusals.restores.noRestoreUnderWay()
@@ -107,7 +109,8 @@ package struct Restore: Sendable {
         }
     }
 
-    /// Adds timers to their jobs, which have to be there; those of deleted jobs are left out.
+    /// Adds timers to their jobs, which must be restored first; timers of deleted jobs are left
+    /// out.
     package func add(_ timers: [TimerRecord]) async throws(Problem) {
         for (job, own) in Dictionary(grouping: timers, by: \.id.job) {
             _ = try await operations.ask { store async throws(StoreError) in
@@ -116,7 +119,7 @@ package struct Restore: Sendable {
         }
     }
 
-    /// Writes tenants, users, the audit log and all else of the ledger over what is there.
+    /// Writes ledger entries, such as tenants, users and the audit log, replacing existing ones.
     package func add(_ entries: [LedgerEntry]) async throws(Problem) {
         do throws(Problem) {
             try await Ledger(operations.store).post(entries.map { .put($0.key, $0.value) })
@@ -129,9 +132,9 @@ package struct Restore: Sendable {
         [.audit(AuditEntry(action, id, by: caller.source, at: operations.clock.now))]
     }
 
-    /// Commits those of `objects` that the cluster has not got yet, in one revision.
+    /// Commits the `objects` that the cluster does not have yet, in one revision.
     ///
-    /// - Returns: The names that other objects have taken in this cluster; those objects stay.
+    /// - Returns: The keys that other objects already use in this cluster; those objects stay.
     package func add(
         _ objects: [SavedObject],
         from backup: BackupMark
@@ -155,7 +158,7 @@ package struct Restore: Sendable {
         var until = operations.clock.now
         // An earlier call has committed the page, and its jobs have been running since.
         if let earlier { until = try await restoreTime(of: earlier) ?? backup.madeAt }
-        // Unchecked: a job that nobody could read in the old cluster must not keep the others out.
+        // Skip validation: a job that was unreadable in the old cluster must not block the others.
         do throws(Problem) {
             if !edits.isEmpty {
                 _ = try await operations.editor.commit(edits, id: .random, author: caller.name)
@@ -176,7 +179,8 @@ package struct Restore: Sendable {
         return skips.first { $0.reason == .history && $0.from == job.cursor }?.through
     }
 
-    /// Lists the jobs that have come due since they were saved; their calendars must be restored.
+    /// Records the jobs that have come due since the backup; their calendars must be restored
+    /// first.
     private func noteMissedTimes(
         of objects: [SavedObject],
         since: Instant,
@@ -209,9 +213,9 @@ package struct Restore: Sendable {
         )
     }
 
-    /// `objects` without the tombstones that removed tenants have left.
+    /// `objects` without the tombstones of removed tenants.
     ///
-    /// Restored, those would get a revision beyond the removal, and pass for the next tenant's.
+    /// If restored, those would be newer than the removal, and seem to belong to the next tenant.
     private func withoutRemovedTenants(
         _ objects: [SavedObject]
     ) async throws(Problem) -> [SavedObject] {
@@ -222,7 +226,7 @@ package struct Restore: Sendable {
         return objects.filter { removals[$0.record.key.tenant]?.hides($0.record) != true }
     }
 
-    /// What the store has under `keys`; those of a page lie together, so a few reads find all.
+    /// The stored uids for `keys`; a page's keys are adjacent, so a few reads find them all.
     private func uids(of keys: [ObjectKey]) async throws(Problem) -> [ObjectKey: UID] {
         try await operations.ask { store async throws(StoreError) in
             var found: [ObjectKey: UID] = [:]
@@ -238,7 +242,7 @@ package struct Restore: Sendable {
         }
     }
 
-    /// Ends the restore of the backup called `id`, if it lasts; answers the head of the list.
+    /// Ends the restore of backup `id` if it is under way, and returns the job list's revision.
     package func finish(_ id: String) async throws(Problem) -> Revision {
         if let (mark, record) = try await operations.unfinishedRestore() {
             guard mark.id == id else { throw .unfinished(mark) }
@@ -258,7 +262,7 @@ package struct Restore: Sendable {
 }
 
 extension Problem {
-    /// The refusal of what has to wait for the end of a restore.
+    /// The error for a request that must wait until a restore has finished.
     static func unfinished(_ backup: BackupMark) -> Self {
         Refusals.restores.restoreUnfinished(backup.id, backup.madeAt)
     }

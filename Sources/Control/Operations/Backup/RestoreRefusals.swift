@@ -1,4 +1,4 @@
-// Why a backup is not restored.
+// The errors of restoring a backup.
 
 package import Vocabulary
 

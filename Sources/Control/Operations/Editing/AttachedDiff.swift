@@ -4,18 +4,18 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// Compares what two specs bring, by their bytes.
+/// Compares the scripts and attached files of two specs, byte for byte.
 struct AttachedDiff {
     private typealias Line = ArraySlice<UInt8>
 
-    /// So many changed lines are shown of one job, and so far ahead the same line is looked for.
+    /// The most changed lines shown for one job, and how far ahead a matching line is sought.
     private static let shownLines = 40
     private static let lineBytes = 200
     private static let task = TaskKind.shell.rawValue
     private static let script = ShellTask.name(of: \.script)
     private static let files = ShellTask.name(of: \.files)
 
-    /// For each text that differs its sizes, then lines such as `shell.script:12: + exit 1`.
+    /// The sizes of each changed file, followed by lines such as `shell.script:12: + exit 1`.
     private(set) var lines: [String] = []
     private var room = shownLines
 
@@ -31,7 +31,7 @@ struct AttachedDiff {
         }
     }
 
-    /// `spec` without the texts that are compared here.
+    /// `spec` without its script and files.
     static func rest(of spec: Value) -> Value {
         guard let fields = spec[task]?.object else { return spec }
         return spec.with([task: .object(fields.filter { $0.key != script && $0.key != files })])
@@ -82,7 +82,7 @@ struct AttachedDiff {
         }
     }
 
-    /// After how many lines of each both go on alike, or end.
+    /// The fewest lines to remove and add before both sides match again, or end.
     private static func shortestChange(
         from old: ArraySlice<Line>,
         to new: ArraySlice<Line>

@@ -1,4 +1,4 @@
-// Calendars as this member's copy of the list has them, read once for each state.
+// A cache of the calendars in this member's replica, which decodes each version once.
 
 package import CronEval
 package import JobList
@@ -6,11 +6,11 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Reads calendars for whoever works out when jobs are due, and finds the jobs that go by one.
+/// Provides decoded calendars for computing due times, and finds the jobs that use a calendar.
 package actor CalendarCache {
     private static let limit = 1_000
     private static let pageSize = 1_000
-    /// How a stored job that goes by a calendar says so.
+    /// The bytes that appear in the body of every job that uses a calendar.
     private static let mark = Array("\"calendar\"".utf8)
 
     private let replica: Replica
@@ -54,9 +54,9 @@ package actor CalendarCache {
         return found
     }
 
-    /// The jobs that go by the calendar, in the order of their names.
+    /// The jobs that use the calendar, in name order.
     ///
-    /// - Complexity: O(jobs of the tenant); only those that go by any calendar are read.
+    /// - Complexity: O(jobs of the tenant); only jobs that use some calendar are decoded.
     package func jobs(
         using key: ObjectKey
     ) async throws(Problem) -> [(name: String, use: CalendarUse)] {
@@ -70,7 +70,7 @@ package actor CalendarCache {
                 limit: Self.pageSize
             )
             for record in page where record.body.contains(Self.mark) {
-                // One that cannot be read may still say which calendar it goes by.
+                // An unreadable job may still name the calendar that it uses.
                 guard let use = JobDocument.salvage(record.body)?.job.spec.rules.calendar,
                     use.names.contains(key.name)
                 else { continue }
@@ -83,9 +83,9 @@ package actor CalendarCache {
 }
 
 extension CalendarCache {
-    /// A calendar that jobs take as `only` cannot have periods.
+    /// Refuses periods in a calendar that jobs use as `only`.
     ///
-    /// `others`: Jobs of the same request, which are checked by themselves.
+    /// `others` names the jobs of the same request, which are checked separately.
     func checkPeriods(
         of spec: CalendarSpec,
         _ key: ObjectKey,

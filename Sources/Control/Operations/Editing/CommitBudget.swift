@@ -19,7 +19,7 @@ struct CommitBudget {
         return budget.spend(bytes + (former?.body.count ?? 0)) || isFirst
     }
 
-    /// The same, but refuses what does not fit.
+    /// Counts a new body and the one that it replaces, and throws if they do not fit.
     mutating func add(_ bytes: Int, replacing former: ObjectRecord?) throws(Problem) {
         guard spend(bytes, replacing: former) else {
             throw Refusals.edits.editTooLarge(SizeText.format(budget.limit))

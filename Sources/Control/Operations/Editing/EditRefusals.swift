@@ -1,4 +1,4 @@
-// Why an edit of the list is not made.
+// The errors of edits to the job list.
 
 package import Vocabulary
 
@@ -6,7 +6,7 @@ extension Refusals {
     package static let edits = EditRefusals()
 }
 
-/// The refusals of edits, whichever way they are asked for.
+/// The refusals of edits, shared by all interfaces.
 package final class EditRefusals: Catalogue {
     package let objectGone = Refusal<String, String>(
         "object-gone",

@@ -1,4 +1,4 @@
-// What an edit leaves in the ledger: its entry in the audit log, and the version that it replaces.
+// The ledger writes of an edit: its audit log entry, and the version that it replaces.
 
 internal import Documents
 internal import Fields
@@ -10,7 +10,7 @@ package import Vocabulary
 package struct EditTrail {
     /// How many former versions of a job are kept.
     static let keptVersions: Int64 = 50
-    /// So many former versions are read at once; each may have megabytes.
+    /// The number of old versions read at once; each may have megabytes.
     static let versionsAtOnce = 20
     static let versionsPrefix = LedgerKind.version.prefix
 
@@ -24,7 +24,7 @@ package struct EditTrail {
 
     static func versions(of job: UID) -> String { "\(versionsPrefix)\(job)/" }
 
-    /// A job as its versions are kept: as it is shown, and with its planned pauses.
+    /// The form in which a job's version is stored: as it is shown, plus its planned pauses.
     static func version(of job: ObjectRecord) -> Value {
         let name = Job.name(of: \.plannedPauses)
         let planned = JSON.parseIfValid(job.body)?[name]
@@ -70,7 +70,7 @@ package struct EditTrail {
         return writes + [.audit(entry)]
     }
 
-    /// One entry for all `edits`, which are of one tenant.
+    /// A single audit entry for all `edits`, which belong to one tenant.
     func summary(of edits: [ObjectEdit]) -> [LedgerWrite] {
         guard let first = edits.first?.key else { return [] }
         let names = edits.map { "\($0.key.kind.rawValue) \($0.key.name)" }
@@ -92,7 +92,7 @@ package struct EditTrail {
     static func diff(from old: Value, to new: Value) -> [String] {
         let planned = Job.name(of: \.plannedPauses)
         func fields(_ stored: Value) -> Value {
-            // The reason of a pause has all its parts in a form that people can read.
+            // A pause's reason already describes all of its parts in readable form.
             let object = JobDocument.removingLaterFacts(from: stored)
             let followers = object["links"]?["followers"]?.object.map { Value.of($0.keys.sorted()) }
             return (object["spec"] ?? object).with(
@@ -124,7 +124,7 @@ package struct EditTrail {
 }
 
 extension ObjectEdit {
-    /// What it puts; `nil` if it deletes.
+    /// The body that the edit writes; `nil` for a deletion.
     var body: [UInt8]? {
         if case .put(let body, gate: _) = change { body } else { nil }
     }

@@ -5,10 +5,10 @@ internal import LockLease
 internal import Vocabulary
 
 extension Editor {
-    /// Refuses an edit that writes out a job's credentials in a header.
+    /// Refuses an edit that puts a job's credentials into a header in plain text.
     ///
-    /// A header that `former` has already may stay: such jobs of older releases can be paused,
-    /// edited and applied again.
+    /// A header that `former` already has may stay, so that such jobs from older releases can be
+    /// paused, edited and applied again.
     static func checkCredentials(
         of edit: ObjectEdit,
         replacing former: ObjectRecord?

@@ -25,9 +25,9 @@ extension Editor {
         return try JobGraph(try await tiedJobs(to: [name], in: tenant).mapValues(\.member))
     }
 
-    /// Has `commit` make `edits` together with the edits that keep their neighbours' links right.
+    /// Calls `commit` with `edits`, plus the edits that update the links of neighbouring jobs.
     ///
-    /// Such edits of one tenant take turns: two that are each sound could close a circle together.
+    /// Such edits are serialized per tenant, since two valid edits could together create a cycle.
     func linking(
         _ edits: [ObjectEdit],
         in tenant: String,
@@ -37,7 +37,7 @@ extension Editor {
         let key = LedgerKind.graphTurn.key(tenant)
         return try await Ledger.retrying { () async throws(Problem) in
             let turn = try await Ledger(store).value(key)
-            // After the turn is read: a job that joins a pool meanwhile moves it.
+            // Check after reading `turn`, which a job that joins a pool meanwhile would change.
             try await demandUnused(after: edits)
             let linked = try await link(edits, in: tenant)
             let writes =
@@ -93,7 +93,7 @@ extension Editor {
             }
             try budget.add(linked[index].0.body?.count ?? 0, replacing: linked[index].1)
         }
-        // Whoever takes a graph apart job by job cannot change fewer objects at once.
+        // A user who dismantles a graph job by job cannot make the edit any smaller.
         let isLimited = edits.count > 1 || own.contains(where: \.grows)
         for (name, member) in relinked.sorted(by: { $0.key < $1.key }) {
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
@@ -108,7 +108,7 @@ extension Editor {
         return linked
     }
 
-    /// Refuses to let a chain grow to where the store could not take the end of its first job.
+    /// Refuses to let a chain grow so large that the store could not commit its first job's end.
     ///
     /// That commit copies the parameters of the schedule to the followers.
     private func checkParameters(
@@ -131,10 +131,10 @@ extension Editor {
         throw Refusals.starts.scheduleParametersTooLarge(largest.first, largest.bytes)
     }
 
-    /// The stored jobs that are tied to `own`, or will be.
+    /// The stored jobs that are connected to `own`, or will be.
     ///
-    /// Only an edit that adds something is held to the limit, so that a graph that an earlier
-    /// release has let grow beyond it can be paused and taken apart.
+    /// The size limit applies only to edits that add something, so that a graph which grew beyond
+    /// it under an earlier release can be paused and dismantled.
     private func neighbours(
         of own: [OwnJob],
         in tenant: String
@@ -153,7 +153,7 @@ extension Editor {
         }
     }
 
-    /// Puts limits where claims find them; refuses a job whose pool would not be there.
+    /// The ledger writes of pool limits, which claims read; throws if a job's pool would not exist.
     private func poolWrites(
         for edits: [ObjectEdit],
         in tenant: String
@@ -185,7 +185,7 @@ extension Editor {
 private struct OwnJob {
     let edit: ObjectEdit
     let former: ObjectRecord?
-    /// `nil` if it is deleted.
+    /// The job after the edit; `nil` if it is deleted.
     let job: Job?
 
     init(_ edit: ObjectEdit, replacing former: ObjectRecord?) {
@@ -194,7 +194,7 @@ private struct OwnJob {
         job = edit.job
     }
 
-    /// Whether it is new, gets a longer spec, or comes after a further job.
+    /// Whether the job is new, gets a longer spec, or gains a job in `after`.
     var grows: Bool {
         guard let spec = job?.spec else { return false }
         guard let old = former?.member?.job.spec else { return true }

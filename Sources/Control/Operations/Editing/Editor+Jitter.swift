@@ -1,4 +1,4 @@
-// Keeps a job from forgetting a jitter that one of its runs still depends on.
+// Keeps edits from discarding a jitter setting that a pending run still depends on.
 
 internal import CronEval
 internal import LockLease
@@ -6,10 +6,10 @@ internal import Manifests
 internal import Vocabulary
 
 extension Editor {
-    /// The other eras are left for pauses, which are never refused.
+    /// The most eras that pending jitter edits may use; the rest are for pauses, which never fail.
     private static let pendingJitterLimit = JobSpec.eraLimit - 2
 
-    /// Refuses one more edit of the jitter while the delay of a scheduled time depends on so many.
+    /// Refuses a jitter edit while a scheduled time's delay depends on too many earlier ones.
     func checkJitter(_ steps: [Replacement]) throws(Problem) {
         let now = clock.now
         for (edit, former) in steps {

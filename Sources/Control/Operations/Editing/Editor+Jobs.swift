@@ -1,4 +1,4 @@
-// What every edit of a job is held to, whichever way it comes.
+// The checks that apply to every edit of a job, through any interface.
 
 internal import Documents
 internal import Fields
@@ -9,7 +9,7 @@ internal import Messages
 package import Vocabulary
 
 extension Editor {
-    /// Refuses what `caller` may not write because their token is held to an app.
+    /// Refuses edits that exceed the scope of a token that is restricted to an app.
     ///
     /// - Complexity: For such a caller, one read of the store for each job that `after` names.
     func checkApp(_ steps: [Replacement], of caller: Caller) async throws(Problem) {
@@ -35,9 +35,9 @@ extension Editor {
         }
     }
 
-    /// Refuses to take a job from an app while jobs that its code has declared come after it.
+    /// Refuses to move a job out of an app while jobs declared by the app's code come after it.
     ///
-    /// They would get the results of another's job, which nobody has granted them.
+    /// They would receive the results of a job outside the app, without having been granted them.
     ///
     /// - Complexity: For a job that leaves its app, one read of the store for each follower.
     func checkHandovers(_ steps: [Replacement]) async throws(Problem) {
@@ -65,7 +65,7 @@ extension Editor {
         }
     }
 
-    /// Refuses to give a job what a member is too old for.
+    /// Refuses edits that use a feature which some member's release does not support.
     func checkReleases(_ steps: [Replacement]) async throws(Problem) {
         try holdBack("{{json.…}}", from: fleet.lacking(.jsonNames), whoCannot: "fill", in: steps) {
             $0.hasJSONNames
@@ -126,9 +126,9 @@ extension Editor {
         try await holdBackSecrets(in: steps)
     }
 
-    /// The notes on the task of a job that is saved, and who would ignore its `#!` line.
+    /// The notes on a saved job's task, including which members would ignore its `#!` line.
     ///
-    /// Earlier releases have accepted such a command, so it is not held back.
+    /// Earlier releases accepted such a command, so it is not refused.
     package func notesOnTask(of spec: JobSpec) -> [Reason] {
         guard case .shell(let task) = spec.task, task.asStarted != task else {
             return spec.notesOnTask
@@ -166,7 +166,7 @@ extension Editor {
         guard blind.isEmpty else { throw Refusals.edits.releaseLacksSecrets(blind) }
     }
 
-    /// An object that is in a set may stay there.
+    /// Refuses to add an object to a set while a member is too old; one already in a set may stay.
     private func holdBackSets(in steps: [Replacement]) throws(Problem) {
         let outdated = fleet.lacking(.applySets)
         guard !outdated.isEmpty else { return }
@@ -178,7 +178,7 @@ extension Editor {
         }
     }
 
-    /// A channel that has such a field already may keep it.
+    /// Refuses channel fields that a member is too old for, unless the channel already has one.
     private func holdBackChannelFields(in steps: [Replacement]) throws(Problem) {
         func isNew(_ body: [UInt8]?) -> Bool {
             body.flatMap { JSON.parseIfValid($0)?["spec"] }.flatMap { Channel($0) }?.needsRelease3
@@ -209,7 +209,7 @@ extension Editor {
         }
     }
 
-    /// A job that has the `feature` already may keep it.
+    /// Refuses to add `feature` to a job while `members` lack it; a job that has it may keep it.
     private func holdBack(
         _ feature: String,
         from members: [NodeName],
@@ -226,6 +226,6 @@ extension Editor {
 }
 
 extension ObjectRecord {
-    /// What can be read of its spec; `nil` if it is no job.
+    /// The readable part of the job's spec; `nil` if the record is not a job.
     var jobSpec: JobSpec? { key.kind == .job ? JobDocument.salvage(body)?.job.spec : nil }
 }

@@ -1,4 +1,4 @@
-// The documents that jobs of other schedulers came as: each lasts as long as its job.
+// The original documents of jobs from other schedulers, each kept as long as its job.
 
 internal import Documents
 internal import LockLease
@@ -7,12 +7,12 @@ internal import Vocabulary
 extension Editor {
     private static let originalsAtOnce = 100
 
-    /// Where the ledger has the document of the job called `job`.
+    /// The ledger key of the original document of `job`.
     static func originKey(_ job: ObjectKey) -> String {
         LedgerKind.origin.key("\(job.tenant) \(job.name)")
     }
 
-    /// What the ledger has of `jobs`, by ``originKey(_:)``.
+    /// The stored originals of `jobs`, keyed by ``originKey(_:)``.
     func originals(of jobs: [ObjectKey]) async throws(Problem) -> [String: Value] {
         var found: [String: Value] = [:]
         for start in stride(from: 0, to: jobs.count, by: Self.originalsAtOnce) {
@@ -22,11 +22,10 @@ extension Editor {
         return found
     }
 
-    /// The writes that remove the documents of the jobs that `steps` delete or make, and move
-    /// those of the jobs that they rename.
+    /// The writes that remove the originals of deleted or new jobs, and move those of renamed jobs.
     ///
-    /// Releases up to 0.2.0 left those of deleted jobs behind, so a new job may find one. A
-    /// document that `writes` put is the new job's own.
+    /// Releases up to 0.2.0 left the originals of deleted jobs behind, so a new job may find one.
+    /// An original that `writes` stores belongs to the new job, and is kept.
     func originalWrites(
         for steps: [(ObjectEdit, ObjectRecord?)],
         besides writes: [LedgerWrite]

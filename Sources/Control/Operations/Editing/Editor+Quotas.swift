@@ -1,4 +1,4 @@
-// The quotas that edits are held to: objects of every kind, and room for logs.
+// Enforces quotas on edits: the number of objects of each kind, and log space.
 
 internal import Documents
 internal import JobList
@@ -9,14 +9,14 @@ package import Vocabulary
 extension Editor {
     static let tenants = LedgerKind.settings.prefix
 
-    /// What is set for a tenant; one read of the store.
+    /// Reads a tenant's settings, with one read of the store.
     package func tenant(_ name: String) async throws(Problem) -> TenantSpec {
         try await Ledger(store).tenant(name).spec
     }
 
-    /// Refuses `edits` of one tenant that would take it over a quota; what adds nothing passes.
+    /// Refuses `edits` that would take their tenant over a quota; edits that add nothing pass.
     ///
-    /// - Returns: Writes by which the commit fails if another master has added something meanwhile.
+    /// - Returns: Writes that make the commit fail if another master has added something meanwhile.
     func admit(_ edits: [ObjectEdit]) async throws(Problem) -> [LedgerWrite] {
         guard let first = edits.first(where: { $0.body != nil && $0.key.kind.quota != nil }) else {
             return []
@@ -48,7 +48,7 @@ extension Editor {
         return LedgerWrite.replace(turn, found[turn], by: .string(RequestID.random.text))
     }
 
-    /// Returns once this member's copy has all that the store had at the call.
+    /// Waits until this member's replica has everything that the store had at the call.
     func catchUp() async throws(Problem) {
         let head: Revision
         do throws(StoreError) { head = try await store.identify().head.revision } catch {
@@ -57,9 +57,9 @@ extension Editor {
         try await catchUp(to: head)
     }
 
-    /// Returns once this member's copy has `head`.
+    /// Waits until this member's replica has reached `head`.
     func catchUp(to head: Revision) async throws(Problem) {
-        // A pull is shared, and fails for all if the caller who makes it is cancelled.
+        // Retry, since a shared pull fails for all callers if the one that began it is cancelled.
         var pulls = 0
         while await replica.position().revision < head {
             guard pulls < 3 else {
@@ -72,7 +72,7 @@ extension Editor {
 
     /// How much of `quota` a tenant uses now.
     ///
-    /// - Complexity: O(what is counted); for the room of logs every job is read.
+    /// - Complexity: O(items counted); for log space, every job is read.
     package func use(of quota: Quota, in tenant: String) async throws(Problem) -> Int {
         var sum = 0
         switch quota {
@@ -115,7 +115,7 @@ extension Editor {
 }
 
 extension Quota {
-    /// Refuses `more` of it where `tenant` would then have more than `limit`.
+    /// Throws if adding `more` to `used` would take `tenant` over `limit`.
     func demandRoom(for more: Int, used: Int, limit: Int, in tenant: String) throws(Problem) {
         guard used + more > limit else { return }
         throw Refusals.edits.overQuota(
@@ -131,7 +131,7 @@ extension Quota {
         ])
     }
 
-    /// How much of it one object takes.
+    /// How much of this quota the object with `body` uses.
     fileprivate func use(by body: [UInt8]?) -> Int {
         guard let body, !body.isEmpty else { return 0 }
         guard self == .logBytes else { return 1 }

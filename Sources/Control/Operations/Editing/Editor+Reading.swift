@@ -1,4 +1,4 @@
-// What there is now, as the store has it, before somebody changes it.
+// Reads the current state of objects from the store, ahead of an edit.
 
 package import CronEval
 internal import Gossip
@@ -8,7 +8,7 @@ internal import Manifests
 package import Vocabulary
 
 extension Editor {
-    /// The object as the store has it, deleted ones left out.
+    /// Reads the object from the store; `nil` if it is missing or deleted.
     package func current(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
         try await recordOrTombstone(key).flatMap { $0.isDeleted ? nil : $0 }
     }
@@ -21,13 +21,13 @@ extension Editor {
         }
     }
 
-    /// The object called `key`, whether it can be read or not.
+    /// The record at `key`, whether or not it can be decoded; throws if there is none.
     package func record(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
         guard let record = try await current(key) else { throw await nothing(called: key) }
         return record
     }
 
-    /// The job called `name`, with what it says.
+    /// Reads and decodes the job called `name`.
     package func job(
         _ name: String,
         tenant: String
@@ -44,16 +44,16 @@ extension Editor {
         }
     }
 
-    /// The job as far as it can be read, for whoever pauses, resumes or replaces it.
+    /// Decodes as much of a job as possible, so that it can be paused, resumed or replaced.
     static func salvage(
         _ record: ObjectRecord
     ) throws(Problem) -> (job: Job, faults: [DocumentFault]) {
         if let found = JobDocument.salvage(record.body) { return found }
-        // Nothing of it could be kept: this says why.
+        // Nothing could be salvaged, so let `decode` throw the reason.
         return (try decode(record), [])
     }
 
-    /// The job of `present` under another spec; where it cannot be read, what can be is kept.
+    /// The job in `present` with a new spec, keeping whatever can be salvaged if it is unreadable.
     static func job(
         _ present: ObjectRecord,
         replacedBy spec: JobSpec,
@@ -62,14 +62,14 @@ extension Editor {
         if let old = JobDocument.salvage(present.body)?.job {
             return old.edited(with: spec, at: moment)
         }
-        // Nobody can tell what was due until now, so that nothing was.
+        // The previous schedule is unknown, so treat nothing as due until now.
         let past = Era(schedule: nil, timeZone: "UTC", isPaused: false, until: moment)
         var job = Job(spec: spec, eras: [past])
         job.applySet = ObjectDocument.applySet(of: present.body)
         return job
     }
 
-    /// The calendar called `name`, with what it says.
+    /// Reads and decodes the calendar called `name`.
     func calendar(
         _ name: String,
         tenant: String
@@ -91,10 +91,10 @@ extension Editor {
         return Refusals.edits.objectUnreadable(record.key.name, rotaVersion, "\(faults)", noun)
     }
 
-    /// What people wrote, as a typed spec whose calendars are there and leave it something to do.
+    /// Parses a user's job spec, and checks that its calendars exist and leave it times to run.
     ///
-    /// `value` is the mapping under `spec`, which `pointer` places in the request. What was hidden
-    /// from a reader is taken from `present`, the job that the spec is for.
+    /// `value` is the mapping under `spec`, and `pointer` is its location in the request. Values
+    /// that were hidden from a reader are restored from `present`, the job that the spec is for.
     func spec(
         _ value: Value,
         replacing present: ObjectRecord? = nil,
@@ -105,7 +105,7 @@ extension Editor {
         return try await spec(value, replacing: present, tenant: tenant, cache: &cache, at: pointer)
     }
 
-    /// The same for one of the many jobs of a request, which share `cache`.
+    /// Parses and checks one of the many job specs of a request, which share `cache`.
     func spec(
         _ value: Value,
         replacing present: ObjectRecord?,
@@ -125,7 +125,7 @@ extension Editor {
         chooseAnchor(of: &spec, replacing: present)
         guard let use = spec.rules.calendar else { return spec }
         let found = try await cache.calendars(use, tenant: tenant, from: self)
-        // Only what is missing needs the names of all, and one request may have thousands of jobs.
+        // List all names only if a calendar is missing, as a request may have thousands of jobs.
         var known: [String] = []
         if use.names.contains(where: { found[$0] == nil }) {
             known = await names(of: .calendar, tenant: tenant) + cache.given.keys.sorted()
@@ -135,7 +135,7 @@ extension Editor {
         return spec
     }
 
-    /// While a member could not read an anchor, no job gets one, and the schedule's notes say so.
+    /// Chooses the spec's anchor, unless a member could not read one; the schedule's notes say so.
     package func chooseAnchor(of spec: inout JobSpec, replacing present: ObjectRecord?) {
         guard spec.canBeAnchored else { return }
         let former = present?.jobSpec
@@ -155,14 +155,14 @@ extension Editor {
         return try await cache.calendars(use, tenant: tenant, from: self)
     }
 
-    /// "There is no job etl-order", with the nearest name that there is.
+    /// The error "There is no job etl-order", with the closest existing name.
     private func nothing(called key: ObjectKey) async -> Problem {
         let near = key.name.nearest(among: await names(of: key.kind, tenant: key.tenant))
         let noun = key.kind.rawValue
         return Refusals.general.noSuchObject(noun, key.name, key.tenant, near)
     }
 
-    /// The first names of a kind, to find the one that was meant.
+    /// The first names of a kind, used to suggest the intended one.
     private func names(of kind: ObjectKind, tenant: String) async -> [String] {
         let records = await ifAvailable {
             try await replica.records(

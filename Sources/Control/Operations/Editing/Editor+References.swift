@@ -1,4 +1,4 @@
-// Edits that name other objects, or take away what others name.
+// Checks edits that refer to other objects, or delete objects that are referred to.
 
 internal import Documents
 internal import Fields
@@ -8,9 +8,9 @@ internal import Manifests
 internal import Vocabulary
 
 extension Editor {
-    /// Refuses edits that newly name a secret, channel or template which is not there.
+    /// Refuses edits that add a reference to a missing secret, channel or template.
     ///
-    /// - Complexity: One read of the store for each object that they name and do not bring.
+    /// - Complexity: One read of the store for each referenced object that is not in the edits.
     func checkReferences(_ steps: [Replacement]) async throws(Problem) {
         var bodies: [ObjectKey: [UInt8]?] = [:]
         for (edit, _) in steps where edit.body != nil { bodies[edit.key] = edit.body }
@@ -21,7 +21,7 @@ extension Editor {
             if kind.isMessageRule || spec["mailto"] != nil || spec["worker"] != nil {
                 try demandUpdatedFleet()
             }
-            // A job's calendars, pool and neighbours are looked up where more is asked of them.
+            // A job's calendars, pool and neighbours are checked elsewhere, in more detail.
             let fields = [
                 TaskKind.message.rawValue, JobSpec.name(of: \.secrets), JobSpec.name(of: \.hook),
             ]
@@ -33,7 +33,9 @@ extension Editor {
         }
     }
 
-    /// `bodies`: Those that come with the edit or have been read; `nil` for what is not there.
+    /// Checks the `references` of the object `user`.
+    ///
+    /// `bodies` caches the objects that are in the edit or were read, with `nil` for missing ones.
     private func check(
         _ references: [Reference],
         of user: ObjectKey,
@@ -61,19 +63,19 @@ extension Editor {
             }
         }
         guard !missing.isEmpty else { return }
-        // What a race has left without its secret or channel can still be paused and fixed.
+        // An object that lost its secret or channel in a race can still be paused and fixed.
         let known = Reference.all(in: former?.body ?? [], of: user).map(\.title)
         guard let first = missing.first(where: { !known.contains($0.title) }) else { return }
         let kind = first.kind.rawValue
         throw Refusals.edits.referenceMissing(title, kind, first.name.plain, first.kind == .secret)
     }
 
-    /// Refuses to delete what something would still name after `edits`, which are of one tenant.
+    /// Refuses to delete an object that is still referenced after `edits`, which are of one tenant.
     ///
-    /// - Complexity: If they delete something but jobs, O(the tenant's objects that could name it).
+    /// - Complexity: O(the tenant's objects that could refer to it), unless only jobs are deleted.
     func demandUnused(after edits: [ObjectEdit]) async throws(Problem) {
         let edits = Dictionary(edits.map { ($0.key, $0) }) { first, _ in first }
-        // A job knows its followers, so its graph refuses for it.
+        // A job records its followers, so the graph check covers its deletion.
         let deleted = Set(edits.filter { $1.body == nil && $0.kind != .job }.keys)
         let kinds = Set(deleted.compactMap(\.kind.manifestKind))
         guard let tenant = deleted.first?.tenant, !kinds.isEmpty else { return }

@@ -4,10 +4,10 @@ internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// What a graph needs of a stored job.
+/// The parts of a stored job that a graph needs.
 struct TiedJob {
     let version: Version
-    /// Without what can be large and says nothing of its place in the graph.
+    /// The job without its large fields, which do not affect its place in the graph.
     let member: JobGraph.Member
     let scheduleParameterBytes: Int
 
@@ -30,12 +30,12 @@ struct TiedJob {
 }
 
 extension Editor {
-    /// The stored jobs called `names`, and all that `after` ties to them, by name.
+    /// The stored jobs called `names`, and all jobs connected to them by `after`, by name.
     ///
-    /// `known` has what was read already, `nil` for a job that is not there. `count` is told each
-    /// further record before the next is read, and may end the search by throwing.
+    /// `known` has the records already read, with `nil` for a missing job. `count` is called with
+    /// each further record before the next is read, and may end the search by throwing.
     ///
-    /// - Complexity: One read of the store for each.
+    /// - Complexity: One read of the store for each job.
     func tiedJobs(
         to names: [String],
         in tenant: String,
@@ -62,7 +62,7 @@ extension Editor {
     }
 }
 
-/// Counts the jobs that are tied to those of an edit, which has to read them all.
+/// Limits the total size of the connected jobs that an edit has to read.
 struct GraphBudget {
     /// A job costs a read of the store, however short it is.
     private var budget = ByteBudget(Limits.graphBytes, minimumPart: 1_024)

@@ -1,4 +1,4 @@
-// What edits are held to where timers and rates are concerned.
+// The checks on edits that affect timers and pool rates.
 
 internal import Documents
 internal import Fields
@@ -8,7 +8,7 @@ package import Manifests
 package import Vocabulary
 
 extension Editor {
-    /// An edit is tried on so many timers; a job may have millions.
+    /// The number of timers that an edit is checked against; a job may have millions.
     private static let checkedTimers = 200
 
     /// Refuses a job after one with timers, whose runs belong to no chain.
@@ -21,13 +21,13 @@ extension Editor {
         }
     }
 
-    /// Refuses to leave timers with a job that would not start them.
+    /// Refuses edits that would leave a job with timers that it cannot start.
     ///
-    /// - Complexity: One read of the store if a job loses its timers, and one for each job that
-    ///   wants other things of them than before.
+    /// - Complexity: One read of the store if a job loses its timers, and one for each job whose
+    ///   parameters or payload requirement change.
     func checkTimers(_ steps: [Replacement], by caller: Caller) async throws(Problem) {
         try holdBackRates(in: steps)
-        // Code that is deployed runs anyway, and a refusal would keep all its jobs as they were.
+        // Exempt workers: deployed code runs anyway, and a refusal would block all its job updates.
         for (edit, former) in steps where caller.role != .worker {
             try await checkWaitingTimers(of: former, against: edit)
         }
@@ -43,7 +43,7 @@ extension Editor {
         }
     }
 
-    /// Refuses an edit under which one of the next timers would fail, and would not without it.
+    /// Refuses an edit that would make one of the job's next timers fail.
     private func checkWaitingTimers(
         of record: ObjectRecord?,
         against edit: ObjectEdit
@@ -86,7 +86,7 @@ extension Editor {
 }
 
 extension PoolSpec {
-    /// What can be read of a pool's document; `nil` if it is deleted.
+    /// Decodes a pool's body leniently; `nil` if the pool is deleted.
     package init?(body: [UInt8]?) {
         guard let spec = JSON.parseIfValid(body ?? [])?["spec"] else { return nil }
         self.init(lenient: spec)

@@ -1,4 +1,4 @@
-// Edits of the list: checked, committed to the store, then told to everybody.
+// Validates edits to the job list, commits them to the store, and announces them.
 
 package import CronEval
 internal import JobList
@@ -6,7 +6,7 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Reads the list as it is, and commits edits; once a commit returns, the edit is law.
+/// Reads the current job list and commits edits, which are in force once their commit returns.
 package struct Editor: Sendable {
     let store: any LeaseStore
     let replica: Replica
@@ -18,12 +18,12 @@ package struct Editor: Sendable {
 
     var tenancy: Tenancy { Tenancy(store, fleet: fleet) }
 
-    /// Commits `edits` as `caller` wants it, or works out what they would come to.
+    /// Commits `edits` for `caller`, or computes their result in a dry run.
     ///
-    /// It refuses what cannot be read back, is too large, reaches beyond the caller's app or
-    /// exceeds a quota, and writes the audit log, so that no operation can forget any of these.
+    /// It refuses edits that cannot be read back, are too large, reach beyond the caller's app or
+    /// exceed a quota, and writes the audit log, so that no operation can forget any of these.
     ///
-    /// `known`: What is wrong with the stored object already, and stays.
+    /// `known` lists the faults that the stored object already has, which are tolerated.
     func change(
         _ edits: [ObjectEdit],
         as caller: Caller,
@@ -90,7 +90,8 @@ package struct Editor: Sendable {
                     posting: guards + writes
                 )
             } catch {
-                // etcd takes 1.5 MiB at once; what fits without its trail must not fail for it.
+                // etcd allows 1.5 MiB per request; an edit must not fail for its trail's size
+                // alone.
                 guard error.kind == .tooLarge else { throw error }
                 return try await commit(
                     edits,
@@ -100,11 +101,11 @@ package struct Editor: Sendable {
                 )
             }
         }
-        // Whoever has guards of their own looks again themselves.
+        // A caller that passes its own guards does its own retries.
         return ownGuards.isEmpty ? try await Ledger.retrying(attempt) : try await attempt()
     }
 
-    /// What `edit` takes the place of; this member's copy mostly has it.
+    /// The record that `edit` replaces, which is usually found in this member's replica.
     private func replaced(by edit: ObjectEdit) async throws(Problem) -> ObjectRecord? {
         if edit.expecting == .absent { return nil }
         if let record = await ifSuccessful({ try await replica.record(edit.key) }),
@@ -115,7 +116,7 @@ package struct Editor: Sendable {
         return try await current(edit.sourceKey)
     }
 
-    /// The same for one object, which is answered as it is then.
+    /// Commits or dry-runs a single edit, and returns the resulting record.
     func change(
         _ edit: ObjectEdit,
         as caller: Caller,
@@ -129,17 +130,17 @@ package struct Editor: Sendable {
         return record
     }
 
-    /// Commits `edits` as one revision and spreads it.
+    /// Commits `edits` as one revision and announces it.
     ///
-    /// `id`: Kept by the store: a repetition with the same id changes nothing and answers
-    ///   the first outcome. An answer that was lost is asked for again here, up to five times.
+    /// The store records `id`, so a retry changes nothing and returns the first outcome. If the
+    /// response is lost, the commit is attempted up to five times.
     func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
         author: String,
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
-        // The store may go by its caller's clock for when a new job begins.
+        // The store may use its caller's clock for a new job's start time.
         if edits.contains(where: \.makesJob) { try clock.demandRight() }
         var attempt = 0
         while true {
@@ -154,7 +155,7 @@ package struct Editor: Sendable {
         }
     }
 
-    /// What `edits` would come to; nothing is changed.
+    /// Computes the result of `edits` as a dry run.
     private func plan(
         _ edits: [ObjectEdit],
         author: String
@@ -187,7 +188,7 @@ package struct Editor: Sendable {
         }
     }
 
-    /// Puts the batch into this member's copy and has the nodes told.
+    /// Applies the batch to this member's replica and notifies the nodes.
     ///
     /// A failure here costs speed only: the store's log is the outbox, and the nodes tail it.
     private func spread(_ batch: ChangeBatch) async {
@@ -222,7 +223,7 @@ extension Editor {
         put(job, JobDocument.encodeBody(job), as: key, expecting: expecting)
     }
 
-    /// The same with a body that says more than `job`.
+    /// The edit that stores `job` with an explicit `body`, which holds more than `job` does.
     static func put(
         _ job: Job,
         _ body: [UInt8],
@@ -241,12 +242,12 @@ extension Editor {
         ObjectEdit(key: record.key, expecting: expecting, uid: record.uid, change: .delete)
     }
 
-    /// The identity of an object that is new.
+    /// Generates the uid for a new object.
     package static func newUID() -> UID { UID(RequestID.random.text) }
 }
 
 extension ObjectEdit {
-    /// Whether it makes a job that was not there.
+    /// Whether the edit creates a new job.
     fileprivate var makesJob: Bool {
         guard case .put = change else { return false }
         return key.kind == .job && expecting == .absent

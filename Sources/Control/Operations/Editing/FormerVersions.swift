@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// Reads former versions in small parts, since each may have megabytes.
 struct FormerVersions {
-    /// The first so many entries of a range of the ledger.
+    /// Reads up to the given number of entries from the start of a ledger range.
     typealias Read = @Sendable (LedgerRange, Int) async throws(Problem) -> [LedgerEntry]
 
     private let prefix: String
@@ -18,11 +18,12 @@ struct FormerVersions {
         self.read = read
     }
 
-    /// The last versions before `end`, oldest first: what a page of `limit` holds, and one more.
+    /// The latest versions before `end`, oldest first: one page of `limit`, plus one more.
     ///
-    /// The ledger is read upwards only, so this steps down through the versions' numbers.
+    /// The ledger can only be read in ascending order, so this steps down through the version
+    /// numbers.
     ///
-    /// - Complexity: O(what it answers), unless numbers are missing.
+    /// - Complexity: O(versions returned), unless numbers are missing.
     func newest(
         before end: Int64,
         limit: Int
@@ -53,7 +54,7 @@ struct FormerVersions {
         return (kept.reversed().compactMap(Self.document), isAll)
     }
 
-    /// Shows `visit` every version, oldest first.
+    /// Calls `visit` with every version, oldest first.
     func forEach(_ visit: (Value) -> Void) async throws(Problem) {
         try await forEachEntry(before: .max) { entry in
             if let document = Self.document(entry) { visit(document) }

@@ -1,4 +1,4 @@
-// RFC 7396.
+// JSON merge patches, as defined by RFC 7396.
 
 internal import Fields
 internal import Manifests
@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// JSON merge patch.
 enum MergePatch {
-    /// `document` as it is written, with `patch` applied; short forms are written out first.
+    /// Applies `patch` to the encoded `document`, expanding short forms first.
     static func apply<Spec: Document>(_ patch: Value, to document: Spec) -> Value {
         let target = document.written
         let shape = Spec.format.shape

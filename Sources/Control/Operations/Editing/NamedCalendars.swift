@@ -6,11 +6,11 @@ internal import Vocabulary
 
 /// Reads, decodes and counts each stored calendar of one tenant once, however many jobs name it.
 ///
-/// Those of the first job that names any always fit.
+/// The calendars of the first job that names any are exempt from the size limit.
 struct NamedCalendars {
-    /// The request's own calendars, by name: they go before the stored ones.
+    /// The calendars in the request itself, by name, which override the stored ones.
     var given: [String: CalendarSpec] = [:]
-    /// What came of reading, by name; those that are not there are left out.
+    /// The result of decoding each stored calendar, by name; missing ones are left out.
     private var stored: [String: Result<DayCalendar, Problem>] = [:]
     private var budget = ByteBudget(Limits.commitBytes)
 

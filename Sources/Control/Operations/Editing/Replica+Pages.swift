@@ -1,19 +1,19 @@
-// One page of the list after another.
+// Paged reads of a member's replica.
 
 package import JobList
 package import Vocabulary
 
 extension Replica {
-    /// The object at `key` in this member's copy; `nil` only if there is none.
+    /// The object at `key` in this member's replica; `nil` only if there is none.
     package nonisolated func object(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
         do throws(ReplicaError) { return try await record(key) } catch {
             throw Refusals.edits.listUnavailable(error.description)
         }
     }
 
-    /// The next objects of a kind in the order of their keys, from this member's copy.
+    /// The next objects of a kind in key order, from this member's replica.
     ///
-    /// `tenant`: `nil` for everybody's.
+    /// A `nil` tenant selects all tenants.
     package nonisolated func page(
         of kind: ObjectKind,
         in tenant: String?,
@@ -27,7 +27,7 @@ extension Replica {
         }
     }
 
-    /// A tenant's objects of a kind, from the name behind `cursor` on, as many as a page may have.
+    /// One page of a tenant's objects of a kind, starting after the name in `cursor`.
     package nonisolated func page(
         of kind: ObjectKind,
         in tenant: String,
@@ -48,7 +48,7 @@ extension Replica {
         return found
     }
 
-    /// Hands over every object of a kind in a tenant, in the order of their names.
+    /// Calls `visit` with every object of a kind in a tenant, in name order.
     package nonisolated func forEach(
         _ kind: ObjectKind,
         in tenant: String,

@@ -6,9 +6,9 @@ internal import Vocabulary
 
 /// Compares two specs as documents.
 enum SpecDiff {
-    /// All that is said of a change that nobody may read.
+    /// The only line shown for a change to an encrypted value.
     static let newSealedValue = "a sealed value is new"
-    /// Longer lists are told by what changed in them.
+    /// The longest list shown in full; longer ones show only their added and removed entries.
     private static let listedEntries = 8
 
     /// Lines such as `schedule: "*/15 * * * *" → "*/5 * * * *"`, in the fields' order.
@@ -34,7 +34,7 @@ enum SpecDiff {
         return ["\(path): \(text(old)) → \(text(new))"]
     }
 
-    /// What was added to and taken from a long list of texts: `+ 2026-02-14  - 2026-02-13`.
+    /// The additions to and removals from a long list of strings: `+ 2026-02-14  - 2026-02-13`.
     private static func entries(_ old: Value, _ new: Value) -> String? {
         guard let left = old.array?.compactMap(\.string),
             let right = new.array?.compactMap(\.string),

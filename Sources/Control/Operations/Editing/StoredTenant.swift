@@ -1,10 +1,10 @@
-// A tenant's settings as they stand in the ledger.
+// A tenant's settings as stored in the ledger.
 
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
-/// The settings are two entries, since release 0.2.0 refuses a quota that it does not know.
+/// A tenant's settings, split over two entries because release 0.2.0 refuses unknown quotas.
 struct StoredTenant {
     static let laterQuotas = LedgerKind.laterQuotas.prefix
 
@@ -14,7 +14,7 @@ struct StoredTenant {
 
     static func keys(of name: String) -> [String] { [Editor.tenants + name, laterQuotas + name] }
 
-    /// `entries`: What the ledger has under ``keys(of:)``.
+    /// Decodes the settings from the ledger's `entries` under ``keys(of:)``.
     init(_ name: String, among entries: [String: Value]) throws(Problem) {
         self.name = name
         self.entries = entries
@@ -24,10 +24,10 @@ struct StoredTenant {
         )
     }
 
-    /// Whether anybody has set anything for it.
+    /// Whether the tenant has stored settings.
     var exists: Bool { entries[Editor.tenants + name] != nil }
 
-    /// The writes that put `new` in its place unless somebody else was faster; `nil` removes it.
+    /// The compare-and-set writes that replace the settings with `new`; `nil` removes them.
     func writes(replacingBy new: TenantSpec?) -> [LedgerWrite] {
         zip(Self.keys(of: name), [new?.stored.spec, new?.stored.laterQuotas]).flatMap {
             LedgerWrite.replace($0, entries[$0], by: $1)
@@ -36,7 +36,7 @@ struct StoredTenant {
 }
 
 extension Ledger {
-    /// One read of the store.
+    /// Reads a tenant's stored settings, with one read of the store.
     func tenant(_ name: String) async throws(Problem) -> StoredTenant {
         try StoredTenant(name, among: try await values(StoredTenant.keys(of: name)))
     }
