@@ -1,10 +1,10 @@
-// Schedules of jobs as this member's copy of the list has them.
+// Compiles job schedules from this member's replica.
 
 package import API
 package import CronEval
 package import Vocabulary
 
-/// Compiles schedules with the calendars they go by.
+/// Compiles schedules with the calendars that they use.
 package struct JobSchedules: Sendable {
     package let calendars: CalendarCache
     package let zones: ZoneCatalog
@@ -29,7 +29,7 @@ package struct JobSchedules: Sendable {
 }
 
 extension Job {
-    /// Its compiled schedule, if it has one; `rule` is what its calendars come to.
+    /// The job's compiled schedule, if it has one; `rule` combines its calendars.
     func schedule(uid: UID, under rule: CalendarRule?, in zones: ZoneCatalog) -> Schedule? {
         spec.schedule.flatMap { text in
             ifValid {
@@ -46,14 +46,14 @@ extension Job {
         }
     }
 
-    /// The first instant of `schedule` after `instant` that no pause covers.
+    /// The first time of `schedule` after `instant` that no pause covers.
     package func next(after instant: Instant, by schedule: Schedule?) -> Instant? {
         let pause = pause.flatMap { instant <= $0.end ? $0 : nil }
         guard let start = pause == nil ? instant : pause?.until else { return nil }
         return next(after: start, by: schedule, besides: plannedPauses)
     }
 
-    /// The same, of which only `pauses` take anything out.
+    /// The first time of `schedule` after `instant` that none of `pauses` covers.
     package func next(
         after instant: Instant,
         by schedule: Schedule?,
@@ -68,7 +68,7 @@ extension Job {
 }
 
 extension ScheduleView {
-    /// What whoever saves `job` is told of its `schedule`.
+    /// Creates the preview of `schedule` that is shown when `job` is saved.
     package init(_ schedule: Schedule, of job: Job, at now: Instant) {
         self.init(schedule, at: now)
         let starts = sequence(first: now) { job.next(after: $0, by: schedule) }

@@ -1,4 +1,4 @@
-// The store's ledger as documents, with its failures as refusals.
+// Access to the store's ledger as JSON documents, with errors converted to `Problem`.
 
 internal import Documents
 package import LockLease
@@ -41,7 +41,7 @@ package struct Ledger: Sendable {
         do throws(StoreError) { try await store.post(writes) } catch { throw Problem(error) }
     }
 
-    /// Reads, decides and writes by `change`, and again while others come in between.
+    /// Runs the read-modify-write `change`, and retries it while concurrent writes conflict.
     package static func retrying<Answer>(
         _ change: () async throws(Problem) -> Answer
     ) async throws(Problem) -> Answer {
@@ -56,7 +56,7 @@ package struct Ledger: Sendable {
 }
 
 extension LedgerWrite {
-    /// The writes that replace the document `old` by `new`; `nil` is none.
+    /// The compare-and-set writes that replace the document `old` with `new`; `nil` means absent.
     package static func replace(_ key: String, _ old: Value?, by new: Value?) -> [Self] {
         [
             .expect(key, old.map { JSON.bytes($0) }),

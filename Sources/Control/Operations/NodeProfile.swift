@@ -16,21 +16,21 @@ package struct NodeProfile: Document {
 
     package var tags: [String: String] = [:]
     package var isDraining = false
-    /// By the id of its run, the Kubernetes machine of each Pod that should have ended.
+    /// The Kubernetes node of each Pod that should have ended, keyed by run id.
     package var stuckPods: [String: String] = [:]
 
     fileprivate static func key(of session: SessionID) -> String {
         LedgerKind.nodeProfile.key("\(session.rawValue)")
     }
 
-    /// The write that stores it for as long as `session` lives.
+    /// The write that stores the profile for as long as `session` lives.
     package func write(for session: SessionID) -> LedgerWrite {
         .put(Self.key(of: session), JSON.bytes(written))
     }
 }
 
 extension LeaseStore {
-    /// Nodes of 0.3.0 have none.
+    /// Reads the profiles of `sessions`; nodes of release 0.3.0 write none.
     package func profiles(
         of sessions: Set<SessionID>
     ) async throws(StoreError) -> [SessionID: NodeProfile] {
@@ -44,7 +44,7 @@ extension LeaseStore {
 
     /// Removes the profiles of sessions that have ended.
     package func pruneNodeProfiles() async throws(StoreError) {
-        // In this order, or the profile of a session that begins in between would be removed.
+        // Read the keys first, or the profile of a session that begins in between would be removed.
         let keys = try await ledger(under: LedgerKind.nodeProfile.prefix).map(\.key)
         let live = Set(try await sessions().filter(\.isLive).map { NodeProfile.key(of: $0.id) })
         for key in keys where !live.contains(key) { try await post([.remove(key)]) }

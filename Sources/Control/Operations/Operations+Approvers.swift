@@ -1,16 +1,16 @@
-// Starts by hand of jobs that come after an approval.
+// Permission checks for manual starts of jobs that come after an approval.
 
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
 
 extension Operations {
-    /// Refuses `caller` to start `jobs` by hand unless they may answer every approval before them.
+    /// Refuses a manual start of `jobs` unless `caller` may answer every approval before them.
     ///
-    /// A start by hand waits for nothing, so it would go round the approval. An approval that
-    /// was given at the instant `excused` needs no approver, nor one that is `askedAgain`.
+    /// A manual start waits for nothing, so it would bypass the approval. Approvals that were given
+    /// for the scheduled time `excused`, or are in `askedAgain`, are exempt.
     ///
-    /// - Complexity: One read of the store for each job before them, however far.
+    /// - Complexity: One read of the store for each upstream job, at any distance.
     func demandApprover(
         before jobs: [ObjectRecord],
         unlessGivenAt excused: Instant? = nil,
@@ -36,10 +36,10 @@ extension Operations {
         }
     }
 
-    /// The same for all that a retry of `instant` would start, from the job `first` on.
+    /// Checks the approvals for all jobs that a retry of `instant` would start, from `first` on.
     ///
-    /// So anybody may have a refused approval asked again, if the approvals before it were given:
-    /// what follows it waits for the answer.
+    /// Any caller may have a refused approval asked again, if the approvals before it were given,
+    /// since the jobs after it wait for the answer.
     ///
     /// - Complexity: One read of the store for each job of the chain, and for each before it.
     func demandApprover(
@@ -72,7 +72,7 @@ extension Operations {
         try await demandApprover(toRepeatBehind: plan, in: graph, at: instant, caller)
     }
 
-    /// The same for the jobs behind `names` that have run at `instant`, and would run once more.
+    /// Checks the approvals for the jobs after `names` that ran at `instant` and would run again.
     ///
     /// An approval that was given once does not cover a second run, unless it is asked again too.
     func demandApprover(
@@ -89,7 +89,7 @@ extension Operations {
         )
         let steps = try await steps(in: graph, at: instant)
         var repeated: [ObjectRecord] = []
-        // One without a step may have run and been forgotten, unless the chain is yet to reach it.
+        // A job without a step may have run and been pruned, unless the chain has yet to reach it.
         var toCome: Set<String> = []
         for name in graph.order {
             let needs = graph.members[name]?.job.spec.flow.after.keys.contains(

@@ -3,17 +3,17 @@
 package import LockLease
 package import Vocabulary
 
-/// Which entries of the audit log are wanted; each list is of alternatives, and may be empty.
+/// A filter for the audit log; each list holds alternatives, and an empty one matches all.
 package struct AuditQuestion: Sendable {
     /// Whether an admin of the cluster wants every tenant's entries, and the cluster's own.
     package var isForAllTenants = false
     package var actors: [String] = []
-    /// As in `job.pause`, or the noun alone.
+    /// Actions such as `job.pause`, or a noun alone for all of its actions.
     package var actions: [String] = []
     package var subjects: [String] = []
     package var from: Instant?
     package var to: Instant?
-    /// The numbers between which entries lie.
+    /// The exclusive bounds on entry numbers.
     package var after: Int64 = 0
     package var before = Int64.max
     package var limit = 50
@@ -32,24 +32,24 @@ package struct AuditQuestion: Sendable {
 /// Some entries of the audit log, newest first.
 package struct AuditPage: Sendable {
     package fileprivate(set) var items: [(number: Int64, entry: AuditEntry)] = []
-    /// What `before` is for the next page; `nil` at the end.
+    /// The value of `before` for the next page; `nil` at the end.
     package fileprivate(set) var next: Int64?
-    /// The highest number that was looked at: what `after` is for whoever follows the log.
+    /// The highest number scanned, which a client that follows the log passes as `after`.
     package fileprivate(set) var head: Int64
 }
 
 extension Operations {
-    /// One page; it looks at 10,000 entries at most, so it may be short and still have a next.
+    /// Reads one page, scanning at most 10,000 entries, so even a short page may have a next one.
     package func audit(
         _ question: AuditQuestion,
         as caller: Caller
     ) async throws(Problem) -> AuditPage {
         try caller.demand(question.isForAllTenants ? .governAccess : .readAudit)
-        // Numbers go by the store's clock, and entries by their master's.
+        // Allow for skew: numbers use the store's clock, and entries their master's.
         let oldest = question.from.map {
             AuditEntry.firstNumber(at: $0.advanced(by: .seconds(-3_600)))
         }
-        // What a removed tenant of that name has done is for the cluster's admins alone.
+        // Only cluster admins may see the entries of a removed tenant with the same name.
         let removal = caller.may(.governAccess) ? nil : try await tenancy.removal(of: caller.tenant)
         let floor = max(question.after, oldest ?? 0, removal?.auditNumber ?? 0)
         var page = AuditPage(next: question.before, head: question.after)

@@ -1,11 +1,11 @@
-// Backfills that have been asked for: how far they are, and ending them.
+// Lists backfills with their progress, and cancels them.
 
 internal import LockLease
 internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// So many runs of one job are looked at for one backfill.
+    /// The most runs of one job that are read for one backfill.
     private static let runLimit = 20_000
 
     /// The newest `limit` backfills of the tenant or of one job, and whether there are more.
@@ -30,7 +30,9 @@ extension Operations {
         return (found, false)
     }
 
-    /// - Throws: That there is none with this `id`, or that its job is deleted.
+    /// The progress of the backfill `id`.
+    ///
+    /// - Throws: If there is no such backfill, or its job is deleted.
     package func backfill(_ id: String, as caller: Caller) async throws(Problem) -> BackfillProgress
     {
         guard let record = try await backfillRecord(id, in: caller.tenant),
@@ -39,9 +41,9 @@ extension Operations {
         return progress
     }
 
-    /// Takes back the starts of a backfill that have not begun; instants under way go on.
+    /// Cancels the starts of a backfill that have not begun; those under way continue.
     ///
-    /// - Complexity: One commit for each 500 instants.
+    /// - Complexity: One commit for each 500 scheduled times.
     package func cancelBackfill(
         _ id: String,
         as caller: Caller
@@ -52,7 +54,7 @@ extension Operations {
         let writes =
             audit("backfill.cancel", name, by: caller, diff: ["backfill: \(id)"])
             + [record.cancelling(by: caller.name)]
-        // From the end, so that no later instant moves up and begins meanwhile.
+        // Cancel from the end, so that no later start moves up and begins meanwhile.
         for start in stride(from: 0, to: record.starts.count, by: BackfillOrder.limit).reversed() {
             let some = Array(record.starts[start...].prefix(BackfillOrder.limit))
             _ = try await steer(.takeBack(some), of: name, posting: writes)
@@ -67,7 +69,7 @@ extension Operations {
         }
     }
 
-    /// `first`, and the jobs that have its instants.
+    /// `first`, and the jobs of its chain, which share its scheduled times.
     func chain(
         of first: ObjectRecord
     ) async throws(Problem) -> [(name: String, uid: UID, job: Job?)] {
@@ -89,7 +91,7 @@ extension Operations {
         let keep = ifValid { try Editor.decode(first) }?.spec.keep ?? Retention()
         return try await ask { store async throws(StoreError) in
             var traces = BackfillProgress.Traces()
-            // In the order in which work moves on, so that none is missed on its way.
+            // Read in the order in which work progresses, so that none is missed between reads.
             for (name, job, _) in chain {
                 traces.names[job] = name
                 traces.waiting += try await store.waitingTriggers(of: job)

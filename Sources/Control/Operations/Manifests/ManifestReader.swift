@@ -1,4 +1,4 @@
-// What the manifests of one request come to, beside what there is.
+// Compares the manifests of one request with the stored objects, to plan their changes.
 
 internal import API
 internal import CronEval
@@ -9,22 +9,22 @@ internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// Works out the step of each manifest.
+/// Computes the change that each manifest causes.
 struct ManifestReader {
     let operations: Operations
     let caller: Caller
-    /// The tenant's settings; jobs take the defaults that come with them.
+    /// The tenant's settings, which supply the defaults for jobs.
     private(set) var settings: SettingsChange
     let marking: Marking
-    /// From when on what they say is in force.
+    /// The time at which the manifests take effect.
     let moment: Instant
-    /// The calendars that could be read, and the stored ones that jobs have named.
+    /// The request's valid calendars, and the stored ones that its jobs have named.
     private var calendars = NamedCalendars()
-    /// The names of the jobs.
+    /// The names of the jobs in the request.
     private var jobs: Set<String> = []
-    /// What the manifests so far come to, whether they change anything or not.
+    /// The total size of the manifests so far, whether or not they change anything.
     private var budget = CommitBudget()
-    /// The objects that they name.
+    /// The objects that the manifests so far have named.
     private var seen: Set<ObjectKey> = []
 
     private var previewsLeft = 20
@@ -45,9 +45,9 @@ struct ManifestReader {
         self.moment = moment
     }
 
-    /// Every manifest's step in their order; each is read after the kinds that it may depend on.
+    /// The step for each manifest, in order; each is read after the kinds that it may depend on.
     ///
-    /// - Throws: All faults at once, each where it stands in `#/items`; or that they are too large.
+    /// - Throws: All faults at once, each with its location in `#/items`, or a size limit error.
     mutating func steps(of items: [Value]) async throws(Problem) -> [ManifestStep] {
         let indices = Dictionary(grouping: items.indices) {
             Manifest.Subject(of: items[$0]) ?? .standard
@@ -78,7 +78,7 @@ struct ManifestReader {
             faults.append(.init(pointer: "#/items", Refusals.manifests.namedTwice(twice)))
         }
         guard !faults.isEmpty else { return found }
-        // If all that is wrong is that others were faster, this is no fault of the document.
+        // If the only errors are version conflicts, the document itself is not invalid.
         let isOutrun = twice.isEmpty && refusals.values.allSatisfy { $0.kind == .changed }
         throw Problem(
             isOutrun ? .changed : .fieldInvalid,
@@ -134,7 +134,7 @@ struct ManifestReader {
             try budget.add(bytes, replacing: present)
             throw error
         }
-        // What stays as it is was read once and is not held, so a file that fitted fits again.
+        // An unchanged record is read once and not retained, so a file that fitted once fits again.
         try budget.add(bytes, replacing: found.edit == nil && !isRepeated ? nil : present)
         return found
     }
@@ -157,7 +157,7 @@ struct ManifestReader {
             at: "\(pointer)/spec"
         )
         let old = present.flatMap { record in ifValid { try JobDocument.decodeBody(record.body) } }
-        // Whoever has paused it since said more than a file does.
+        // A pause that is already in force takes precedence over the manifest's.
         let pause = old?.pause(at: moment) == nil ? pause : nil
         let ignored = spec.ignoredFields(besides: settings.new.defaults)
         if old?.spec == spec, pause == nil {
@@ -196,7 +196,8 @@ struct ManifestReader {
         return step
     }
 
-    /// `nil` without a schedule; in a large apply, also for later jobs without notes.
+    /// The job's schedule preview; `nil` without a schedule, or without notes late in a large
+    /// apply.
     private mutating func preview(of job: Job, uid: UID) async throws(Problem) -> ScheduleView? {
         let editor = operations.editor
         var rule: CalendarRule?
@@ -249,7 +250,7 @@ struct ManifestReader {
         )
     }
 
-    /// An object that is its spec and no more.
+    /// The step for an object that consists only of its spec.
     private func plain(
         _ kind: ManifestKind,
         _ key: ObjectKey,
@@ -276,7 +277,7 @@ struct ManifestReader {
             case .calendar, .pool, .template, .policy, .job: PartedSpec(spec: checked)
             }
         let spec = parted.spec
-        // Who may not change it must not learn by "unchanged" that they have guessed a value.
+        // A caller that may not edit the object must not confirm a guessed value by "unchanged".
         let isNew = parted.isChanged || parted.bringsValue && caller.app != nil
         let unseen = isNew ? [SpecDiff.newSealedValue] : []
         let old = present.flatMap { ObjectDocument.spec(of: $0) }
@@ -303,7 +304,7 @@ struct ManifestReader {
         )
     }
 
-    /// Refuses a change of what is not as its author saw it.
+    /// Refuses a change if the object is not at the `version` that the manifest expects.
     private static func check(
         _ version: Version?,
         _ key: ObjectKey,

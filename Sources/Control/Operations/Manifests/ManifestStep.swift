@@ -1,20 +1,20 @@
-// What one manifest comes to.
+// The planned change for one manifest.
 
 package import API
 internal import LockLease
 package import Manifests
 package import Vocabulary
 
-/// One object that manifests are about, and what becomes of it.
+/// One object of an apply, and the change made to it.
 package struct ManifestStep: Equatable, Sendable {
     package let subject: Manifest.Subject
     package let name: String
     package private(set) var action: Manifest.Action
-    /// Field by field, for people.
+    /// A readable diff, field by field.
     package private(set) var diff: [String]
-    /// What it may say, and probably should not.
+    /// Warnings about settings that are valid but probably unintended.
     package internal(set) var warnings: [Reason]
-    /// Of a job that changes and has a schedule.
+    /// The schedule preview, for a job that changes and has a schedule.
     package internal(set) var preview: ScheduleView?
     private(set) var edit: ObjectEdit?
 
@@ -34,7 +34,7 @@ package struct ManifestStep: Equatable, Sendable {
         self.edit = edit
     }
 
-    /// The step of a tenant's settings, which are no object of the list.
+    /// Creates the step for a tenant's settings, which are not an object in the job list.
     init(tenant: String, _ action: Manifest.Action, diff: [String], warning: Reason?) {
         subject = .tenant
         name = tenant
@@ -46,8 +46,8 @@ package struct ManifestStep: Equatable, Sendable {
 
     var title: String { "\(subject.word)/\(name)" }
 
-    /// Leaves the object of `manifest` in the set that `marking` says; that may be all that
-    /// changes.
+    /// Puts the object of `manifest` into the set that `marking` gives, which may be the only
+    /// change.
     mutating func mark(
         _ manifest: Manifest,
         by marking: Marking,
@@ -57,7 +57,7 @@ package struct ManifestStep: Equatable, Sendable {
         let old = (present?.body).flatMap(ObjectDocument.applySet)
         let new = try marking.set(of: manifest, in: old, at: pointer)
         guard old != nil || new != nil else { return }
-        // A set's manifest of a secret mostly has no value, and then leaves it alone.
+        // A set's manifest for a secret usually has no value, and so will not undo this change.
         let staysAnyway = subject == .object(.secret) && diff == [SpecDiff.newSealedValue]
         let isByHand = manifest.applySet ?? marking.applySet == nil
         if let old, old == new, isByHand, edit != nil, !staysAnyway {
@@ -71,9 +71,9 @@ package struct ManifestStep: Equatable, Sendable {
         edit = edit?.putting(into: new)
     }
 
-    /// Has the step also move `job` to `key`; that may be all that changes.
+    /// Makes the step also rename `job` to `key`, which may be the only change.
     mutating func rename(_ job: ObjectRecord, to key: ObjectKey) throws(Problem) {
-        // Its followers are known only if it can be read.
+        // The job's followers are known only if it can be decoded.
         _ = try Editor.decode(job)
         action = .update
         diff = SpecDiff.lines(fromName: job.key.name, to: key.name) + diff

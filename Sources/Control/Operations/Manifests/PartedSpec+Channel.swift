@@ -1,4 +1,4 @@
-// What of a channel nobody may read in the list.
+// Separates and encrypts the secret fields of a channel.
 
 internal import Documents
 internal import Fields
@@ -8,10 +8,10 @@ internal import Sealing
 internal import Vocabulary
 
 extension PartedSpec {
-    /// `sealed:` in `written` keeps the value that `present` has.
+    /// Splits a channel's spec; `sealed:` in `written` keeps the value that `present` has.
     ///
-    /// A channel that comes with marks alone is taken without its secrets, unless that would cost
-    /// it something that works or is still sealed.
+    /// A channel with only such placeholders is accepted without its secrets, unless it would lose
+    /// a value that works or is still encrypted.
     init(
         channel written: Value,
         key: ObjectKey,
@@ -47,7 +47,7 @@ extension PartedSpec {
                 spec = spec.with([name: .string(shown)])
             }
         }
-        // All of a channel's secrets are sealed as one, so they are written together.
+        // All of a channel's secrets are encrypted as one value, so they must be written together.
         if let name = missing.first, !mayLack || !hidden.isEmpty {
             throw Self.refusal(of: name, Refusals.messages.sealNotKept(), at: pointer)
         }
@@ -56,7 +56,7 @@ extension PartedSpec {
             throw Self.refusal(of: name, Refusals.messages.sealBesideStoredURL(), at: pointer)
         }
         if let validationError = Channel(written.with(hidden))?.errorInHost {
-            // One that stays as it is must not keep the rest of an export out.
+            // An unchanged channel must not block the rest of an export.
             guard spec == body["spec"], !isChanged else {
                 throw Self.refusal(
                     of: validationError.field,
@@ -71,7 +71,7 @@ extension PartedSpec {
         if !hidden.isEmpty {
             sealed = SealedValues.seal(hidden, for: key, by: vault)
         } else if !missing.isEmpty {
-            // What this master cannot open, one with a newer key may.
+            // A master with a newer key may be able to decrypt what this one cannot.
             sealed = present.flatMap { SealedValues(of: $0).text } ?? Channel.lostSeal
             warnings = [Reasons.warnings.sealUnopened(missing)]
         }
@@ -84,7 +84,7 @@ extension PartedSpec {
         }
     }
 
-    /// The spec of a stored channel with its secrets; `nil` if it cannot be opened.
+    /// The spec of a stored channel with its secrets; `nil` if they cannot be decrypted.
     private static func opened(_ key: ObjectKey, body: Value, by vault: Vault) -> Value? {
         var rules = MessageRules()
         rules.add(key, body: body)

@@ -1,4 +1,4 @@
-// What of a secret nobody may read in the list.
+// Separates and encrypts the value of a secret.
 
 internal import Fields
 internal import Manifests
@@ -6,7 +6,8 @@ internal import Sealing
 internal import Vocabulary
 
 extension PartedSpec {
-    /// A spec without a value keeps that of `present`, even one that `vault` cannot open.
+    /// Splits a secret's spec; without a value, the stored one stays even if it cannot be
+    /// decrypted.
     init(
         secret written: Value,
         key: ObjectKey,

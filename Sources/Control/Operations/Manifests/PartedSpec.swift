@@ -1,26 +1,26 @@
-// A spec on its way into the list.
+// A spec that is prepared for storing in the job list.
 
 internal import Documents
 internal import Manifests
 internal import Vocabulary
 
-/// A checked spec, parted into what everybody sees and what is sealed.
+/// A validated spec, split into its public fields and its encrypted values.
 struct PartedSpec {
     var spec: Value
-    /// Its ``SealedValues``, as the body holds them.
+    /// The ``SealedValues``, as stored in the body.
     var sealed: String?
-    /// When they were last changed, for a kind that keeps that.
+    /// When the encrypted values last changed, for kinds that record this.
     var sealedAt: Instant?
-    /// Whether it was written with a value that is sealed now.
+    /// Whether the spec contained a plain-text value, which is now encrypted.
     var bringsValue = false
-    /// Whether a sealed value is another than before.
+    /// Whether an encrypted value differs from the stored one.
     var isChanged = false
-    /// What to write before the object is of use.
+    /// Warnings about what must still be set before the object can be used.
     var warnings: [Reason] = []
 
     init(spec: Value) { self.spec = spec }
 
-    /// What the list stores.
+    /// The body to store in the job list.
     var body: [UInt8] {
         var members = [Manifest.Key.spec.rawValue: spec]
         members[SealedValues.field] = sealed.map(Value.string)

@@ -1,4 +1,4 @@
-// What a manifest of kind `tenant` comes to.
+// The change that a manifest of kind `tenant` causes.
 
 internal import LockLease
 internal import Manifests
@@ -16,10 +16,10 @@ struct SettingsChange {
 
     var isEmpty: Bool { new == stored.spec }
 
-    /// Takes in the settings that a manifest has `written`.
+    /// Applies the settings `written` in a manifest.
     ///
-    /// One without a name is what `rota export` prints beside the jobs, and editors may apply
-    /// exports: for them it changes nothing, and says so.
+    /// `rota export` prints a nameless tenant manifest beside the jobs, and editors may apply
+    /// exports. For an editor, such a manifest changes nothing and gives a warning.
     mutating func take(
         _ written: TenantSpec,
         from manifest: Manifest,
@@ -43,6 +43,7 @@ struct SettingsChange {
 }
 
 extension Caller {
-    /// Whether they may change their tenant's description and defaults, which go beyond any app.
+    /// Whether the caller may change the tenant's description and defaults, which go beyond any
+    /// app.
     var maySetTenant: Bool { may(.editTenant) && app == nil }
 }

@@ -1,4 +1,4 @@
-// What members leave in the ledger when a check of `rota doctor` keeps failing.
+// The reports that members write to the ledger when a check of `rota doctor` keeps failing.
 
 package import API
 package import LockLease
@@ -23,12 +23,12 @@ package struct FailedCheck: Equatable, Sendable {
         Self(of: node, check: .notifier, reason: reason)
     }
 
-    /// Its name in `rota doctor`.
+    /// The check's name in `rota doctor`.
     package var name: String { check.rawValue }
 
     package var isOfPorts: Bool { check == .ports }
 
-    /// Whether it also fails for a problem that the member's gossip flags tell.
+    /// Whether the check can also fail for a problem that the member's gossip flags report.
     package var mayBeGossiped: Bool {
         ![.certificate, .settings, .tzdata, .ports, .notifier].contains(check)
     }
@@ -52,7 +52,7 @@ extension LeaseStore {
         try await post([items.isEmpty ? .remove(key) : .put(key, JSON.bytes(report))])
     }
 
-    /// What the members that are `present` have reported, and what others have in the last minute.
+    /// The failures reported by `present` members, and by other members in the last minute.
     package func failedChecks(
         present: Set<NodeName>,
         at now: Instant
@@ -63,7 +63,7 @@ extension LeaseStore {
             .flatMap { name, report in
                 report.items("items").map { (isOwn: $0.text("member") == name, item: $0) }
             }
-            // A member knows the cause, where others see only the effect.
+            // Put a member's own reports first: it sees the cause, and others only the effect.
             .sorted { $0.isOwn && !$1.isOwn }.map(\.item)
             .map { item in
                 let reason = item["reason"].flatMap(Reason.init(decoding:)) ?? .relaying("")

@@ -1,4 +1,4 @@
-// Where messages, incidents and silences stand in the ledger.
+// The ledger keys of messages, incidents and silences.
 
 internal import API
 internal import Documents
@@ -6,42 +6,42 @@ package import LockLease
 package import Messages
 package import Vocabulary
 
-/// Keys and writes.
+/// The ledger keys and writes for messages.
 ///
-/// All are one store's own: a restored backup must not send anything again.
+/// All keys are local to one store, since a restored backup must not send anything again.
 ///
 /// A space ends a tenant's name, which may have slashes in it.
 package enum MessageKeys {
-    /// Who is the notifier, and how far it has read the events.
+    /// The key that records which node is the notifier, and how far it has read the events.
     package static let notifier = LedgerKind.notifier.prefix
-    /// The ids that the notifier has not seen yet, that it has to send, and that it is to take
-    /// back.
+    /// The key parts for messages that the notifier has not seen yet, must send, or must withdraw.
     package static let inbox = LedgerKind.inbox.prefix
     package static let outbox = LedgerKind.outbox.prefix
     package static let withdrawal = " withdrawn"
     private static let noAnswer = " unanswered"
     package static let incidents = LedgerKind.incident.prefix
     package static let silences = LedgerKind.silence.prefix
-    /// Before a tenant's name: its use of the quota of messages.
+    /// The prefix of each tenant's usage of its message quota.
     static let posted = LedgerKind.postedMessages.prefix
 
-    /// An alert is tried for as long as it is true; the log has so many tries, and the last.
+    /// The tries that the log keeps besides the last; an alert is retried for as long as it
+    /// applies.
     private static let keptTries = 20
 
     static func prefix(_ id: String) -> String { LedgerKind.message.key(id + "/") }
     package static func state(_ id: String) -> String { prefix(id) + "state" }
     package static func document(_ id: String) -> String { prefix(id) + "document" }
-    /// Before the time of each try.
+    /// The key prefix of a message's tries, which the time of each try follows.
     static func tries(_ id: String) -> String { prefix(id) + "try/" }
     static func receipt(_ id: String) -> String { prefix(id) + "receipt" }
     static func log(of tenant: String) -> String { LedgerKind.messageLog.key(tenant + " ") }
 
-    /// Before the lines of that time, and behind all later ones.
+    /// The key that sorts before the log lines at `time`, and after all later ones.
     static func log(of tenant: String, at time: Instant) -> String {
         log(of: tenant) + (Int64.max - time.unixMilliseconds).ledgerKey
     }
 
-    /// A new message, and its line in the log, which has the newest first.
+    /// The writes that store a new message and its line in the log, which is sorted newest first.
     package static func writes(adding message: Message, keep: Duration?) -> [LedgerWrite] {
         let line = log(of: message.tenant, at: message.created) + "-\(message.id)"
         let end = message.created.advanced(by: keep ?? Channel.sendmail.keep)
@@ -61,24 +61,24 @@ package enum MessageKeys {
         )
     }
 
-    /// Takes a message back, within its tenant's share; a notifier of 0.2.0 reads only the key.
+    /// Withdraws a message, within its tenant's share; a notifier of 0.2.0 reads only the key.
     static func write(withdrawing id: String, of tenant: String) -> LedgerWrite {
         .put(inbox + id + withdrawal, JSON.bytes(["tenant": .string(tenant)]))
     }
 
-    /// Tells the notifier that an alert has reached nobody.
+    /// Reports to the notifier that an alert has reached no recipient.
     ///
-    /// It looks like a message that the log has forgotten, which notifiers of every release remove.
+    /// The entry looks like an expired message, which notifiers of every release remove.
     static func write(unanswered alert: Message) -> LedgerWrite {
         .put(inbox + alert.id + noAnswer, JSON.bytes(["tenant": .string(alert.tenant)]))
     }
 
-    /// The id of the alert that an entry of the inbox with this `name` says that of.
+    /// The id of the alert that the inbox entry `name` reports as unanswered, if any.
     package static func unanswered(in name: String) -> String? {
         name.hasSuffix(noAnswer) ? String(name.dropLast(noAnswer.count)) : nil
     }
 
-    /// A message as it stands now.
+    /// The writes that store a message's new state.
     package static func writes(changing message: Message) -> [LedgerWrite] {
         let gone =
             message.state.isFinal

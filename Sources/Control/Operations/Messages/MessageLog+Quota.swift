@@ -6,15 +6,15 @@ package import Messages
 package import Vocabulary
 
 extension MessageLog {
-    /// How long a mailing that was counted and not stored whole may go on without a second count.
+    /// How long a counted but partly stored mailing can be resumed without being counted again.
     private static let receiptLife = Duration.seconds(86_400)
 
-    /// Counts those of one tenant's `messages` that are not stored yet against its quota, if any.
+    /// Counts one tenant's new `messages` against its quota, if it has one.
     ///
-    /// A receipt is stored with the count, so that a call with the same messages counts nothing.
+    /// A receipt is stored with the count, so that a retry with the same messages counts nothing.
     ///
-    /// - Returns: The key of the receipt, which is needed until all of them are stored.
-    /// - Throws: That they do not all fit; then none is counted.
+    /// - Returns: The key of the receipt, which is needed until all messages are stored.
+    /// - Throws: If they exceed the quota, in which case none is counted.
     @discardableResult
     package func admit(_ messages: [Message]) async throws(Problem) -> String? {
         guard let first = messages.first,
@@ -42,7 +42,7 @@ extension MessageLog {
         return receipt
     }
 
-    /// How many were counted in the hour before `now`.
+    /// The number of messages counted for `tenant` in the hour before `now`.
     func posted(by tenant: String, at now: Instant) async throws(Problem) -> Int {
         let stored = try await ledger.value(MessageKeys.posted + tenant)
         return Self.counts(stored, at: now).values.reduce(0, +)
@@ -50,7 +50,7 @@ extension MessageLog {
 
     private static func minute(of instant: Instant) -> Int64 { instant.unixSeconds / 60 }
 
-    /// By the minute; what a wrong clock has put far ahead is dropped like what is old.
+    /// The counts per minute, without old ones and those that a wrong clock put far ahead.
     private static func counts(_ stored: Value?, at now: Instant) -> [String: Int] {
         let hour = (minute(of: now) - 59)...(minute(of: now) + 59)
         return (stored?.object ?? [:]).filter { Int64($0.key).map(hour.contains) == true }

@@ -18,13 +18,12 @@ package struct MessageLog: Sendable {
 
     package init(_ store: any LeaseStore) { self.store = store }
 
-    /// Stores those of `messages` that are not there yet; after a failure, call it again with the
-    /// same.
+    /// Stores the `messages` that do not exist yet; after a failure, retry with the same messages.
     ///
-    /// One that an earlier run has certainly not got sent begins anew. `audit` is written with
-    /// the first message, unless that is there already.
+    /// A message that an earlier run definitely failed to send starts over. `audit` is written with
+    /// the first message, unless that already exists.
     ///
-    /// - Throws: That they are more than their tenant's quota allows; then none is stored.
+    /// - Throws: If the messages exceed their tenant's quota, in which case none is stored.
     package func post(
         _ messages: [Message],
         keep: Duration,
@@ -69,7 +68,7 @@ package struct MessageLog: Sendable {
         }
     }
 
-    /// Those of `ids` that are kept, in the same order.
+    /// The stored messages among `ids`, in the same order.
     package func messages(
         _ ids: [String],
         withDocuments: Bool = false
@@ -107,7 +106,7 @@ package struct MessageLog: Sendable {
         }
     }
 
-    /// A message with its text, every try and its receipt; a table shows only how long it is.
+    /// A message with its text, tries and receipt; for a table, only its length is shown.
     package func entry(_ id: String, in tenant: String) async throws(Problem) -> MessageView? {
         guard id.allSatisfy(\.isHexDigit) else { return nil }
         let prefix = MessageKeys.prefix(id)
@@ -123,10 +122,10 @@ package struct MessageLog: Sendable {
         return view
     }
 
-    /// The entries of `tenant` that are wanted, newest first.
+    /// A page of the entries of `tenant` that satisfy `isWanted`, newest first.
     ///
-    /// A page looks at no more than a thousand, and those that are not wanted count for its bytes.
-    /// It looks at none from before `start`, and reads text and tries only of those that `fit`.
+    /// It scans at most a thousand, and unwanted ones count towards its size. It skips entries from
+    /// before `start`, and reads the text and tries only of messages that satisfy `fit`.
     package func page(
         of tenant: String,
         after cursor: String?,
@@ -163,8 +162,7 @@ package struct MessageLog: Sendable {
         return page
     }
 
-    /// Notes what a provider has said of the delivery; steps on the way, which may come late, are
-    /// left out.
+    /// Records a provider's delivery status, ignoring intermediate ones, which may arrive late.
     package func note(receipt status: String, of id: String, at now: Instant) async throws(Problem)
     {
         guard
@@ -182,13 +180,13 @@ package struct MessageLog: Sendable {
         )
     }
 
-    /// Of one tenant, or of all.
+    /// The stored incidents of `tenant`, or of all tenants if it is `nil`.
     package func incidents(in tenant: String?) async throws(Problem) -> [Incident] {
         try await ledger.values(under: MessageKeys.incidents).compactMap { Incident($0.value) }
             .filter { tenant == nil || $0.topic.tenant == tenant }
     }
 
-    /// Of all tenants.
+    /// The unexpired silences of all tenants.
     package func silences(at now: Instant) async throws(Problem) -> [Silence] {
         try await ledger.values(under: MessageKeys.silences).map { Silence(lenient: $0.value) }
             .filter {

@@ -1,4 +1,4 @@
-// Why a message is not sent, or a channel not taken.
+// The errors of sending a message or saving a channel.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// What keeps all messages from people.
+// The reasons why no message is delivered.
 
 package import Vocabulary
 

@@ -1,4 +1,4 @@
-// What the notifier leaves in the store: for its successor, and for whoever asks how it is.
+// The state that the notifier stores for its successor and for health checks.
 
 internal import Documents
 package import Fields
@@ -8,11 +8,11 @@ package import Vocabulary
 
 /// The value under ``MessageKeys/notifier``.
 package struct NotifierRecord: Sendable {
-    /// How far the events were taken in.
+    /// How far the notifier has processed the events.
     package struct Place: Equatable, Sendable {
-        /// Behind the last event; `nil`: not known.
+        /// The position after the last processed event; `nil` if unknown.
         package var position: EventPosition?
-        /// Until when all events were taken in.
+        /// The time up to which all events were processed.
         package var readUntil: Instant
 
         package init(position: EventPosition?, readUntil: Instant) {
@@ -21,14 +21,14 @@ package struct NotifierRecord: Sendable {
         }
     }
 
-    /// A working notifier writes its record every 10 s; after so long a time it is a trouble.
+    /// The record's age at which the notifier counts as stalled; a working one writes every 10 s.
     package static let patience = Duration.seconds(30)
-    /// So long a tenant is shown that something of its own was left out.
+    /// How long an omission is shown to the tenant that it affected.
     private static let omissionTerm = Duration.seconds(3_600)
     private static let omissionLimit = 20
-    /// For so long a node is not handed a channel at which it has failed.
+    /// How long a node is not given a channel on which it has failed.
     private static let faultTerm = Duration.seconds(6 * 3_600)
-    /// Of so many channels, and of so many of one tenant.
+    /// The most channels with recorded faults, in total and for one tenant.
     private static let faultLimit = 100
     private static let faultShare = 10
     private static let omitted = StoredSentences(of: Reasons.omissions)
@@ -37,33 +37,33 @@ package struct NotifierRecord: Sendable {
     package var place = Place(position: nil, readUntil: .epoch)
     /// How fast each channel was written to.
     package var paces: [String: Value] = [:]
-    /// When it last read the store, and went on to commit; notifiers of 0.2.0 do not say.
+    /// When the notifier last read the store and then committed; release 0.2.0 does not set it.
     package var worked: Instant?
     /// When a notifier last found that the store had removed unread events.
     package var lostEventsAt: Instant?
-    /// When each node has lately left the office to another.
+    /// The time of each node's recent handover of the notifier role.
     package var handOvers: [String: Instant] = [:]
-    /// When each node has failed at each channel by its host's fault, by a hash of the channel.
+    /// When each node failed on a channel because of its own host, keyed by the channel's hash.
     private var faults: [String: [String: Instant]] = [:]
-    /// An `Omission` by tenant, kept as it was written: another release may have said more.
+    /// Each tenant's `Omission`, left undecoded since another release may have written more fields.
     private var omissions: [String: Value] = [:]
     private var turn = ""
 
     private init() {}
 
-    /// `nil` or nonsense gives the record of no notifier.
+    /// Decodes a stored record; `nil` or invalid bytes give an empty record.
     package init(_ bytes: [UInt8]?) {
         self.init(lenient: ifValid { try JSON.parse(bytes ?? []) } ?? .null)
     }
 
-    /// As it is stored; `turn` tells one commit from every other.
+    /// Encodes the record for storing; `turn` makes each commit unique.
     package func bytes(turn: String) -> [UInt8] {
         var record = self
         record.turn = turn
         return JSON.bytes(record.written)
     }
 
-    /// Notes `what` was left out for `tenant`; the tenants that were hit longest ago make room.
+    /// Records an omission for `tenant`, evicting the oldest one if there are too many.
     package mutating func note(omission what: Reason, in tenant: String, at now: Instant) {
         omissions[tenant] = Omission(what: what.text, time: now).written
         guard omissions.count > Self.omissionLimit,
@@ -73,7 +73,7 @@ package struct NotifierRecord: Sendable {
         omissions[oldest.key] = nil
     }
 
-    /// Notes that its ``node`` has failed at `channel` by its host's fault.
+    /// Records that ``node`` has failed on `channel` because of its own host.
     package mutating func noteFault(at channel: ObjectKey, at now: Instant) {
         faults = faults.mapValues { $0.filter { $1.duration(to: now) < Self.faultTerm } }.filter {
             !$1.isEmpty
@@ -87,7 +87,8 @@ package struct NotifierRecord: Sendable {
         faults[Self.key(of: channel)] = nil
     }
 
-    /// Whether `node` is known to fail at `channel`; with no room to note that, every node is.
+    /// Whether `node` is known to fail on `channel`; always `true` if there is no room to record
+    /// it.
     package func hasFault(_ node: NodeName, at channel: ObjectKey, at now: Instant) -> Bool {
         guard let nodes = faults[Self.key(of: channel)] else {
             return !hasRoom(for: channel)
@@ -95,7 +96,7 @@ package struct NotifierRecord: Sendable {
         return nodes[node.text].map { $0.duration(to: now) < Self.faultTerm } == true
     }
 
-    /// Whether former notifiers have failed at `channel` by their hosts' faults, and this has not.
+    /// Whether earlier notifiers failed on `channel` because of their hosts, but this one has not.
     package func hasOnlyOthersFaults(at channel: ObjectKey, at now: Instant) -> Bool {
         faults[Self.key(of: channel)] != nil && !hasFault(NodeName(node), at: channel, at: now)
     }
@@ -110,22 +111,22 @@ package struct NotifierRecord: Sendable {
         prefix(of: channel.tenant) + String(StableHash.of(channel.name), radix: 36)
     }
 
-    /// It does not name the tenant, which may be removed.
+    /// A tenant's key prefix, which is a hash so that the name does not outlive the tenant.
     private static func prefix(of tenant: String) -> String {
         String(StableHash.of(tenant), radix: 36) + "."
     }
 
-    /// A stored record without what it says of `tenant`, and otherwise as it is.
+    /// Removes the omission of `tenant` from a stored record, leaving the rest unchanged.
     static func forgetting(_ tenant: String, in stored: Value) -> Value {
         var omissions = Self(lenient: stored).omissions
         guard omissions.removeValue(forKey: tenant) != nil else { return stored }
         return stored.with([name(of: \.omissions): .object(omissions)])
     }
 
-    /// That events were lost, until somebody has acknowledged it.
+    /// The message that events were lost, until the loss is acknowledged.
     package var eventLoss: Reason? { lostEventsAt.map { Reasons.notifier.eventsLost($0) } }
 
-    /// What needs somebody, where a notifier has been needed `since` some time.
+    /// The notifier's problems, given the time `since` which a notifier has been needed.
     package func troubles(since: Instant, at now: Instant) -> [NotifierTrouble] {
         let recent = omissions.mapValues(Omission.init(lenient:))
             .filter { $1.time.duration(to: now) < Self.omissionTerm }
@@ -153,7 +154,8 @@ package struct NotifierRecord: Sendable {
 extension NotifierRecord: Document {
     package static let blank = Self()
 
-    /// As the ledger keeps it; the etcd store reads `commit` and `epoch` before it compacts.
+    /// The fields as stored in the ledger; the etcd store reads `commit` and `epoch` before
+    /// compacting.
     package static let table = FieldTable<Self>(
         [
             Field("node", \.node, .anyText, help: "Where the courier works."),
@@ -175,7 +177,7 @@ extension NotifierRecord: Document {
     private static let times = Format<[String: Instant]>.map(of: .instant, count: .max)
     private static let entries = Format.map(of: .data, count: .max)
 
-    /// It makes the position, and so is read before ``epoch``.
+    /// The position's commit; setting it creates the position, so it is decoded before ``epoch``.
     private var commit: Int? {
         get { place.position.map { Int($0.commit) } }
         set { place.position = newValue.map { EventPosition(epoch: 0, commit: Int64($0)) } }
@@ -204,12 +206,12 @@ private struct Omission: Document {
     ])
 }
 
-/// Something that keeps alerts or messages from people.
+/// A problem that keeps alerts or messages from being delivered.
 package struct NotifierTrouble: Equatable, Sendable {
-    /// `nil`: it holds up every tenant's.
+    /// The affected tenant; `nil` if all are affected.
     package let tenant: String?
     package let what: Reason
-    /// What to type.
+    /// The command to suggest.
     package let hint: String
 
     package init(tenant: String?, what: Reason, hint: String) {
@@ -220,10 +222,11 @@ package struct NotifierTrouble: Equatable, Sendable {
 }
 
 extension Operations {
-    /// The troubles that concern `tenant`, or anybody.
+    /// The notifier's problems that affect `tenant`, or any tenant if it is `nil`.
     ///
-    /// They are read from the age of the notifier's record, since one that cannot commit cannot say
-    /// so either. `nodesSince`: Since when some node has been alive, if one is.
+    /// They are inferred from the age of its record, since a notifier that cannot commit cannot
+    /// report that either. `nodesSince` is the time since which some node has been alive, if one
+    /// is.
     package func notifierTroubles(
         of tenant: String?,
         nodesSince: Instant? = nil

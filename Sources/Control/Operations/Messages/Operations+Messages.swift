@@ -1,4 +1,4 @@
-// Writing to people, and asking for quiet.
+// Operations that send messages and silence incidents.
 
 package import API
 internal import Documents
@@ -12,13 +12,14 @@ package import Vocabulary
 extension Operations {
     package var messages: MessageLog { MessageLog(store) }
 
-    /// With all that is committed by now.
+    /// The message rules of the caller's tenant, including every committed edit.
     package func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
         try await editor.catchUp()
         return try await editor.replica.messageRules(of: caller.tenant)
     }
 
-    /// Has what `request` says sent, once for each `key` while the log keeps it; answers the ids.
+    /// Queues the messages of `request`, once per `key` while the log keeps them; returns their
+    /// ids.
     package func send(
         _ request: MessageRequest,
         key: String?,
@@ -55,10 +56,10 @@ extension Operations {
         return made.map(\.id)
     }
 
-    /// Has the text of the message `id` sent to its recipient again; answers the new one's id.
+    /// Queues a copy of the message `id` for its recipient, and returns the copy's id.
     ///
-    /// - Throws: That it is still on its way, that its text or its channel is gone, or that it is
-    ///   an alert to a tool which keeps incidents.
+    /// - Throws: If the message is still being sent, its text or channel is gone, or it is an alert
+    ///   to a tool that tracks incidents.
     package func resend(
         _ id: String,
         key: String?,
@@ -107,7 +108,7 @@ extension Operations {
         )
     }
 
-    /// What the template `name` would have said of a run.
+    /// Renders the template `name` for a run.
     package func preview(
         _ name: String,
         of id: RunID,
@@ -128,7 +129,7 @@ extension Operations {
 
     /// Stops the reminders and the escalation of one incident for `time`.
     ///
-    /// `seen`: Those of the caller's tenant that are open, and may not be stored.
+    /// `seen` has the open incidents of the caller's tenant, which may not be stored.
     package func acknowledge(
         _ id: String,
         among seen: [Incident] = [],
@@ -155,9 +156,9 @@ extension Operations {
         )
     }
 
-    /// Tells nothing new of the jobs or members that fit `subject` for `time`.
+    /// Suppresses new alerts about the jobs or members that match `subject` for `time`.
     ///
-    /// `start`: When that begins; `nil` or a time that is over: now.
+    /// The silence begins at `start`, or now if that is `nil` or in the past.
     package func silence(
         _ subject: String,
         from start: Instant? = nil,
@@ -263,7 +264,7 @@ extension Operations {
 extension Silence {
     static func key(_ id: String) -> String { MessageKeys.silences + id + "." }
 
-    /// What stores it until its end.
+    /// The writes that store the silence until it ends.
     var writes: [LedgerWrite] {
         [.put(Self.key(id), JSON.bytes(written)), .expire(MessageKeys.silences + id, at: until)]
     }

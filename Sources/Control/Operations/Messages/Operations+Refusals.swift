@@ -1,4 +1,4 @@
-// Saves and reads what was refused to webhooks, pings and workers.
+// Saves and reads the counts of refused requests from webhooks, pings and workers.
 
 package import Platform
 package import Vocabulary
@@ -17,10 +17,10 @@ extension Operations {
         for subject: String,
         in tenant: String
     ) {
-        // A worker repeats what the store has failed, and a missed ping is reported by its job.
+        // A worker retries after a store failure, and a missed ping is reported by its job.
         let isPassing = problem.kind.status >= 500 || problem == .overtaken
         if isPassing, source == .ping || source == .declaration { return }
-        // What a webhook's sender has written is not for every reader and channel.
+        // A webhook's content must not be shown to every reader and channel.
         let reason = problem.faults.first.map {
             Reasons.overdue.valueRefused(
                 $0.pointer.cut(to: 100),
@@ -47,12 +47,12 @@ extension Operations {
         if let failure { monitor.log.warning("refusals.unsaved", ["error": failure]) }
     }
 
-    /// Does `work` even for a cancelled caller, and returns why it has not succeeded in time.
+    /// Runs `work` even if the caller is cancelled; returns a message if it fails or times out.
     static func failure(
         within limit: Duration,
         of work: @escaping @Sendable () async throws -> Void
     ) async -> String? {
-        // Tasks of their own are not cancelled, and a store that hangs must not hold up the stop.
+        // Unstructured tasks escape cancellation, and a hanging store must not block shutdown.
         let timeout = Task { await Task.pause(for: limit) }
         let task = Task {
             defer { timeout.cancel() }
@@ -66,7 +66,7 @@ extension Operations {
 
     func saveRefusals() async throws(Problem) {
         let due = refusals.due()
-        // In portions whose conditions every store takes in one commit.
+        // Use batches small enough that every store accepts their conditions in one commit.
         try await stride(from: 0, to: due.count, by: 12).attemptEach { start throws(Problem) in
             let portion = Array(due[start...].prefix(12))
             try await Ledger.retrying { () async throws(Problem) in try await save(portion) }
@@ -78,7 +78,7 @@ extension Operations {
     func save(_ portion: [RefusalTally.Batch]) async throws(Problem) {
         let ledger = Ledger(store)
         let keys = portion.map(\.requests.key) + portion.compactMap(\.requests.codeKey)
-        // Expected as bytes, so that an unreadable count is replaced and holds up no other.
+        // Compare raw bytes, so that an unreadable count is replaced and blocks no other.
         let bytes = try await ask { store async throws(StoreError) in
             try await store.ledger(keys: keys)
         }
@@ -88,7 +88,7 @@ extension Operations {
         for batch in portion {
             let (key, group) = (batch.requests.key, batch.requests.group)
             if let codeKey = batch.requests.codeKey {
-                // Code that was accepted since has ended the app's refusals.
+                // A declaration that was accepted since then has cleared the app's refusals.
                 let code = stored[codeKey]
                 guard batch.requests.at >= code?["at"]?.instant ?? .epoch else { continue }
                 writes.append(.expect(codeKey, bytes[codeKey]))
@@ -106,12 +106,12 @@ extension Operations {
         if !writes.isEmpty { try await ledger.post(writes) }
     }
 
-    /// Those that belong in the list of problems.
+    /// The refused requests that belong in the list of problems.
     package func listedRefusals() async throws(Problem) -> [RefusedRequests] {
         try await refusals(of: .refusedRequests)
     }
 
-    /// Those of `job` and of its `app`, since the job was made.
+    /// The refused requests of `job` and its `app` since the job was created.
     package func refusals(
         of job: ObjectRecord,
         app: String?
@@ -127,11 +127,11 @@ extension Operations {
         }
     }
 
-    /// Forgets those of deleted jobs, and after a week those without credentials.
+    /// Deletes the refusal counts of deleted jobs, and those of unverified requests after a week.
     package func pruneRefusals() async throws {
         for refused in try await refusals(of: .refusedRequests) + refusals(of: .unverifiedRequests)
         {
-            // A refused worker may have stopped, so an app's silence does not say that all is well.
+            // A refused worker may have stopped, so an app's silence does not mean that it is fine.
             guard let job = refused.job else { continue }
             let isOld = refused.at.duration(to: clock.now) >= .seconds(7 * 86_400)
             let created = try await editor.current(job)?.createdAt ?? .endOfTime
@@ -146,12 +146,12 @@ extension Operations {
 }
 
 extension RefusedRequests {
-    /// Of a declaration, where the accepted code of its app is.
+    /// For a declaration, the ledger key of the app's last accepted declaration.
     fileprivate var codeKey: String? {
         source == .declaration ? Operations.codeKey(of: subject, in: tenant) : nil
     }
 
-    /// For `rota why` and for its incident.
+    /// The message shown by `rota why` and in the incident.
     package var summary: Reason {
         switch source {
         case .webhook: Reasons.overdue.deliveriesRefused(count, at, reason, subject)
@@ -165,7 +165,7 @@ extension RefusedRequests {
 }
 
 extension Incident.Topic {
-    /// What its acknowledgement removes: refusals only wait for somebody to have seen them.
+    /// The writes that clear refusal counts on acknowledgement, since they only need to be seen.
     var refusalRemovals: [LedgerWrite] {
         let sources: [Incident.Kind: [RefusedRequests.Source]] = [
             .refused: [.webhook, .ping], .declarationRefused: [.declaration],

@@ -1,4 +1,4 @@
-// What was refused to a program, kept for a person to see.
+// Counts of the requests refused to programs, kept for operators to see.
 
 package import Vocabulary
 internal import Synchronization
@@ -9,7 +9,8 @@ internal import Synchronization
 package struct RefusedRequests: Equatable, Sendable {
     package enum Source: String, CaseIterable, Sendable {
         case webhook
-        /// Anybody can send one, so it is only counted.
+        /// A webhook request without valid credentials, which is only counted as anyone can send
+        /// one.
         case unverifiedWebhook = "unverified-webhook"
         case ping
         case declaration
@@ -17,7 +18,7 @@ package struct RefusedRequests: Equatable, Sendable {
 
     package let source: Source
     package let tenant: String
-    /// The name of the job; of a declaration, that of the app.
+    /// The job's name, or the app's name for a declaration.
     package let subject: String
     package fileprivate(set) var count = 1
     package let reason: Reason
@@ -57,7 +58,7 @@ package struct RefusedRequests: Equatable, Sendable {
     /// The common prefix of the keys of its tenant and source.
     var group: String { source.key(of: "", in: tenant) }
 
-    /// `nil` for a declaration.
+    /// The job's key; `nil` for a declaration.
     package var job: ObjectKey? {
         source == .declaration ? nil : ObjectKey(tenant: tenant, kind: .job, name: subject)
     }
@@ -71,7 +72,8 @@ package struct RefusedRequests: Equatable, Sendable {
 }
 
 extension RefusedRequests.Source {
-    /// For how many subjects of a tenant they are kept: jobs exist, but an app is only a name.
+    /// The most subjects tracked per tenant; only apps need a limit, as any name can be sent for
+    /// one.
     var subjectLimit: Int? { self == .declaration ? TenantLimit.apps.count : nil }
 
     func key(of subject: String, in tenant: String) -> String {
@@ -82,9 +84,9 @@ extension RefusedRequests.Source {
 
 /// Adds up refusals in memory, so that a flood of them costs the store no more than a few do.
 final class RefusalTally: Sendable {
-    /// Refusals that are sent to the store unchanged until it has answered.
+    /// A count of refusals that is resent unchanged until the store confirms it.
     struct Batch: Sendable {
-        /// A stored count names so many of its last batches, whichever members have sent them.
+        /// The number of recent batch ids that a stored count keeps, across all members.
         private static let remembered = 32
 
         let requests: RefusedRequests
@@ -103,7 +105,7 @@ final class RefusalTally: Sendable {
         var unsent: RefusedRequests?
     }
 
-    /// By group and subject.
+    /// The unsaved counts, by group and subject.
     private let entries = Mutex<[String: [String: Entry]]>([:])
 
     func add(_ refused: RefusedRequests) {
@@ -118,7 +120,7 @@ final class RefusalTally: Sendable {
         }
     }
 
-    /// One batch for each subject, which is the same again until it is forgotten.
+    /// Returns one batch per subject, and keeps returning it until it is passed to `forget`.
     func due() -> [Batch] {
         entries.withLock { entries in
             entries = entries.filter { !$1.isEmpty }.mapValues { group in

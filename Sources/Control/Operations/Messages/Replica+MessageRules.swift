@@ -1,4 +1,4 @@
-// The rules about messages, from a copy of the list.
+// Reads the message rules from a member's replica.
 
 package import CronEval
 internal import Documents
@@ -8,7 +8,7 @@ package import Messages
 package import Vocabulary
 
 extension Replica {
-    /// Of one tenant, or of all.
+    /// The message rules of `tenant`, or of all tenants if it is `nil`.
     package nonisolated func messageRules(of tenant: String?) async throws(Problem) -> MessageRules
     {
         var rules = MessageRules()
@@ -35,21 +35,21 @@ extension Replica {
         return rules
     }
 
-    /// The object `uid` in this member's copy, with a failure as a refusal.
+    /// The object `uid` in this member's replica, with errors converted to `Problem`.
     package nonisolated func object(uid: UID) async throws(Problem) -> ObjectRecord? {
         do throws(ReplicaError) { return try await record(uid: uid) } catch {
             throw Refusals.edits.listUnavailable(error.description)
         }
     }
 
-    /// What the job `uid` says; `nil` if it is gone.
+    /// The spec of the job `uid`; `nil` if it is gone.
     package nonisolated func jobSpec(of uid: UID) async throws(Problem) -> JobSpec? {
         try await object(uid: uid).flatMap { JobDocument.salvage($0.body)?.job.spec }
     }
 }
 
 extension ZoneCatalog {
-    /// For quiet hours; UTC where this host lacks the zone.
+    /// A zone's UTC offset in seconds, for quiet hours; 0 if this host lacks the zone.
     package func offset(of name: String, at instant: Instant) -> Int {
         rules(named: name)?.offsetInSeconds(at: instant) ?? 0
     }
