@@ -1,4 +1,4 @@
-// Past instants that are to run after all.
+// Backfills, which run a job for past scheduled times.
 
 internal import CronEval
 internal import Gossip
@@ -6,9 +6,9 @@ package import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// What became of a wish to run instants of the past.
+/// The result of a backfill request.
 package struct Backfill: Equatable, Sendable {
-    /// What became of one instant.
+    /// The outcome for one scheduled time.
     package struct Item: Equatable, Sendable {
         package let instant: Instant
         package let verdict: BackfillVerdict
@@ -17,17 +17,17 @@ package struct Backfill: Equatable, Sendable {
     package let job: ObjectKey
     /// Oldest first.
     package let items: [Item]
-    /// Where to go on if more were due than were wanted.
+    /// The scheduled time to continue from, if the range held more than the limit.
     package let next: Instant?
-    /// The pause of the job, during which nothing of it starts.
+    /// The job's current pause, during which none of its runs start.
     package let pause: Pause?
-    /// By which it is listed; `nil` for a plan, and if nothing starts.
+    /// The id under which the backfill is listed; `nil` for a dry run, or if nothing starts.
     package let id: String?
-    /// Whether the job's chain has one of its instants at a time; `nil` if there is no chain.
+    /// Whether the job's chain runs its scheduled times one by one; `nil` if there is no chain.
     package let isSerial: Bool?
     /// The later jobs of its chain that are paused now.
     package let pausedFollowers: [String]
-    /// The jobs whose ends each instant is judged by.
+    /// The jobs whose outcomes are checked for each scheduled time.
     package let preconditions: [String]
 }
 
@@ -39,21 +39,21 @@ extension Operations {
         let timeline: JobTimeline
     }
 
-    /// Starts a job for instants of the past that surely never ran.
+    /// Starts a job for past scheduled times that definitely never ran.
     ///
-    /// Instants are those of the schedules that were in force then, pauses included; before the job
-    /// was made, those that its present schedule would have named.
+    /// The times come from the schedules that were in force then, including during pauses. For the
+    /// time before the job was created, its current schedule is used.
     ///
     /// - Parameters:
-    ///   - name: The job.
-    ///   - wish: Which instants.
-    ///   - expectation: What the job is to be like.
-    ///   - caller: Who wants it.
-    ///   - intent: Whether to do it, or only to see what would become of each instant.
-    /// - Returns: What became of each instant, or would.
-    /// - Throws: What is wrong with the wish, that there are too many instants, that there is no
-    ///   such job, or that it has never had a schedule.
-    /// - Complexity: Four reads of the store, and one write for each 500 instants.
+    ///   - name: The job's name.
+    ///   - wish: Which scheduled times to run.
+    ///   - expectation: The precondition on the job.
+    ///   - caller: The caller that requests the backfill.
+    ///   - intent: Whether to start the runs, or only do a dry run.
+    /// - Returns: The actual or predicted outcome for each scheduled time.
+    /// - Throws: If the options are invalid, there are too many scheduled times, or the job does
+    ///   not exist or has never had a schedule.
+    /// - Complexity: Four reads of the store, and one write for each 500 scheduled times.
     package func backfill(
         _ name: String,
         _ options: BackfillOptions,
@@ -73,7 +73,7 @@ extension Operations {
         let (instants, next) = try instants(of: record, timeline, options)
         let subject = Subject(record: record, keep: job.spec.keep, timeline: timeline)
         var options = options
-        // A node of an earlier release would start the next instant all the same.
+        // A node of an earlier release would start the next scheduled time anyway.
         options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
         let id = try await id(of: options, record, intent)
         try await demandRoomToWait(of: record, for: instants.count) { () throws(Problem) in
@@ -99,7 +99,7 @@ extension Operations {
         )
     }
 
-    /// Its schedules, by the calendars of this member's copy of the list.
+    /// The job's schedules over time, using the calendars in this member's replica.
     package func timeline(
         of record: ObjectRecord,
         _ job: Job
@@ -112,7 +112,7 @@ extension Operations {
         )
     }
 
-    /// The stretches in `reach` where a backfill may have had runs that are no longer found.
+    /// The ranges in `reach` where a backfill may have had runs whose records are gone.
     ///
     /// - Complexity: O(the job's backfills), and O(its kept runs) if one of them is in `reach`.
     package func forgottenBackfills(
@@ -137,7 +137,7 @@ extension Operations {
             filter.limit = max(1, count)
             return try await store.runs(filter).map(\.claimedAt)
         }
-        // What has run between a backup and its restore has left nothing.
+        // Runs between a backup and its restore have left no records.
         let lost = near.filter {
             $0.orderedAt <= acceptance
                 || $0.mayBePruned(under: least, claims: claims, at: clock.now)
@@ -152,7 +152,7 @@ extension Operations {
         }
     }
 
-    /// The same for a repetition of the request.
+    /// The backfill's id, which stays the same when the request is retried.
     private func id(
         of options: BackfillOptions,
         _ job: ObjectRecord,
@@ -172,7 +172,7 @@ extension Operations {
         return Self.shortID(of: request.text)
     }
 
-    /// What was due, as much of it as is wanted, and the first instant beyond that.
+    /// The scheduled times in the range, up to the limit, and the first one beyond it.
     private func instants(
         of record: ObjectRecord,
         _ timeline: JobTimeline,
@@ -219,7 +219,7 @@ extension Operations {
                 keep: job.keep,
                 delay: job.timeline.delay(at: instants[start])
             )
-            // Each order of one request is remembered by itself.
+            // Each order of a request needs its own id, as the store deduplicates them separately.
             let id =
                 switch intent {
                 case .change(let request): RequestID("\(request.text)+\(start)")
@@ -235,7 +235,7 @@ extension Operations {
         return verdicts
     }
 
-    /// Sends the same request again if nobody can tell what became of it.
+    /// Commits one order, retrying with the same id while its outcome is unknown.
     private func write(
         _ order: BackfillOrder,
         id: RequestID,

@@ -1,4 +1,4 @@
-// Calendars: made, replaced, changed in part, deleted.
+// Operations that create, replace, patch and delete calendars.
 
 internal import JobList
 internal import LockLease
@@ -6,13 +6,13 @@ internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// So many jobs are named where a calendar is in use.
+    /// The most jobs named in the error for a calendar that is in use.
     private static let namedJobs = 5
 
-    /// Makes `spec` the calendar `name`; jobs that go by it follow from this moment on.
+    /// Creates or replaces the calendar `name`, with immediate effect on the jobs that use it.
     ///
-    /// - Throws: What is wrong with the name or the spec, each fault where it stands below
-    ///   `#/name` and `#/spec`; that the calendar is not as expected.
+    /// - Throws: The faults in the name or spec, each located under `#/name` or `#/spec`, or an
+    ///   error if `expectation` is not met.
     /// - Complexity: One read of the store and one commit; O(jobs of the tenant) if it has periods.
     package func putCalendar(
         _ name: String,
@@ -30,9 +30,9 @@ extension Operations {
         return try await put(spec, over: present, key, expecting, caller, intent)
     }
 
-    /// Changes those fields of a calendar that `patch` has; `null` takes one out (RFC 7396).
+    /// Applies a merge patch to a calendar, in which `null` removes a field (RFC 7396).
     ///
-    /// - Throws: As ``putCalendar(_:_:expecting:as:_:)``; that there is no such calendar.
+    /// - Throws: As ``putCalendar(_:_:expecting:as:_:)``, or if there is no such calendar.
     /// - Complexity: As ``putCalendar(_:_:expecting:as:_:)``.
     package func patchCalendar(
         _ name: String,
@@ -49,10 +49,10 @@ extension Operations {
         return try await put(merged, over: record, record.key, expecting, caller, intent)
     }
 
-    /// Deletes a calendar that no job goes by.
+    /// Deletes a calendar that no job uses.
     ///
-    /// - Returns: What is left of it.
-    /// - Throws: That there is no such calendar, that it is not as expected, or who uses it.
+    /// - Returns: The calendar's tombstone.
+    /// - Throws: If the calendar does not exist, does not meet `expectation`, or is in use.
     /// - Complexity: O(jobs of the tenant), two reads of the store and one commit.
     package func removeCalendar(
         _ name: String,
@@ -63,7 +63,7 @@ extension Operations {
         try caller.demand(.editCalendar)
         let record = try await editor.record(caller.calendar(name))
         let version = try expectation.edit(of: record.key, on: record)
-        // Whatever others have committed by now is to count.
+        // The check must see every edit that has been committed so far.
         try await editor.catchUp()
         let users = try await calendars.jobs(using: record.key).map(\.name)
         guard users.isEmpty else {
@@ -110,7 +110,7 @@ extension Operations {
 }
 
 extension Caller {
-    /// The calendar that the caller calls `name`.
+    /// The key of the calendar `name` in the caller's tenant.
     fileprivate func calendar(_ name: String) -> ObjectKey {
         ObjectKey(tenant: tenant, kind: .calendar, name: name)
     }

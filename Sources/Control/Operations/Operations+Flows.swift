@@ -1,13 +1,13 @@
-// Whole chains and approvals.
+// Operations that retry or kill whole chains, and answer approvals.
 
 internal import LockLease
 package import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// Runs again what has not gone well in the chain of a run, and what follows that.
+    /// Retries the unsuccessful steps in a run's chain, and the steps after them.
     ///
-    /// - Returns: The jobs that go again; none if there was nothing to fix.
+    /// - Returns: The jobs that run again; empty if there was nothing to fix.
     package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
         try caller.demand(.retryRun)
         let (run, first) = try await chain(of: id, caller)
@@ -17,7 +17,7 @@ extension Operations {
         return try await steer(order, "chain.retry", run, caller).jobs
     }
 
-    /// The same for one `instant`, from the job `name` on.
+    /// Retries the unsuccessful steps of a chain at `instant`, from the job `name` on.
     package func retryChain(
         from name: String,
         at instant: Instant,
@@ -33,7 +33,7 @@ extension Operations {
         return try await steer(order, of: name, posting: entry).jobs
     }
 
-    /// Kills what runs in the chain of a run, and lets nothing more of its instant start.
+    /// Kills the runs in a run's chain, and stops further starts for the same scheduled time.
     ///
     /// - Returns: The jobs that were under way.
     package func killChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
@@ -47,9 +47,9 @@ extension Operations {
         ).jobs
     }
 
-    /// Ends a run that waits for a person; the first answer counts.
+    /// Approves or refuses a run that waits for approval; the first answer counts.
     ///
-    /// - Throws: That it waits for nobody, or for others.
+    /// - Throws: If the run is not waiting for approval, or the caller is not an approver.
     package func answer(
         _ id: RunID,
         approving: Bool,
@@ -84,7 +84,7 @@ extension Operations {
         guard ended.ending.reason == words else {
             throw Refusals.starts.runEnded(id, ended.ending.reason ?? .relaying(""))
         }
-        // Its node frees the slot; if this gets lost, at the deadline.
+        // Have the node free the run's slot; if this order is lost, it does so at the deadline.
         await fleet.tell(
             KillOrder(run: id, author: caller.name, grace: nil, requestedAt: clock.now),
             to: run.node
@@ -92,7 +92,7 @@ extension Operations {
         return ended
     }
 
-    /// Has another node ask what `run` asks; that costs the approval nothing.
+    /// Moves a waiting approval to another node, without counting against the approval.
     func move(approval run: RunRecord, as caller: Caller) async throws(Problem) {
         let reason = Reasons.endings.approvalMoved(run.node)
         _ = try await steer(
@@ -107,7 +107,7 @@ extension Operations {
         )
     }
 
-    /// The attempt that asks now what `run` has asked before it was moved or lost; else `run`.
+    /// The open attempt that continues an approval `run` that was moved or lost; otherwise `run`.
     private func asking(after run: RunRecord) async throws(Problem) -> RunRecord {
         guard run.state == .returned || run.state == .lost else { return run }
         var filter = RunFilter()
@@ -117,12 +117,12 @@ extension Operations {
         let later = try await tenancy.runs(filter).filter {
             $0.key.attempt > run.key.attempt && $0.key.shard == run.key.shard
         }
-        // After a refusal and a retry it is another question.
+        // After a refusal and a retry, it is a different approval request.
         let isSame = later.allSatisfy { [.open, .returned, .lost].contains($0.state) }
         return isSame ? later.first(where: \.state.isOpen) ?? run : run
     }
 
-    /// The jobs around one, for a caller who may reach them all.
+    /// The graph around the job `name`; throws unless the caller may access all of its jobs.
     package func graph(around name: String, as caller: Caller) async throws(Problem) -> JobGraph {
         let graph = try await editor.graph(around: name, tenant: caller.tenant)
         guard graph.order.allSatisfy({ TokenScope.app(caller.app, reaches: $0) }) else {
@@ -158,7 +158,7 @@ extension Operations {
 
     /// Has the store carry out `order`, which is about the job `name` and perhaps its `run`.
     ///
-    /// - Throws: What is in its way.
+    /// - Throws: An error for the obstacle that blocks the order.
     func steer(
         _ order: FlowOrder,
         of name: String,

@@ -1,4 +1,4 @@
-// Jobs: made, replaced, changed in part, deleted.
+// Operations that create, replace, patch and delete jobs.
 
 internal import API
 internal import Fields
@@ -6,22 +6,22 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// An object after somebody has said what it is to be.
+/// The result of creating or replacing an object.
 package struct WrittenObject: Equatable, Sendable {
     package let record: ObjectRecord
-    /// Whether there was none of the name.
+    /// Whether no object with this name existed before.
     package let isNew: Bool
 }
 
 extension Operations {
-    /// Makes the job `name`; there must be none yet.
+    /// Creates the job `name`, which must not exist yet.
     ///
-    /// `spec` is what people write under `spec`. Nothing that was due before this moment is run.
+    /// `spec` is what users write under `spec`. Nothing that was due before now is run.
     ///
-    /// - Throws: What is wrong with the name or the spec, each fault where it stands below
-    ///   `#/name` and `#/spec`; that the name is taken.
-    /// - Complexity: One read of the store for the job and one for each calendar that it names,
-    ///   and one commit.
+    /// - Throws: The faults in the name or spec, each located under `#/name` or `#/spec`, or an
+    ///   error if the name is taken.
+    /// - Complexity: One read of the store for the job and one for each calendar that it names, and
+    ///   one commit.
     package func addJob(
         _ name: String,
         _ spec: Value,
@@ -32,13 +32,13 @@ extension Operations {
         return try await putJob(name, spec, expecting: .absent, as: caller, intent)
     }
 
-    /// Gives the job `name` another spec, or makes it if `expectation` is that there is none.
+    /// Replaces the spec of the job `name`, or creates the job if it is expected to be absent.
     ///
-    /// Its pause stays, and instants up to this moment keep the schedule they were due under.
+    /// Its pause stays, and scheduled times up to now keep the schedule they were due under.
     ///
-    /// - Throws: As ``addJob(_:_:as:_:)``; that the job is not as expected.
-    /// - Complexity: As ``addJob(_:_:as:_:)``, and up to ten times that while others change
-    ///   the job, unless a version is expected.
+    /// - Throws: As ``addJob(_:_:as:_:)``, or if the job does not meet `expectation`.
+    /// - Complexity: As ``addJob(_:_:as:_:)``, and up to ten times that under concurrent edits,
+    ///   unless a version is expected.
     package func replaceJob(
         _ name: String,
         with spec: Value,
@@ -52,10 +52,10 @@ extension Operations {
         }
     }
 
-    /// Changes those fields of a job's spec that `patch` has; `null` takes one out (RFC 7396).
+    /// Applies a merge patch to a job's spec, in which `null` removes a field (RFC 7396).
     ///
-    /// - Throws: As ``replaceJob(_:with:expecting:as:_:)``; that there is no such job, or that what
-    ///   is stored of it cannot be read.
+    /// - Throws: As ``replaceJob(_:with:expecting:as:_:)``, or if the job does not exist or cannot
+    ///   be decoded.
     /// - Complexity: As ``replaceJob(_:with:expecting:as:_:)``.
     package func patchJob(
         _ name: String,
@@ -80,10 +80,10 @@ extension Operations {
         }
     }
 
-    /// Deletes a job; runs under way go on, and what waits for a node does not start.
+    /// Deletes a job; runs under way continue, and those that wait for a node do not start.
     ///
-    /// - Returns: What is left of it.
-    /// - Throws: That there is no such job, or that it is not as expected.
+    /// - Returns: The job's tombstone.
+    /// - Throws: If the job does not exist, or does not meet `expectation`.
     /// - Complexity: One read of the store and one commit.
     package func removeJob(
         _ name: String,
@@ -98,7 +98,7 @@ extension Operations {
         return try await editor.change(edit, as: caller, intent)
     }
 
-    /// `former`: The version that `value` is of; then the tenant's defaults add nothing.
+    /// Creates or replaces a job; if `value` restores a `former` version, no defaults are added.
     func putJob(
         _ name: String,
         _ value: Value,
@@ -134,18 +134,17 @@ extension Operations {
 }
 
 extension Operations {
-    /// How often a change that names no version is made anew on what others have made of the job.
+    /// The most attempts of a change without an expected version, when concurrent edits conflict.
     private static let attempts = 10
 
-    /// Makes a change that reads what there is and builds on it; made anew while others change it
-    /// in between, unless the caller has named the version it is based on.
+    /// Runs the read-modify-write `change`, retrying on conflicts unless a version is expected.
     func rebased<Answer: Sendable>(
         _ expectation: ObjectExpectation,
         _ change: () async throws(Problem) -> Answer
     ) async throws(Problem) -> Answer {
         for _ in 1..<Self.attempts {
             do throws(Problem) { return try await change() } catch {
-                // Where nothing is expected, others may also have made the object first.
+                // Without a precondition, the conflict may also be a concurrent creation.
                 guard !expectation.isBased, [.changed, .nameTaken].contains(error.kind) else {
                     throw error
                 }
@@ -156,6 +155,6 @@ extension Operations {
 }
 
 extension Caller {
-    /// The job that the caller calls `name`.
+    /// The key of the job `name` in the caller's tenant.
     func job(_ name: String) -> ObjectKey { ObjectKey(tenant: tenant, kind: .job, name: name) }
 }
