@@ -1,18 +1,18 @@
-// The schedule at the beginning of a crontab's line, in the words of any cron.
+// Parses the schedule at the start of a crontab line, in any cron dialect.
 
 internal import Vocabulary
 
-/// A schedule in Rota's words, and what stands behind it.
+/// A line's schedule translated to Rota's syntax, and the rest of the line.
 struct CrontabSchedule {
     private static let macros = [
         "@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly",
     ]
 
     private(set) var text = ""
-    /// The five fields as they are written; none of a macro.
+    /// The five fields as written, or empty for a macro.
     private(set) var fields: [Substring] = []
     private(set) var notes: [String] = []
-    /// What follows: the command, or a user first.
+    /// The rest of the line: the command, possibly preceded by a user.
     private(set) var rest: Substring
 
     init(_ line: Substring) throws(CrontabRefusal) {
@@ -22,7 +22,7 @@ struct CrontabSchedule {
         }
         let next = line.dropFirst().first ?? " "
         if line.first == "-", next.isNumber || "*@".contains(next) {
-            // SUSE's cron and cronie: keep the line out of the log.
+            // In SUSE's cron and cronie, a leading minus keeps the line out of the log.
             rest = line.dropFirst()
             notes.append("the minus before it, which silences cron's log, is left out")
         }
@@ -76,7 +76,7 @@ struct CrontabSchedule {
         }
     }
 
-    /// A line of an anacrontab has a period, a delay in minutes, a name and a command.
+    /// Rejects an anacrontab line, which has a period, a delay in minutes, a name and a command.
     ///
     /// - SeeAlso: anacrontab(5).
     private static func refuseAnacron(
@@ -86,7 +86,7 @@ struct CrontabSchedule {
         var rest = Substring(line)
         _ = rest.takeWord()
         let (delay, name) = (rest.takeWord(), rest.takeWord())
-        // No day of the month has three letters.
+        // A day-of-month field never has three letters.
         guard CrontabWords.isNumber(delay), name.count(where: \.isLetter) > 2, !rest.isEmpty,
             CrontabWords.isNumber(period) || period.first == "@"
         else { return }
@@ -100,7 +100,7 @@ struct CrontabSchedule {
     }
 }
 
-/// The five fields of a schedule, in Rota's words, and how they differ from what cron made of them.
+/// Five cron fields translated to Rota's syntax, with notes on differences from cron's behavior.
 struct CrontabFields {
     private struct Field {
         let range: ClosedRange<Int>
@@ -121,12 +121,12 @@ struct CrontabFields {
 
     private(set) var text = ""
     private(set) var notes: [String] = []
-    /// Ranges that run backward, by field; Debian's cron takes them, and never finds them.
+    /// Backward ranges by field index; Debian's cron accepts them, but they never match.
     private var backward: [Int: [Substring]] = [:]
     private var foreign: [Substring] = []
     private var isRandom = false
 
-    /// - Parameter words: Five of them.
+    /// - Parameter words: The five fields.
     init(_ words: [Substring]) {
         let texts = zip(words, Self.fields).enumerated().map { index, pair in
             pair.0.split(separator: ",", omittingEmptySubsequences: false).map { element in
@@ -173,8 +173,10 @@ struct CrontabFields {
         return text.isEmpty ? nil : field.names.firstIndex(of: text.lowercased())
     }
 
-    /// A field of nothing but such ranges matched nothing, and with it the line; but one of the two
-    /// day fields is enough if neither begins with a star.
+    /// Adds a note about backward ranges.
+    ///
+    /// Under cron, a field with only such ranges matched nothing, so the line never ran. However,
+    /// one matching day field is enough if neither begins with a star.
     private mutating func noteBackward(_ words: [Substring]) {
         guard !backward.isEmpty else { return }
         let empty = Set(

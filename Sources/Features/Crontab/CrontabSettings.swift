@@ -1,28 +1,28 @@
-// The variables of a crontab, and what comes of them for the lines below.
+// Crontab variables, and their effect on the lines below them.
 
 internal import Vocabulary
 
-/// What the lines so far have set.
+/// The settings accumulated from the lines read so far.
 package struct CrontabSettings: Equatable, Sendable {
     package private(set) var shell: String?
     package private(set) var zone: String?
     package private(set) var directory: String?
-    /// Whom cron would have mailed.
+    /// The recipients that cron would have mailed.
     package private(set) var mailTo: String?
-    /// Those in `MAILTO` that mail can go to.
+    /// The valid mail addresses in `MAILTO`.
     package private(set) var mailboxes: [String] = []
     /// `RANDOM_DELAY`.
     package private(set) var jitter: Duration?
     package private(set) var environment: [String: String] = [:]
-    /// How many variables there are, also where ``environment`` has none of them.
+    /// The number of variables, which is kept even when ``environment`` has been cleared.
     package private(set) var variableCount = 0
 
-    /// A job's most: cron sets three by itself.
+    /// The maximum number of variables per job, leaving room for the three that cron sets itself.
     static let mostVariables = ShellTask.Limits.variables - 3
 
-    /// What a line is read under: no variables at all if there are more than a job can have.
+    /// The settings for one line, with no variables if there are more than a job can have.
     ///
-    /// Each line with a copy of all those above it would cost lines times variables.
+    /// Copying all preceding variables to every line would cost lines times variables.
     var ofOneLine: Self {
         guard variableCount > Self.mostVariables else { return self }
         var settings = self
@@ -30,9 +30,9 @@ package struct CrontabSettings: Equatable, Sendable {
         return settings
     }
 
-    /// `name = value`, blanks around the sign and quotes around either side allowed.
+    /// Parses `name = value`, allowing blanks around `=` and quotes around either side.
     ///
-    /// Values are taken as they stand: cron replaces no `$NAME` in them.
+    /// Values are literal, because cron does not expand `$NAME` in them.
     static func assignment(_ line: Substring) -> (name: String, value: String)? {
         var rest = line
         let name: Substring
@@ -60,7 +60,7 @@ package struct CrontabSettings: Equatable, Sendable {
         return (String(name), String(value))
     }
 
-    /// Takes an assignment over, and answers what comes of it.
+    /// Applies an assignment and returns a description of its effect.
     mutating func set(_ name: String, to value: String) throws(CrontabRefusal) -> String {
         switch name {
         case "SHELL":
@@ -84,7 +84,7 @@ package struct CrontabSettings: Equatable, Sendable {
         }
     }
 
-    /// Gives a line one of the variables that are cron's own settings, since its command reads it.
+    /// Adds one of cron's own setting variables to the environment, for a command that reads it.
     mutating func pass(_ name: String, _ value: String) throws(CrontabRefusal) {
         _ = try setVariable(name, to: value)
     }
@@ -134,7 +134,7 @@ package struct CrontabSettings: Equatable, Sendable {
                 ? " to \(mailboxes.count) of \(named.count) addresses" : "")
     }
 
-    /// An owner has less room than cron has for addresses.
+    /// Sets the owner from `MAILTO`, keeping only as many addresses as fit in that field.
     private mutating func setOwner(_ value: String) -> String {
         guard !value.isEmpty else {
             mailTo = nil

@@ -1,4 +1,4 @@
-// Words of a crontab's line: what divides them, and which of them can be a schedule's field.
+// Splits crontab lines into words, and recognizes schedule fields.
 
 internal import Vocabulary
 
@@ -8,9 +8,9 @@ enum CrontabWords {
         "sun", "mon", "tue", "wed", "thu", "fri", "sat",
     ]
 
-    /// Whether a word looks like a field of a schedule, and so like no command.
+    /// Whether a word looks like a schedule field rather than a command.
     ///
-    /// A single name counts in capitals only: there may be a program called `at` or `sun`.
+    /// A single name counts only in uppercase, since a program may be called `at` or `sun`.
     static func isField(_ word: Substring) -> Bool {
         let parts = word.split(omittingEmptySubsequences: false) { ",-/~".contains($0) }
         let isNamed = parts.contains { names.contains($0.lowercased()) }
@@ -26,7 +26,7 @@ enum CrontabWords {
         !text.isEmpty && text.utf8.allSatisfy { (0x30...0x39).contains($0) }
     }
 
-    /// The first character of `text` that looks like a blank and divides no words, and its column
+    /// The first character of `text` that looks like a blank but is not a separator, and its column
     /// in the whole line.
     static func falseBlank(in text: Substring) -> (code: String, column: Int)? {
         let scalars = text.unicodeScalars
@@ -40,7 +40,7 @@ enum CrontabWords {
 }
 
 extension Substring {
-    /// Takes the first word and the blanks around it; only spaces and tabs divide words.
+    /// Removes and returns the first word, dropping the spaces and tabs around it.
     mutating func takeWord() -> Substring {
         let start = drop { $0 == " " || $0 == "\t" }
         let word = start.prefix { $0 != " " && $0 != "\t" }
@@ -50,7 +50,7 @@ extension Substring {
 }
 
 extension Unicode.Scalar {
-    /// Whether it looks like a blank, or like nothing, and is no blank to cron and shells.
+    /// Whether the scalar looks blank or is invisible, but is not whitespace to cron and shells.
     fileprivate var isFalseBlank: Bool {
         switch properties.generalCategory {
         case .spaceSeparator: self != " "

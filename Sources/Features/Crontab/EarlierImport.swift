@@ -1,29 +1,29 @@
-// Which jobs of an earlier import are which lines of the crontab now.
+// Matches the jobs of an earlier import to the crontab's current lines.
 
 internal import Fields
 internal import Manifests
 package import Vocabulary
 
-/// The jobs that came from the same crontab before, found again by what they do.
+/// The jobs previously imported from the same crontab, identified by their commands.
 ///
-/// Names alone would not do: a line that was deleted or added must not hand a job's history and
-/// pauses to other work.
+/// Names are not enough: adding or deleting a line must not transfer a job's history and pauses to
+/// different work.
 package struct EarlierImport {
     package struct Job: Equatable, Sendable {
         package let name: String
         package let version: Int64?
         let line: CommandNaming.Line
-        /// Whether its label says that it was imported; jobs of older releases have none.
+        /// Whether the job has the import's label, which older releases did not set.
         package let isLabelled: Bool
     }
 
-    /// What the lines are called, and which jobs have no line any more.
+    /// The job name for each line, and the jobs whose line is gone.
     package struct Fit: Equatable, Sendable {
         package var names: [String]
         package var gone: [Job]
     }
 
-    // Single fields are read, since a master looks at every job of the tenant.
+    // Read single fields instead of decoding specs, since a master scans every job of the tenant.
     private static let labelsField = JobSpec.name(of: \.labels)
     private static let commandField = ShellTask.name(of: \.command)
     private static let inputField = ShellTask.name(of: \.input)
@@ -32,15 +32,15 @@ package struct EarlierImport {
     private let prefix: String
 
     /// - Parameters:
-    ///   - answers: Jobs as the API lists them, of the import or not.
-    ///   - wishes: Those of the import now.
+    ///   - answers: Jobs as the API lists them, whether imported or not.
+    ///   - options: The options of the current import.
     package init(_ answers: [Value], _ options: CrontabOptions) {
         prefix = options.prefix
         jobs = answers.compactMap { answer in
             guard let command = Self.identity(of: answer) else { return nil }
             let labels = (answer[.spec]?[Self.labelsField]?.array ?? []).compactMap(\.string)
             let isLabelled = labels.contains(options.label)
-            // What another crontab brought is that one's own.
+            // Skip jobs that were imported from another crontab.
             let isOther = labels.contains { $0.hasPrefix("crontab") }
             guard isLabelled || !isOther else { return nil }
             return Job(
@@ -55,9 +55,9 @@ package struct EarlierImport {
         }.sorted { $0.name < $1.name }
     }
 
-    /// Tells whether a job, as the API lists it, may be that of one of `lines`.
+    /// Returns a predicate for whether a job, as the API lists it, may belong to one of `lines`.
     ///
-    /// Whoever does not ask which jobs are gone need keep no others.
+    /// Callers that do not need to know which jobs are gone can discard all other jobs.
     package static func matcher(for lines: [CrontabPlan.Job]) -> (Value) -> Bool {
         let commands = Set(lines.flatMap(identities).map(\.command))
         return { identity(of: $0).map(commands.contains) ?? false }
@@ -96,14 +96,17 @@ package struct EarlierImport {
         return Fit(names: names, gone: jobs.filter { $0.isLabelled && !kept.contains($0.name) })
     }
 
-    /// A job without the label may be somebody's own, unless it is called as an import would.
+    /// Whether `job` may be matched to `line`.
+    ///
+    /// An unlabelled job may have been created manually, so it also needs an import-style name.
     private func isSame(_ job: Job, _ line: CrontabPlan.Job) -> Bool {
         let program = CommandReading(of: line.entry.command).program
         return job.isLabelled
             || job.name.hasPrefix(CommandNaming.valid(prefix + CommandNaming.valid(program)))
     }
 
-    /// What the line's job does, and what older releases made of a line with a user.
+    /// The line's command, and the `runuser` form that older releases generated for a line with a
+    /// user.
     private static func identities(of line: CrontabPlan.Job) -> [CommandNaming.Line] {
         let entry = line.entry
         var commands = [entry.command]

@@ -1,4 +1,4 @@
-// Events of Cronicle.
+// Imports Cronicle events.
 
 internal import Vocabulary
 
@@ -6,7 +6,7 @@ internal import Vocabulary
 ///
 /// - SeeAlso: Cronicle 0.9, "Event Data Format".
 enum CronicleEvent {
-    /// What Cronicle knows of a run: scripts get `JOB_NOW`, and requests have `[now]` filled in.
+    /// Cronicle's run fields, which scripts see as in `JOB_NOW` and requests as in `[now]`.
     private static let runFields = [
         "id", "now", "log", "log_file", "hostname", "event", "event_title", "category",
         "category_title", "plugin", "plugin_title", "target", "nice_target", "time_start",
@@ -15,13 +15,13 @@ enum CronicleEvent {
     ]
 
     private static let timingFields = ["minutes", "hours", "days", "months", "weekdays", "years"]
-    /// These take a script behind `-c`.
+    /// Shells that accept a script after `-c`.
     private static let shells: Set<Substring> = ["sh", "ash", "bash", "dash", "ksh", "zsh"]
-    /// Under these, an event has the settings that it inherits.
+    /// The keys under which an event's inherited settings are attached to it.
     private static let plugin = "plugins"
     private static let category = "categories"
 
-    /// `plugins` and `categories`: Those of the same export.
+    /// Translates `events`, using the `plugins` and `categories` of the same export.
     static func translate(_ events: [Value], plugins: [Value], categories: [Value]) -> [ImportedJob]
     {
         func settings(of id: Value?, among all: [Value]) -> Value {
@@ -40,7 +40,7 @@ enum CronicleEvent {
                 ])
             )
         }
-        // Titles need not differ.
+        // Titles need not be unique.
         for index in jobs.indices.reversed()
         where jobs[..<index].contains(where: { $0.name == jobs[index].name }) {
             jobs[index].name += "-" + ForeignName.like(events[index].text("id"))
@@ -154,7 +154,7 @@ enum CronicleEvent {
         it.leave(["id", "created", "modified", "api_key", "session_id", "salt"], Translation.state)
     }
 
-    /// What the plugin says goes before what the event says.
+    /// Translates user, directory and environment; the plugin's values override the event's.
     private static func readSurroundings(_ it: inout Translation) {
         for prefix in ["", plugin + "."] {
             it.take(prefix + "uid", as: "shell.user") { $0.scalar == "0" ? "root" : .of($0.scalar) }
@@ -171,7 +171,8 @@ enum CronicleEvent {
         )
     }
 
-    /// A list that is left out is every value; days and weekdays must both hold.
+    /// Converts `timing` to cron; an omitted list matches all, and days and weekdays must both
+    /// match.
     private static func schedule(_ timing: Value) throws(Untranslatable) -> Value {
         guard timing != false else { return .null }
         guard timing.object != nil else { throw Untranslatable(timing, write: "a mapping") }
@@ -205,7 +206,7 @@ enum CronicleEvent {
         it.lose(ifOn: ["params.json"], .outcome, "only its exit code counts; JSON is mere output")
     }
 
-    /// What Cronicle gives a script: its run's fields and its parameters.
+    /// The variables that Cronicle gives a script: its run's fields and its parameters.
     private static func variables(of it: Translation) -> MissingVariables {
         let parameters = Set((it["params"]?.object ?? [:]).keys)
             .subtracting(["script", "annotate", "json"])

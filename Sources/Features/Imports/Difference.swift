@@ -1,27 +1,27 @@
-// The ways in which an imported job may do something else than its original.
+// The ways in which an imported job may behave differently from the original.
 
-/// A kind of change, which a person accepts by this name.
+/// A kind of behavior change; users accept it by its raw value.
 package enum Difference: String, CaseIterable, Sendable {
-    /// It loses its image or root folder, and what its Pod gave it.
+    /// The job loses its image or root directory, and whatever its Pod provided.
     case image
     case sandbox
     case user
     case variables
-    /// It starts where the original would first have tested something.
+    /// The job starts without checking the original's preconditions.
     case conditions
-    /// It no longer starts, or waits for, other work.
+    /// The job no longer starts, or waits for, other work.
     case chain
     case timing
     case nodes
     case executors
     case limits
-    /// What counts as a failure, or what follows a run.
+    /// The definition of failure changes, or what happens after a run.
     case outcome
     case request
-    /// Those whom its scheduler told of its runs are not told.
+    /// The original scheduler's notifications about runs are no longer sent.
     case alerts
-    /// It gets a setting from its tenant that it did not have.
+    /// The job inherits a tenant default that the original did not have.
     case defaults
-    /// No rule knows the field, so nobody can say.
+    /// The field is not recognized, so the effect is unknown.
     case unknown
 }

@@ -6,7 +6,7 @@ internal import Manifests
 package import Vocabulary
 
 extension DkronJob {
-    /// A job with a shell or HTTP task, as Dkron would write it; `spec` as the list writes it.
+    /// Renders a shell or HTTP job in Dkron's format, from `spec` as stored in the job list.
     package static func document(_ name: String, _ spec: Value) -> Value {
         let fields = spec.text("schedule").split(separator: " ")
         let isCrontab = fields.count == 5 && fields[0].first != "@"
@@ -38,9 +38,10 @@ extension DkronJob {
         ]
     }
 
-    /// The spec that a client has `sent`, with those fields of `present` that it has left as shown.
+    /// The spec that a client `sent`, with the fields it left unchanged taken from `present`.
     ///
-    /// Dkron's form says less than Rota's, so reading and writing a job must not translate it.
+    /// Dkron's format is less expressive than Rota's, so a read followed by a write must not
+    /// translate the job.
     package static func spec(_ sent: ImportedJob, over present: Value) -> Value {
         let shown = translate(document(sent.title, present)).spec
         var fields = sent.spec.object ?? [:]
@@ -48,14 +49,14 @@ extension DkronJob {
             sent.spec.texts("labels") + present.texts("labels").filter { !$0.contains("=") }
         fields["labels"] = .of(labels)
         for name in specFields where shown[name] == sent.spec[name] { fields[name] = present[name] }
-        // Tags say both.
+        // Dkron's tags determine both `where` and `shards`.
         if shown["where"] != sent.spec["where"] { fields["shards"] = sent.spec["shards"] }
         return .object(fields)
     }
 
-    /// The `document` that became `spec`, without the settings that release 0.2.0 took and dropped.
+    /// The `document` behind `spec`, without the settings that release 0.2.0 accepted but ignored.
     ///
-    /// A client that compares, such as Terraform, then sends them again.
+    /// A client that detects drift, such as Terraform, then sends them again.
     package static func obeyed(of document: Value, by spec: Value) -> Value {
         let later = tlsFiles.merging(["su": "shell.user", "payload": "shell.input"]) { $1 }
         let config = document["executor_config"]?.object?.filter { key, value in
@@ -67,7 +68,7 @@ extension DkronJob {
         return document.with(["executor_config": .object(config ?? [:])])
     }
 
-    /// Dkron's clients read nothing but times, so a whole day is shown as one of UTC.
+    /// Formats a bound as a timestamp, as Dkron's clients require; a plain date is treated as UTC.
     private static func time(_ bound: Value?, else clock: String) -> Value {
         .of(bound?.string.map { $0.contains("T") ? $0 : "\($0)T\(clock)Z" })
     }

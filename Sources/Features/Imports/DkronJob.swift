@@ -1,4 +1,4 @@
-// Jobs of Dkron.
+// Imports Dkron jobs.
 
 internal import Documents
 package import Vocabulary
@@ -7,7 +7,7 @@ package import Vocabulary
 ///
 /// - SeeAlso: Dkron 4.0, "REST API" and "Executors".
 package enum DkronJob {
-    /// The fields of a spec that a Dkron job decides.
+    /// The spec fields that a Dkron job controls.
     package static let specFields: Set = [
         "description", "owner", "labels", "schedule", SpecPath.timeZone, "after", "overlap",
         "retries", SpecPath.firstDay, SpecPath.lastDay,
@@ -15,14 +15,15 @@ package enum DkronJob {
     ]
 
     static let nameVariable = "ENV_JOB_NAME"
-    /// The settings of the HTTP executor that name files, with their fields here.
+    /// Maps the HTTP executor's file settings to Rota's fields.
     static let tlsFiles = [
         "tlsRootCAsFile": "http.tls.authorities", "tlsCertificateFile": "http.tls.certificate",
         "tlsCertificateKeyFile": "http.tls.key",
     ]
     private static let config = "executor_config."
 
-    /// Its name is the same in an import and at the endpoint, so that clients find their jobs.
+    /// Translates a Dkron job, naming it the same in imports and the API so that clients can find
+    /// it.
     package static func translate(
         _ document: Value
     ) -> ImportedJob {
@@ -57,7 +58,7 @@ package enum DkronJob {
         return it.finished(other: .left("Dkron 4.0 passes over it too"))
     }
 
-    /// The same with Dkron's defaults; at the endpoint, jobs have always had Rota's.
+    /// Translates a Dkron job with Dkron's defaults; the API has always applied Rota's instead.
     static func translate(forImport document: Value) -> ImportedJob {
         var job = translate(document)
         if job.spec["schedule"] != nil { job.spec = job.spec.with(["misfire": "skip"]) }
@@ -106,7 +107,7 @@ package enum DkronJob {
         }
     }
 
-    /// `role: web:1` is one node with the tag, and `role: web` all of them.
+    /// Translates tags: `role: web:1` selects one node with the tag, and `role: web` all of them.
     private static func readTags(_ it: inout Translation) {
         let tags = (it["tags"]?.object ?? [:]).mapValues { ($0.scalar ?? "").split(separator: ":") }
         it.take("tags", as: "where.tags") { _ in
@@ -149,7 +150,7 @@ package enum DkronJob {
             return .object(try CommandWords.mapping(entries, by: "=").mapValues(Value.string))
         }
         it.set("shell.environment." + nameVariable, .string(it.job.title))
-        // Dkron's own unit and image start it in `/`.
+        // Paths are relative to `/`, where Dkron's own systemd unit and image start it.
         it.take(config + "cwd", as: "shell.directory") {
             .of($0.scalar.map { "/" + $0.trimmingPrefix("/") })
         }

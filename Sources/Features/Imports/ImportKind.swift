@@ -15,44 +15,44 @@ package enum ImportKind: String, CaseIterable, Sendable {
         case pod(cluster: String)
     }
 
-    /// What the person who imports has said.
+    /// The user's options for an import.
     package struct Options: Sendable {
-        /// Stands before every name.
+        /// A prefix for every job name.
         package var prefix = ""
-        /// Of schedules that name none.
+        /// The time zone for schedules that do not specify one.
         package var zone: String?
         /// Becomes `where`, unless the job has one.
         package var selector: Value?
-        /// XXL-JOB's apps by the number of their group; `*` stands for all others.
+        /// XXL-JOB app names by group number; `*` matches all other groups.
         package var apps: [String: String] = [:]
-        /// The differences for which no job is paused.
+        /// The accepted differences, which do not cause a job to be paused.
         package var accepted: Set<Difference> = []
         package var form = CronJobForm.command
 
         package init() {}
     }
 
-    /// What an export has.
+    /// The result of translating an export.
     package struct Plan: Equatable, Sendable {
-        /// In the order of the export; each is refused, or has a valid manifest.
+        /// The jobs in export order; each is either refused or has a valid manifest.
         package var jobs: [ImportedJob] = []
-        /// What is no job, such as `ConfigMap/shop`.
+        /// Skipped objects that are not jobs, such as `ConfigMap/shop`.
         package var passedOver: [String] = []
     }
 
-    /// What each of its jobs is marked with.
+    /// The label added to every job imported from this scheduler.
     var label: String { "imported-from-\(rawValue)" }
 
-    /// Translates and checks an export.
+    /// Translates and validates an export.
     ///
     /// - Parameters:
-    ///   - text: The export; `nil` for systemd's units where they lie.
-    ///   - path: Of the export, or of a folder of units or a timer in one.
-    ///   - files: What lies around `path`.
-    ///   - wishes: What applies to all jobs.
-    ///   - zones: By which schedules are checked.
-    /// - Returns: Its jobs.
-    /// - Throws: That `text` is not in a form of this kind.
+    ///   - text: The export, or `nil` to read systemd units in place.
+    ///   - path: The path of the export, a directory of units, or a timer in such a directory.
+    ///   - files: Access to the files around `path`.
+    ///   - options: The options that apply to all jobs.
+    ///   - zones: The time zones for validating schedules.
+    /// - Returns: The translated jobs.
+    /// - Throws: If `text` is not in one of this scheduler's formats.
     package func plan(
         of text: String?,
         at path: String,
@@ -96,7 +96,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
         }
     }
 
-    /// The mappings of JSON, JSON lines or YAML, without the lists and answers around them.
+    /// The objects in JSON, JSON Lines or YAML text, unwrapped from lists and response envelopes.
     private static func rows(in text: String) throws(Untranslatable) -> [Value] {
         func unwrapped(_ value: Value) -> [Value] {
             if let items = value.array { return items.flatMap(unwrapped) }
@@ -124,7 +124,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
         } catch { throw Untranslatable("\(error)") }
     }
 
-    /// Cronicle's own backup has a line `KEY - JSON` for each page of a list.
+    /// Extracts `list` from a Cronicle backup, which has a `KEY - JSON` line for each page.
     private static func pages(of list: String, in text: String) -> String? {
         let lines = text.split { $0 == "\n" || $0 == "\r\n" }.filter {
             $0.hasPrefix("global/\(list)/")
@@ -147,7 +147,7 @@ extension ImportedJob {
                 members[SpecPath.timeZone] ?? options.zone.map(Value.string)
         }
         accepted = options.accepted
-        // The person has said where it runs.
+        // The user has chosen the nodes explicitly.
         if members["where"] == nil, options.selector != nil { accepted.insert(.nodes) }
         members["where"] = members["where"] ?? options.selector
         members["labels"] = .of(spec.texts("labels") + [label])

@@ -1,10 +1,10 @@
-// What imported jobs meet in their tenant.
+// Checks imported jobs against the existing state of their tenant.
 
 package import Vocabulary
 
 /// The defaults and the jobs that a tenant has before an import.
 package struct ImportTarget {
-    /// The tenant's defaults that bear on what a job does; an import always says its own zone.
+    /// The tenant's defaults that affect a job's behavior; an import always sets its own time zone.
     package let defaults: [String: Value]
     private var jobs: [String: (spec: Value, pause: Pause?)] = [:]
     private var namesByExecutorID: [Int: String] = [:]
@@ -18,9 +18,9 @@ package struct ImportTarget {
         if let id = spec["executor"]?.count("id") { namesByExecutorID[id] = name }
     }
 
-    /// Adds to the account of `job` what only the cluster knows.
+    /// Adds conflicts with existing jobs, and inherited defaults, to the report of `job`.
     ///
-    /// `overwrites`: Whether it may replace a job that no import of this `kind` has made.
+    /// `overwrites` allows replacing a job that was not created by an import of this `kind`.
     package func meet(_ job: inout ImportedJob, of kind: ImportKind, overwrites: Bool) {
         guard job.refusal == nil else { return }
         let present = jobs[job.name]
@@ -40,7 +40,7 @@ package struct ImportTarget {
         }
     }
 
-    /// Refuses a job that needs a pause, if its present one would end before anybody has looked.
+    /// Refuses a job that must stay paused for review if its current pause would expire by itself.
     package func checkPause(of job: inout ImportedJob) {
         guard job.refusal == nil, !job.unaccepted.isEmpty, jobs[job.name]?.pause?.until != nil
         else {

@@ -1,4 +1,4 @@
-// What a master would say of an imported job, said before it is asked.
+// Validates imported jobs locally, as a master would.
 
 package import CronEval
 internal import Fields
@@ -6,9 +6,9 @@ internal import Manifests
 internal import Vocabulary
 
 extension ImportedJob {
-    /// Reads its spec as `rota apply` does, and refuses each field that has led to a fault.
+    /// Parses the spec as `rota apply` does, and refuses each source field that caused an error.
     ///
-    /// Also takes out what would only earn the job a warning.
+    /// It also removes fields that would only produce a warning.
     package mutating func check(_ zones: ZoneCatalog) {
         guard refusal == nil else { return }
         if !ObjectKey.isValid(name: name) { fields["name"] = .refused("\(name.quoted) is no name") }
@@ -29,7 +29,8 @@ extension ImportedJob {
         }
     }
 
-    /// Takes out schedules such as 30 February, by which people say "only by hand".
+    /// Removes schedules that never fire, such as 30 February, which people use to mean "manual
+    /// only".
     mutating func dropSchedulesNeverDue() {
         let all = spec.texts("schedule")
         let due = all.filter { text in
@@ -45,7 +46,7 @@ extension ImportedJob {
         dropSchedule(because: "it is never due, so the job has no schedule")
     }
 
-    /// Removes its schedule, and what only a schedule can have.
+    /// Removes the schedule and the fields that depend on it.
     mutating func dropSchedule(because reason: String) {
         let names: Set = ["schedule", SpecPath.firstDay, SpecPath.lastDay, SpecPath.cooldown]
         drop(names, because: reason)
@@ -59,7 +60,7 @@ extension ImportedJob {
         }
     }
 
-    /// Where several fields have gone into `target`, the refusal names that instead.
+    /// Refuses the source field of `target`, or `target` itself if it has no single source.
     private mutating func refuse(sourceOf target: String, _ reason: String) {
         let steps = target.split(separator: ".")
         let sources =
@@ -71,7 +72,7 @@ extension ImportedJob {
 }
 
 extension [ImportedJob] {
-    /// Checks each, and refuses namesakes and the children that would never start.
+    /// Validates each job, and refuses duplicate names and children that would never start.
     mutating func check(_ zones: ZoneCatalog) {
         var names: Set<String> = []
         for place in indices {
@@ -84,7 +85,7 @@ extension [ImportedJob] {
         refuseOrphans()
     }
 
-    /// Refuses the jobs that follow a refused one, or a circle.
+    /// Refuses the jobs that depend on a refused job or on a cycle.
     package mutating func refuseOrphans() {
         let names = filter { $0.refusal == nil }.map(\.name)
         let order = parentsFirst

@@ -1,42 +1,42 @@
-// A job of another scheduler, as a job of Rota.
+// Another scheduler's job, translated to a Rota job.
 
 package import Vocabulary
 
-/// What a foreign job has become, with an account of every field that says something.
+/// A translated job, with the outcome of every non-empty source field.
 package struct ImportedJob: Equatable, Sendable {
-    /// What has become of one field.
+    /// The outcome of translating one field.
     package enum Fate: Equatable, Sendable {
-        /// It went into this field of the manifest.
+        /// The field was translated into this manifest field.
         case taken(String)
-        /// It has no effect here, for this reason, and the job does the same without it.
+        /// The field was dropped for this reason, without changing the job's behavior.
         case left(String)
-        /// The job does something else than its original, in this way.
+        /// The job behaves differently from the original, as described.
         case changed(Difference, String)
         /// The job cannot be imported, for this reason.
         case refused(String)
     }
 
-    /// What its own scheduler calls it.
+    /// The job's name in the original scheduler.
     package let title: String
     package var name: String
     package var spec: Value = [:]
-    /// Whether its own scheduler has it switched off.
+    /// Whether the job is disabled in the original scheduler.
     package var isPaused = false
-    /// Whether the job of its name is paused, if the cluster has one.
+    /// Whether the existing job with this name is paused, if the cluster has one.
     package internal(set) var isPresentPaused: Bool?
-    /// The differences for which it is not paused.
+    /// The accepted differences, which do not cause the job to be paused.
     package var accepted: Set<Difference> = []
-    /// By path, as in `spec.jobTemplate.spec.backoffLimit`; a path stands for all below it.
+    /// The outcome by source path, such as `spec.jobTemplate.spec.backoffLimit`, subtree included.
     package var fields: [String: Fate] = [:]
-    /// The fields that were taken out of its spec, since no value of theirs has an effect.
+    /// The fields removed from the spec because they would have no effect, whatever their value.
     var dropped: Set<String> = []
 
-    /// Why it cannot be imported, with the field; `nil` if it can.
+    /// The reason and field that prevent the import, or `nil` if the job can be imported.
     package var refusal: String? {
         sentence { if case .refused(let why) = $0 { why } else { nil } }
     }
 
-    /// The same where nobody is there to accept a difference, as at an endpoint.
+    /// The refusal, or else any unaccepted difference, for API calls where no user can accept one.
     package var objection: String? {
         refusal
             ?? sentence { fate in
@@ -47,43 +47,43 @@ package struct ImportedJob: Equatable, Sendable {
             }
     }
 
-    /// The kind of each of its changed fields.
+    /// The kind of difference for each changed field.
     package var differences: [Difference] {
         fields.values.compactMap { if case .changed(let kind, _) = $0 { kind } else { nil } }
     }
 
-    /// Those kinds for which it arrives paused, each once.
+    /// The distinct unaccepted differences, which cause the job to be imported paused.
     package var unaccepted: [Difference] {
         Difference.allCases.filter(Set(differences).subtracting(accepted).contains)
     }
 
-    /// The paths of the settings that are not obeyed as they are written, in order.
+    /// The sorted paths of the settings that are not applied as written.
     package var leftOut: [String] {
         fields.filter { _, fate in
             if case .taken = fate { false } else { fate != .left(Translation.state) }
         }.keys.sorted()
     }
 
-    /// The job that starts it.
+    /// The upstream job that starts this one, if any.
     package var parent: String? { spec["after"].flatMap { $0.string ?? $0.object?.keys.first } }
 
-    /// As `rota apply` takes it.
+    /// The job's manifest for `rota apply`.
     package var manifest: Value {
         let manifest: Value = ["kind": "job", "name": .string(name), "spec": spec]
         return pauseReason.map { manifest.with(["pause": ["reason": .string($0)]]) } ?? manifest
     }
 
-    /// Why it arrives paused; `nil` if it does not.
+    /// The reason why the job is imported paused, or `nil` if it is not.
     package var pauseReason: String? {
         let kinds = unaccepted.map(\.rawValue).joined(separator: ", ")
         let change = "imported with changes (\(kinds)); read the import's --plan, then resume it"
-        // Whoever has moved a job switches its original off.
+        // Users disable the original after migrating, which must not pause the job on a reimport.
         let isOff = isPaused && isPresentPaused == nil
         let reasons = [isOff ? "disabled" : nil, kinds.isEmpty ? nil : change].compactMap(\.self)
         return reasons.isEmpty ? nil : reasons.joined(separator: ", and ")
     }
 
-    /// What programs are told of it.
+    /// The machine-readable import report for the job.
     package var account: Value {
         let changes = fields.sorted { $0.key < $1.key }.compactMap { path, fate -> Value? in
             guard case .changed(let kind, let how) = fate else { return nil }
@@ -107,7 +107,7 @@ package struct ImportedJob: Equatable, Sendable {
 }
 
 extension [ImportedJob] {
-    /// Their places, each parent before its children; without those whose parents form a circle.
+    /// The job indexes with parents before children, omitting jobs whose ancestors form a cycle.
     package var parentsFirst: [Int] {
         let names = Set(map(\.name))
         var children = Dictionary(grouping: indices) { place in

@@ -3,10 +3,10 @@
 internal import Vocabulary
 
 extension KubernetesCronJob {
-    /// Kubernetes' own, between TERM and KILL.
+    /// Kubernetes' default grace period between TERM and KILL.
     private static let standardGrace: Value = "30s"
 
-    /// Takes the Pod's template over as it is.
+    /// Copies the Pod template unchanged.
     static func readTemplate(_ it: inout Translation, for cluster: String) {
         it.set("pod.cluster", .string(cluster))
         it.set("pod.namespace", it["metadata.namespace"] ?? .string(PodSite.standardName))
@@ -59,7 +59,7 @@ extension KubernetesCronJob {
         it.lose([container + "workingDir"], .image, "nobody makes it if the image lacks it")
         it.lose([pod + "imagePullSecrets"], .image, "each node has to sign in to the registry")
         it.lose([pod + "volumes", container + "volumeMounts"], .image, "write container.mounts")
-        // This takes the place of the change for a job without its image.
+        // This overrides the difference recorded for a job that loses its image.
         it.credit(container + "resources", to: "container")
         it.lose([container + "resources"], .limits, "it has none; write container.limits")
         it.lose(ifOn: [pod + "hostPID"], .image, "it sees only its own processes")

@@ -1,4 +1,4 @@
-// CronJobs of Kubernetes.
+// Imports Kubernetes CronJobs.
 
 internal import Vocabulary
 
@@ -12,7 +12,7 @@ enum KubernetesCronJob {
 
     private static let byteLimit = 1 << 20
 
-    /// Objects of other kinds are passed over, unless a CronJob is inside them.
+    /// Translates the CronJobs in `objects`; other kinds are skipped unless they contain a CronJob.
     static func plan(of objects: [Value], as form: ImportKind.CronJobForm) -> ImportKind.Plan {
         func hasCronJob(_ value: Value) -> Bool {
             value["spec"]?["jobTemplate"] != nil
@@ -185,7 +185,7 @@ enum KubernetesCronJob {
         )
     }
 
-    /// Takes the variables that have a value; of two with one name the later counts.
+    /// Translates the variables with literal values; for duplicate names, the last one wins.
     private static func readVariables(
         _ it: inout Translation,
         _ expansion: inout KubernetesExpansion,
@@ -216,13 +216,13 @@ enum KubernetesCronJob {
             }
             let others = Set((entry.object ?? [:]).keys).subtracting(["name", "value"])
             it.lose(others.map { "\(path).\($0)" }, .unknown, Translation.unknown)
-            // Kubernetes has filled in what stands before it.
+            // Kubernetes expands references to the variables defined before this one.
             if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
             valued.append((path, text))
             environment[name] = text
             missing.kept.insert(name)
         }
-        // A shell that runs the value sees those after it, too.
+        // A shell that evaluates the value also sees the variables defined after it.
         for (path, text) in valued {
             if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
         }
@@ -241,7 +241,7 @@ enum KubernetesCronJob {
             return it.refuse(container + "command", "only the image knows what runs; write it here")
         }
         let arguments = it[container + "args"]?.array ?? []
-        // An indexed Job tells its pods their index from 0, and Rota its parts from 1.
+        // An indexed Job numbers its Pods from 0, but Rota numbers shards from 1.
         let index = #"JOB_COMPLETION_INDEX=$((${ROTA_SHARD%/*} - 1)) exec "$@""#
         let prelude = it[job + "completionMode"] == "Indexed" ? ["/bin/sh", "-c", index, "sh"] : []
         it.credit(container + "args", to: "shell.argv")

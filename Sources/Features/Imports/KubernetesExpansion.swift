@@ -2,19 +2,20 @@
 
 internal import Vocabulary
 
-/// Fills in `$(NAME)` for one container, in one pass: what is filled in is not read again.
+/// Expands `$(NAME)` for one container in a single pass, without rescanning substituted text.
 ///
-/// A reference to nothing stays as it is, and `$$` is one dollar.
+/// An undefined reference is left as it is, and `$$` is one dollar sign.
 ///
 /// - SeeAlso: Kubernetes API reference, core/v1 Container, `args` and `env`.
 struct KubernetesExpansion {
-    /// For all references together: values that double each other would fill any memory.
+    /// The limit on all substituted bytes, since values that double each other would exhaust
+    /// memory.
     private static let byteLimit = 1 << 20
     private static let dollar = UInt8(ascii: "$")
 
     private var filledBytes = 0
 
-    /// Why the texts so far must not be used, or `nil`.
+    /// The error if expansion exceeded the limit and its results must not be used, or else `nil`.
     var refusal: String? {
         guard filledBytes > Self.byteLimit else { return nil }
         return "its variables come to more than \(Self.byteLimit) bytes; put them into a file"

@@ -2,20 +2,20 @@
 
 internal import Vocabulary
 
-/// Finds the texts that would run with a hole in them: without DIR, `rm -r "$DIR/"` clears `/`.
+/// Finds references to variables that would be unset: without DIR, `rm -r "$DIR/"` clears `/`.
 struct MissingVariables {
-    /// Those that are known by name.
+    /// The missing variables whose names are known.
     var names: Set<String> = []
-    /// Of sources whose names the export does not tell: how those names begin, and the source.
+    /// Sources whose variable names the export does not list, each with the prefix of those names.
     var unlisted: [(prefix: String, source: String)] = []
-    /// Those that the job has all the same.
+    /// The variables that the job still has after the import.
     var kept: Set<String> = []
-    /// Whether a text goes to a shell as it is, so that what it sets counts.
+    /// Whether the text goes to a shell unchanged, so that its own assignments count.
     ///
-    /// Kubernetes and systemd fill in variables before any shell has set them.
+    /// Kubernetes and systemd expand variables before any shell has set them.
     var isScript = false
 
-    /// Why a job cannot have `texts`; `nil` if none of them names a missing variable.
+    /// The reason to refuse `texts`, or `nil` if none of them references a missing variable.
     func refusal(of texts: [String]) -> String? {
         guard !names.isEmpty || !unlisted.isEmpty else { return nil }
         let uses = texts.map(VariableUses.init)
@@ -30,7 +30,7 @@ struct MissingVariables {
         return nil
     }
 
-    /// The first few of `names`, for a sentence.
+    /// The first few `names`, formatted for a message.
     static func list(_ names: some Collection<String>) -> String {
         names.sorted().prefix(5).map { String($0.prefix(60)) }.joined(separator: ", ")
             + (names.count > 5 ? " and \(names.count - 5) more" : "")
@@ -50,7 +50,7 @@ extension Translation {
         }
     }
 
-    /// The text at `path`, or those of a list there.
+    /// The string at `path`, or the strings of a list there.
     func texts(at path: String) -> [String] {
         self[path].map { ($0.array ?? [$0]).compactMap(\.scalar) } ?? []
     }

@@ -1,4 +1,4 @@
-// Where in a job's spec the fields of other schedulers go.
+// The spec paths that imported fields are written to.
 
 internal import Fields
 internal import Manifests

@@ -1,18 +1,18 @@
-// The commands of a service, as one text for a shell.
+// Translates a systemd service's commands into one shell script.
 
 internal import Vocabulary
 
-/// Writes each command so that its program gets the very arguments that systemd gives it.
+/// Writes each command so that its program gets exactly the arguments that systemd would pass.
 ///
 /// - SeeAlso: systemd.service(5), "Command lines".
 struct ServiceCommands {
-    /// In the order in which they run.
+    /// The command settings, in execution order.
     static let steps = ["ExecCondition", "ExecStartPre", "ExecStart", "ExecStartPost", "ExecStop"]
 
     private static let section = SystemdService.section
-    /// How a condition that is not met ends the run; no convention uses this code.
+    /// The exit code for an unmet condition, chosen because no convention uses it.
     private static let skipCode = 199
-    /// From 64 on, as in sysexits.h.
+    /// The names of the exit codes from 64 on, as in sysexits.h.
     private static let codeNames = """
         USAGE DATAERR NOINPUT NOUSER NOHOST UNAVAILABLE SOFTWARE OSERR OSFILE CANTCREAT IOERR \
         TEMPFAIL PROTOCOL NOPERM CONFIG
@@ -20,13 +20,13 @@ struct ServiceCommands {
 
     private struct Command {
         let step: String
-        /// The signs before its program.
+        /// The prefix characters before the program.
         let flags: Substring
         let words: [String]
     }
 
     private var commands: [Command] = []
-    /// As the arguments of ``VariableScript``.
+    /// The environment files, as arguments for ``VariableScript``.
     private var files: [String] = []
     private var successCodes: [Int] = []
 
@@ -156,7 +156,7 @@ struct ServiceCommands {
         return "{ \(call); set -- $?; case $1 in \(codes)) ;; *) exit $1 ;; esac; }"
     }
 
-    /// In systemd's notation, where `$$` is a dollar.
+    /// The command's arguments in systemd's notation, where `$$` is a literal dollar sign.
     private static func arguments(of command: Command) -> [String] {
         func literal(_ text: String) -> String {
             text.unicodeScalars.map { $0 == "$" ? "$$" : "\($0)" }.joined()
@@ -165,21 +165,22 @@ struct ServiceCommands {
         if command.flags.contains("@") {
             start = ["/bin/bash", "-c", #"exec -a "$1" "$0" "${@:2}""#] + start
         } else if start[0].first != "/" {
-            // A shell has its own `echo`, `test` and `kill`.
+            // Use `env` to bypass shell builtins such as `echo`, `test` and `kill`.
             start.insert("/usr/bin/env", at: 0)
         }
         return start.map(literal)
             + command.words.dropFirst().map { command.flags.contains(":") ? literal($0) : $0 }
     }
 
-    /// `nil` where a shell would fill in variables otherwise than systemd.
+    /// The command as shell words, or `nil` if a shell would expand variables differently from
+    /// systemd.
     private func plainWords(of command: Command) -> [String]? {
         let words = Self.arguments(of: command).map(Self.plainWord)
         return files.isEmpty && !words.contains(nil) ? words.compactMap(\.self) : nil
     }
 
     private static func plainWord(_ text: String) -> String? {
-        // A sign with an accent behind it is still that sign to systemd.
+        // Work on scalars: to systemd, a combining accent does not change the preceding character.
         var rest = text.unicodeScalars.map(Character.init)[...]
         guard rest.first != "$" || rest.starts(with: "${") || rest.starts(with: "$$") else {
             return nil
