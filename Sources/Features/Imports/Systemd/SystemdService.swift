@@ -1,4 +1,4 @@
-// As whom, where and for how long a timer's service runs.
+// Translates the user, environment and timeouts of a timer's service.
 
 internal import Manifests
 internal import Vocabulary
@@ -31,7 +31,7 @@ enum SystemdService {
         } else if it[section + "DynamicUser"]?.isOn != true {
             it.set("shell.user", "root")
             it.infer("shell.user: root, since it names none", fromMissing: path)
-            // Nothing tells of a copy whether it was enabled, nor whose manager had it.
+            // A copied unit does not show whether it was enabled, or whether it was a user's unit.
             let texts = (it["service"]?.allTexts ?? []).map { $0.replacing("%%", with: "") }
             let isPersonal = texts.contains { $0.contains("%h") || $0 == "default.target" }
             if it["enabled"] == nil, isPersonal {
@@ -51,7 +51,7 @@ enum SystemdService {
         it.take(section + "WorkingDirectory", as: "shell.directory") {
             path throws(Untranslatable) in
             let text = try unit.filling(path.scalar ?? "")
-            // The command enters one that may be missing.
+            // The command itself changes into an optional directory.
             return text.hasPrefix("-") ? "/" : .string(text)
         }
         it.take(section + "UMask", as: "shell.umask") {
@@ -71,7 +71,7 @@ enum SystemdService {
         }
     }
 
-    /// Shares, and pairs of a soft and a hard limit, stay losses.
+    /// Translates absolute limits; percentages and soft:hard pairs remain reported as differences.
     private static func readLimits(_ it: inout Translation) {
         for (key, target) in [("LimitNOFILE", "files"), ("TasksMax", "processes")] {
             guard let count = ifValid({ try it[section + key]?.whole(in: 16...1 << 20) }) else {
@@ -107,7 +107,7 @@ enum SystemdService {
                 it.change(path, .outcome, "KILL follows TERM after \(DurationText.format(most))")
             }
         }
-        // A oneshot service is starting for as long as it runs; any other has started at once.
+        // A oneshot service counts as starting for its whole run; other types start immediately.
         let effective = type == "oneshot" ? limits.prefix(2) : limits.suffix(1)
         if let path = effective.first(where: { it[$0] != nil }) {
             it.take(path, as: "timeout", Quantity.duration)

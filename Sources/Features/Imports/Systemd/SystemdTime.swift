@@ -63,7 +63,7 @@ enum SystemdTime {
         return entries.joined(separator: ",")
     }
 
-    /// `27` is 2027, and `99` is 1999.
+    /// Expands two-digit years: `27` is 2027, and `99` is 1999.
     private static func wholeYears(_ text: Substring) -> Substring {
         text.split(separator: ",").map { entry in
             let range = entry.prefix { $0 != "/" }
@@ -90,7 +90,7 @@ enum SystemdTime {
                 let step = parts.count == 2 ? Int(parts[1]) : 1, step > 0
             else { return nil }
             let first = parts.count == 2 && ends.count == 1 ? 1 : ends.min() ?? last
-            // A range is counted off from its smaller number.
+            // The steps of a range are counted from its smaller number.
             let start = ends.count == 1 ? last : last - (last - first) % step
             offsets += stride(from: start - 1, through: first - 1, by: -step)
         }

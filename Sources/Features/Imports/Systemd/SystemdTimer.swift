@@ -1,10 +1,10 @@
-// Timers of systemd.
+// Imports systemd timers.
 
 internal import Vocabulary
 
 /// - SeeAlso: systemd.timer(5).
 enum SystemdTimer {
-    /// `source`: The timer's sections, with those of its `service`, and whether it is `enabled`.
+    /// Translates a timer; `source` holds its sections, its `service`, and whether it is `enabled`.
     static func translate(
         _ source: Value,
         named name: UnitName,
@@ -30,7 +30,7 @@ enum SystemdTimer {
 
     private static func readLateness(_ it: inout Translation) {
         it.take(catchUp: "Timer.Persistent", as: "latest")
-        // A timer that has elapsed during a run starts its service right after it.
+        // If a timer elapses during a run, systemd starts the service again right after that run.
         it.set("overlap", "queue")
         it.take("Timer.DeferReactivation", as: "overlap") { $0.isOn ? "forbid" : "queue" }
         it.take("Timer.RandomizedDelaySec", as: "jitter", Quantity.duration)

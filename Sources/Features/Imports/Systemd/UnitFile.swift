@@ -1,4 +1,4 @@
-// The text of systemd's units.
+// Parses systemd unit files.
 
 internal import Vocabulary
 
@@ -6,12 +6,12 @@ internal import Vocabulary
 ///
 /// - SeeAlso: systemd.syntax(7).
 struct UnitFile {
-    /// Their lines add up, and an empty one takes none back.
+    /// Dependency settings, whose lines accumulate and are not reset by an empty assignment.
     private static let dependencies = [
         "Wants", "Requires", "Requisite", "BindsTo", "Upholds", "Conflicts", "OnSuccess",
         "OnFailure", "After",
     ]
-    /// Settings whose lines add up; of the others the last counts.
+    /// Settings whose lines accumulate; for all others, the last line wins.
     private static let lists = Set(
         ServiceCommands.steps + dependencies + [
             "OnCalendar", "OnUnitActiveSec", "OnUnitInactiveSec", "Environment", "EnvironmentFile",
@@ -19,7 +19,7 @@ struct UnitFile {
         ]
     )
 
-    /// By section and key, every value in its order.
+    /// All assigned values in order, by section and key.
     private(set) var sections: [String: [String: [String]]] = [:]
 
     /// Whether one file has two timers with their services, as `cat *` prints them.
@@ -51,7 +51,7 @@ struct UnitFile {
         }
     }
 
-    /// Adds a file to those before it.
+    /// Parses a file and merges it over the files read so far.
     mutating func read(_ text: String) {
         var section = ""
         var pending = ""
@@ -96,7 +96,7 @@ struct UnitFile {
         text.split(omittingEmptySubsequences: false) { ["\n", "\r", "\r\n"].contains($0) }
     }
 
-    /// An empty value takes back those before it, and with them all of their family.
+    /// Assigns a setting; an empty value resets it, along with the other settings of its family.
     private mutating func set(_ key: String, to value: Substring, in section: String) {
         if value.isEmpty, Self.dependencies.contains(key) { return }
         if key == "TimeoutSec" {

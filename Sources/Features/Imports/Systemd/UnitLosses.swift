@@ -1,20 +1,20 @@
-// The settings of units that Rota has nothing for, and what their loss means.
+// Unit settings that Rota has no equivalent for, and the effect of dropping them.
 
 internal import Vocabulary
 
 /// - SeeAlso: systemd.directives(7).
 enum UnitLosses {
     private struct Rule {
-        /// With blanks between them; `*` stands for any letters.
+        /// Space-separated key patterns, in which `*` is a wildcard.
         let keys: String
-        /// `nil`: the job does the same without them.
+        /// The resulting difference, or `nil` if dropping these settings does not change behavior.
         var kind: Difference?
         let words: String
-        /// Whether `no` is the same as saying nothing.
+        /// Whether the value `no` is equivalent to omitting the setting.
         var isSwitch = false
     }
 
-    /// The first that fits counts.
+    /// The rules, of which the first match applies.
     private static let rules = [
         Rule(keys: "Documentation X-*", words: "it is for people and other programs"),
         Rule(
@@ -115,7 +115,7 @@ enum UnitLosses {
             isSwitch: true
         ),
     ]
-    /// What a running node has reached, or outlives.
+    /// Targets that a running node has already reached, or outlives.
     private static let givenTargets: Set<Substring> = [
         "network.target", "network-online.target", "local-fs.target", "time-sync.target",
         "shutdown.target", "initrd-switch-root.target",
@@ -132,13 +132,13 @@ enum UnitLosses {
         "SetCredential": "CREDENTIALS_DIRECTORY", "SetCredentialEncrypted": "CREDENTIALS_DIRECTORY",
         "ImportCredential": "CREDENTIALS_DIRECTORY", "PIDFile": "PIDFILE",
     ]
-    /// What systemd sets by itself, and Rota does not.
+    /// Variables that systemd sets automatically, and Rota does not.
     private static let ownVariables: Set = [
         "INVOCATION_ID", "JOURNAL_STREAM", "MAINPID", "SYSTEMD_EXEC_PID", "TRIGGER_UNIT",
         "TRIGGER_TIMER_REALTIME_USEC", "TRIGGER_TIMER_MONOTONIC_USEC", "XDG_RUNTIME_DIR",
     ]
 
-    /// Gives every setting its fate that a rule knows; one that is taken later gets another.
+    /// Records each setting's default outcome from the rules; translating it later overrides that.
     static func account(_ it: inout Translation) {
         for section in ["Unit", "service.Unit", "service.Service"] {
             for key in (it[section]?.object ?? [:]).keys {
@@ -174,7 +174,7 @@ enum UnitLosses {
         return pattern.last == "*" ? key.hasPrefix(pattern.dropLast()) : key == pattern
     }
 
-    /// Refuses a command that needs a variable of systemd's.
+    /// Refuses a command that needs a variable that only systemd sets.
     static func checkVariables(_ it: inout Translation) {
         let service = SystemdService.section
         let passed = it.texts(at: service + "PassEnvironment").flatMap { $0.split(separator: " ") }

@@ -1,28 +1,28 @@
-// What follows from the name of a unit.
+// Unit names: templates, instances and specifiers.
 
-/// Such as `dump@shop.timer`.
+/// The name of a systemd unit, such as `dump@shop.timer`.
 ///
 /// - SeeAlso: systemd.unit(5).
 struct UnitName {
-    /// What the system's manager fills in, whoever the service runs as.
+    /// The specifier values of the system manager, regardless of the service's user.
     private static let systemSpecifiers: [Unicode.Scalar: String] = [
         "t": "/run", "S": "/var/lib", "C": "/var/cache", "L": "/var/log", "E": "/etc", "T": "/tmp",
         "V": "/var/tmp", "h": "/root", "u": "root", "U": "0", "g": "root", "G": "0",
     ]
 
     let text: String
-    /// Whether a user's own manager has it.
+    /// Whether the unit belongs to a per-user service manager.
     var isOfUser = false
 
     var base: String { String(text[..<(text.lastIndex(of: ".") ?? text.endIndex)]) }
     var isTemplate: Bool { base.hasSuffix("@") }
     var instance: String { String(base.dropFirst(prefix.count + 1)) }
-    /// Its own name, and then its template's.
+    /// The file names to look for: the unit's own, then its template's.
     var fileNames: [String] { instance.isEmpty ? [text] : [text, "\(prefix)@.\(type)"] }
     var type: String { String(text.dropFirst(base.count + 1)) }
     private var prefix: String { String(base.prefix { $0 != "@" }) }
 
-    /// The units whose drop-ins are its own too, the nearest first: `a-b.timer`, `a-.timer`.
+    /// The names whose drop-ins apply to this unit, most specific first: `a-b.timer`, `a-.timer`.
     var family: [String] {
         let prefix = prefix
         let dashes = prefix.indices.reversed().filter { prefix[$0] == "-" }

@@ -1,22 +1,22 @@
-// Which timers there are, and which files make up each unit.
+// Finds timers, and the files that make up each unit.
 
 internal import Vocabulary
 
-/// The files around some units; by default there are none.
+/// File system access for finding units; the default has no files.
 package struct UnitFiles {
-    /// `nil` if it cannot be read.
+    /// Reads a file, or returns `nil` if it cannot be read.
     package var text: (_ path: String) -> String? = { _ in nil }
-    /// None if there is no such folder, and `nil` if it cannot be read.
+    /// Lists a directory; the result is empty if it does not exist, and `nil` if it cannot be read.
     package var names: (_ folder: String) -> [String]? = { _ in [] }
 
     package init() {}
 }
 
-/// Finds units as systemd does: along its folders, by their templates, and with their drop-ins.
+/// Finds units as systemd does: along the load path, through templates, and with their drop-ins.
 ///
 /// - SeeAlso: systemd.unit(5), "Unit File Load Path".
 struct UnitSearch {
-    /// In the order of their precedence.
+    /// The system unit directories, in order of precedence.
     private static let systemFolders =
         ["/etc", "/run"].map { $0 + "/systemd/system.control" }
         + ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map { $0 + "/systemd/system" }
@@ -24,21 +24,21 @@ struct UnitSearch {
     private let files: UnitFiles
     private let home: String
     private let folders: [String]
-    /// Those of the text that was given; they go before files.
+    /// The units parsed from the input text, which take precedence over files.
     private var given: [String: UnitFile] = [:]
-    /// `nil`: all of `home`.
+    /// The timers to import, or `nil` for all in `home`.
     private var wanted: [String]?
-    /// What any unit wants; `nil` for copies, of which nothing tells.
+    /// The units that any other unit wants, or `nil` for copied files, where that is unknown.
     private var enabled: Set<String>?
     private let isOfUser: Bool
 
-    /// `text`: That at `path`, unless that is a folder or an instance.
+    /// Starts a search at `path`; `text` is its content, unless it is a directory or an instance.
     init(_ text: String?, at path: String, among files: UnitFiles) {
         var steps = path.split(separator: "/")
         let name = text != nil || path.hasSuffix(".timer") ? steps.popLast().map(String.init) : nil
         if steps.last?.hasSuffix(".wants") == true, name != nil { steps.removeLast() }
         let home = steps.map { "/" + $0 }.joined()
-        // Also below another root, such as a mounted disk.
+        // The directories may be under another root, such as a mounted disk.
         let root = Self.systemFolders.first(where: home.hasSuffix).map { home.dropLast($0.count) }
         self.files = files
         self.home = home
@@ -47,7 +47,7 @@ struct UnitSearch {
         wanted = name.map { [$0] }
         if let text, let name {
             let units = UnitFile.all(in: text, named: name)
-            // What `systemctl cat` has printed has its drop-ins already.
+            // The output of `systemctl cat` already includes the drop-ins.
             guard units.count <= 1, name.hasSuffix(".timer"), files.text(path) != nil else {
                 given = units
                 wanted = units.filter { $1.sections["Timer"] != nil }.keys.sorted()
@@ -84,13 +84,13 @@ struct UnitSearch {
             .map { "\(folder)/\($0)" }
     }
 
-    /// Those that are enabled, or else `name` itself.
+    /// The enabled instances of the template `name`, or else `name` itself.
     private func instances(of name: String) -> [String] {
         let found = (enabled ?? []).filter { UnitName(text: $0).fileNames.last == name }
         return found.isEmpty ? [name] : Array(found)
     }
 
-    /// `nil` for a timer that is masked.
+    /// Translates a timer, or returns `nil` if it is masked.
     private func job(_ name: UnitName) -> ImportedJob? {
         do throws(Untranslatable) {
             guard let timer = try unit(name) else { return nil }
@@ -128,7 +128,7 @@ struct UnitSearch {
         }
     }
 
-    /// `nil` for one that is masked.
+    /// Loads a unit with its drop-ins, or returns `nil` if it is masked.
     private func unit(_ name: UnitName) throws(Untranslatable) -> UnitFile? {
         if let unit = name.fileNames.compactMap({ given[$0] }).first { return unit }
         let paths = name.fileNames.flatMap { file in
@@ -148,7 +148,7 @@ struct UnitSearch {
         return unit
     }
 
-    /// In the order of their names; of those with one name only the first that is found.
+    /// The unit's drop-in paths sorted by file name, keeping only the first found for each name.
     private func dropIns(of name: UnitName) throws(Untranslatable) -> [String] {
         let own = folders.flatMap { folder in name.family.map { "\(folder)/\($0).d" } }
         var paths: [String: String] = [:]

@@ -51,7 +51,7 @@ enum UnitWords {
         return text
     }
 
-    /// Behind a backslash; an escape that is unknown stays as it is written.
+    /// Decodes the escape after a backslash; an unknown escape is kept as written.
     private static func escaped(_ rest: inout ArraySlice<UInt8>) -> [UInt8] {
         guard let letter = rest.popFirst() else { return [0x5C] }
         if let byte = letters[letter] { return [byte] }

@@ -1,9 +1,9 @@
-// What an imported service brings along, to have its variables as under systemd.
+// A helper script that gives an imported service the same variables as systemd would.
 
-/// A script for `sh` and any POSIX `awk`.
+/// A script for `sh` and any POSIX `awk` that loads environment files.
 ///
-/// It runs on the node before each command: files of variables hold passwords, which no job may
-/// show, and differ from host to host. A shell would run what systemd only reads.
+/// It runs on the node before each command, because these files differ between hosts and hold
+/// passwords that must not appear in a job. Sourcing them would execute what systemd only parses.
 ///
 /// - SeeAlso: systemd.exec(5), `EnvironmentFile=`.
 enum VariableScript {

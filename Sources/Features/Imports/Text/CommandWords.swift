@@ -1,9 +1,9 @@
-// Command lines that no shell has read.
+// Parses command lines that are not run through a shell.
 
 internal import Vocabulary
 
 enum CommandWords {
-    /// The words of `line`, by blanks, quotes and backslashes, whatever accent stands on these.
+    /// Splits `line` into words by blanks, quotes and backslashes, even if an accent follows these.
     static func split(_ line: String) throws(Untranslatable) -> [String] {
         var (words, word, quote, isEscaped) = ([String](), String?.none, Character?.none, false)
         for character in line.unicodeScalars.map(Character.init) {
@@ -27,15 +27,16 @@ enum CommandWords {
         return words + (word.map { [$0] } ?? [])
     }
 
-    /// `words` as `shell.argv`, which names its program by a whole path.
+    /// Converts `words` to `shell.argv`, which needs an absolute program path.
     static func argv(_ words: [String]) throws(Untranslatable) -> Value {
         guard let program = words.first else { throw Untranslatable("it names no program") }
         return .of(program.hasPrefix("/") ? words : ["/usr/bin/env"] + words)
     }
 
-    /// Entries such as `LEVEL=3` or `Accept: text/plain`, by name.
+    /// Parses entries such as `LEVEL=3` or `Accept: text/plain` into a dictionary.
     ///
-    /// - Throws: Without quoting the entry, which may be a part of a password.
+    /// - Throws: If an entry has no separator. The error omits the entry, which may be part of a
+    ///   password.
     static func mapping(
         _ entries: some Sequence<some StringProtocol>,
         by separator: Character

@@ -1,8 +1,8 @@
-// Names of other schedulers, in the letters that Rota's names have.
+// Converts other schedulers' names to the character set of Rota's names.
 
 internal import Vocabulary
 
-/// Spells any text as a name.
+/// Transliterates any string into a valid name.
 package enum ForeignName {
     private static let lengthLimit = 80
     private static let spellings: [Unicode.Scalar: Substring] = {
@@ -14,9 +14,9 @@ package enum ForeignName {
     }()
     private static let syllables = table(Pinyin.entries)
 
-    /// The nearest to `text` that a name may be; empty if nothing of it is left.
+    /// The valid name closest to `text`, or an empty string if no characters remain.
     ///
-    /// Accents are dropped, Cyrillic is spelled in Latin letters, and Chinese in pinyin.
+    /// Accents are dropped, Cyrillic is transliterated to Latin letters, and Chinese to pinyin.
     package static func like(_ text: String) -> String {
         guard !ObjectKey.isValid(name: text) else { return text }
         let spelled = text.lowercased().unicodeScalars.prefix(1_000).map(spelling).joined()
@@ -24,16 +24,16 @@ package enum ForeignName {
         return String(words.joined(separator: "-").prefix(lengthLimit))
     }
 
-    /// The same with a hash of `text` behind it, unless `text` is a name already.
+    /// Returns `text` if it is a valid name, or else its transliteration with a hash appended.
     ///
-    /// For clients that go on using their own names, of which no two may become one.
+    /// This is for clients that keep using their own names, which must not collide.
     package static func standing(for text: String) -> String {
         guard !ObjectKey.isValid(name: text), !text.isEmpty else { return text }
         let hash = String(StableHash.of(text) >> 32, radix: 16)
         return [like(text), hash].filter { !$0.isEmpty }.joined(separator: ".")
     }
 
-    /// The same for an app, whose name may have capitals.
+    /// Converts `text` to an app name like `standing(for:)`, except that uppercase is allowed.
     package static func app(_ text: String) -> String {
         AppName.isValid(text) ? text : standing(for: text)
     }
@@ -43,13 +43,13 @@ package enum ForeignName {
         if scalar.properties.generalCategory == .nonspacingMark { return "" }
         if let letters = spellings[scalar] { return String(letters) }
         if scalar.properties.isIdeographic { return " \(syllables[scalar] ?? "") " }
-        // As in LATIN SMALL LETTER E WITH DIAERESIS.
+        // Use the Unicode name, as in LATIN SMALL LETTER E WITH DIAERESIS.
         let words = (scalar.properties.name ?? "").split(separator: " ")
         let isLatin = words.starts(with: ["LATIN", "SMALL", "LETTER"]) && words.count > 3
         return isLatin && words[3].count == 1 ? words[3].lowercased() : " "
     }
 
-    /// Each word of `entries` is a spelling, and then the characters that have it.
+    /// Builds a lookup table from words that each hold a spelling followed by its characters.
     private static func table(_ entries: String) -> [Unicode.Scalar: Substring] {
         var table: [Unicode.Scalar: Substring] = [:]
         for entry in entries.split(whereSeparator: \.isWhitespace) {

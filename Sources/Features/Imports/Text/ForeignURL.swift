@@ -1,13 +1,13 @@
-// URLs as Go and Node take them.
+// Lenient URLs, as Go and Node accept them.
 
 internal import Vocabulary
 
 /// A URL that may have a password, blanks, and letters beyond ASCII.
 package struct ForeignURL: Sendable {
-    /// Stands for a password in answers.
+    /// The placeholder for a password in responses.
     package static let mask = "xxxxx"
 
-    /// What stands before the host's `@`, still percent-encoded.
+    /// The user and password before the `@`, still percent-encoded.
     package var userInfo: String?
     private let scheme: Substring
     private let host: Substring
@@ -22,7 +22,7 @@ package struct ForeignURL: Sendable {
         rest = text[authority.endIndex...]
     }
 
-    /// `url` as the field of an HTTP task.
+    /// Converts `url` to the URL template of an HTTP task.
     static func template(_ url: Value) throws(Untranslatable) -> Value {
         let url = Self(url.scalar ?? "")
         let port = url.host.hasPrefix("[") ? "" : url.host.drop { $0 != ":" }.dropFirst()
@@ -32,15 +32,15 @@ package struct ForeignURL: Sendable {
         return .escapingBraces(url.ascii)
     }
 
-    /// Gives it `user`, with the mask for a password.
+    /// Sets the URL's user, with the mask as its password.
     mutating func setMasked(user: String) {
         userInfo = Self.escaped(user[...], also: "%/?#@") + ":" + Self.mask
     }
 
-    /// As it was written.
+    /// The URL as written.
     package var text: String { start + host + rest }
 
-    /// As it is sent.
+    /// The URL as sent, with a Punycode host and a percent-encoded path.
     package var ascii: String {
         let name = host.prefix { $0 != ":" }
         let labels = name.split(separator: ".", omittingEmptySubsequences: false)

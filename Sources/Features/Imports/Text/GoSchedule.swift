@@ -4,13 +4,13 @@ internal import Vocabulary
 
 /// - SeeAlso: robfig/cron 3.0, `parser.go` and `spec.go`.
 enum GoSchedule {
-    /// A text that is due at the same times in Rota.
+    /// Translates a schedule into a Rota schedule that fires at the same times.
     static func text(_ written: String) throws(Untranslatable) -> String {
         let words = written.split(whereSeparator: \.isWhitespace).map(String.init)
         let zone = words.prefix { $0.contains("TZ=") }
         var fields = Array(words[zone.endIndex...])
         if fields.count == 2, fields[0] == "@every" {
-            // Fractions of a second are dropped there.
+            // robfig/cron drops fractions of a second.
             let length = try Quantity.duration(.string(fields[1])).string.flatMap(
                 DurationText.parse
             )
@@ -33,9 +33,10 @@ enum GoSchedule {
         field.split(separator: ",").contains { ["*", "?", "*/1", "?/1"].contains($0) }
     }
 
-    /// A starred step restricts its field there, so that either day field may hold.
+    /// Translates a day field.
     ///
-    /// An open step ends with Saturday.
+    /// In robfig/cron, `*/n` counts as a restriction, so either day field may match. An open-ended
+    /// weekday step ends on Saturday.
     private static func days(_ field: String, in range: ClosedRange<Int>, isEither: Bool) -> String
     {
         guard !isAny(field) else { return "*" }
