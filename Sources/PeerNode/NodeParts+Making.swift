@@ -48,10 +48,10 @@ extension NodeParts {
             newsQueue.post(.apps)
         }
         let dispatcher = dispatcher(settings, services, operations, loop, log) { news in
-            // Among the news, an end would be missed by a node that stops.
+            // Completions bypass the event queue, where a stopping node would miss them.
             if case .finish(let end) = news { return completions.assumeIsolated { $0.add(end) } }
             guard case .start(let order) = news else { return newsQueue.post(.dispatcher(news)) }
-            // All live on this loop: a start waits for nothing else.
+            // These actors all run on this loop, so a start waits for nothing else.
             runner.assumeIsolated { $0.start(order) }
             broker.assumeIsolated { $0.offer(order) }
             copier?.track(order)
@@ -161,7 +161,8 @@ extension NodeParts {
         )
     }
 
-    /// Opens the logs for reading; the runner writes them, and is told here where, and of the host.
+    /// Opens the logs for reading, and writes the files that give the runner its log store and host
+    /// settings.
     private static func openLogs(_ settings: NodeSettings) throws -> any LogReader {
         let folder = RunnerPaths.folder(in: settings.member.dataFolder)
         try FileStore.makeFolder(folder, mode: 0o700)
@@ -183,8 +184,8 @@ extension NodeParts {
         return try url.reader(reread: FileSetting(url.text, path: settings.logStorePath).current)
     }
 
-    /// Where copies of others' logs go, and what hands copies of ours to a neighbour; neither where
-    /// all nodes keep their logs in one place.
+    /// Opens the storage for other nodes' log copies and the copier for this node's; both are `nil`
+    /// if all nodes share one log store.
     private static func openCopies(
         _ settings: NodeSettings,
         _ logs: any LogReader,
@@ -208,7 +209,7 @@ extension NodeParts {
         do throws(LogError) {
             return (try LogCopies(dataFolder: settings.member.dataFolder), copier)
         } catch {
-            // A node can do without: it only keeps no copies for others.
+            // This is not fatal: the node just keeps no copies for others.
             log.error("copies.not-opened", ["error": "\(error)"])
             return (nil, copier)
         }
@@ -244,7 +245,8 @@ extension NodeParts {
         )
         return Dispatcher(
             loop: loop,
-            // It goes by uids, so its reads need not wait for names.
+            // The dispatcher identifies jobs by uid, so its reads need not wait for name
+            // resolution.
             store: services.store.namingJobs(by: .stored),
             machine: DispatchMachine(
                 me: me,
@@ -256,7 +258,8 @@ extension NodeParts {
             definitions: {
                 var jobs = await definitions(of: $0, in: services.replica, log)
                 do throws(StoreError) { try await addUnheardNodes(to: &jobs, services) } catch {
-                    // Those jobs are tried again, and hold up no others.
+                    // Jobs with `shards: nodes` are retried later, so that they do not delay the
+                    // others.
                     log.warning("sessions.unavailable", ["error": "\(error)"])
                     jobs = jobs.filter { $1.spec.flow.shards != .nodes }
                 }
@@ -273,7 +276,7 @@ extension NodeParts {
     ) async throws(StoreError) {
         let onAllNodes = jobs.filter { $1.spec.flow.shards == .nodes }
         guard !onAllNodes.isEmpty else { return }
-        // Without its tags, nobody can tell which tenants a node serves.
+        // Without a node's tags, it is unknown which tenants it serves.
         let nodes = try await services.store.unheardNodes(besides: services.gossip.members).filter {
             !$0.tags.isEmpty
         }.map { Candidate($0) }
@@ -283,7 +286,7 @@ extension NodeParts {
         }
     }
 
-    /// What can be read of these jobs; the rest is said so.
+    /// Returns the readable definitions of these jobs, and logs the failures.
     private static func definitions(
         of uids: [UID],
         in replica: Replica,

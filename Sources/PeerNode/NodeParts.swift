@@ -1,4 +1,4 @@
-// The parts of a running node, and how they hear of one another.
+// The components of a running node, and the events that pass between them.
 
 internal import Compat
 internal import Notifier
@@ -31,7 +31,7 @@ struct NodeParts: Sendable {
     let completions: Completions
     let spans: SpanExporter?
     let dispatcher: Dispatcher
-    /// What its schedules go by.
+    /// The time zone data that schedules are evaluated with.
     let zones: ZoneCatalog
     let sessions: SessionManager
     let counters: RunCounters
@@ -58,10 +58,10 @@ struct NodeParts: Sendable {
     var tailer: StoreTailer { services.tailer }
     var gossip: GossipDriver { services.gossip }
     var keys: KeyManager { services.keys }
-    /// Logs of other nodes, as far as they are here.
+    /// The reader for the logs of other nodes that are available on this one.
     var shared: any LogReader { copies?.reader ?? logs }
 
-    /// Where any run's log is read, this node's or another's: with all masters down, too.
+    /// Reads any run's log from this node or another, even if all masters are down.
     var origin: LogOrigin {
         LogOrigin(
             store: store,
@@ -70,7 +70,7 @@ struct NodeParts: Sendable {
         )
     }
 
-    /// One condition for taking part in the race.
+    /// One readiness check.
     struct Check: Sendable {
         let name: String
         let isGood: Bool
@@ -110,19 +110,19 @@ final class RunCounters: Sendable {
     }
 }
 
-/// What a part tells parts that are made after it.
+/// An event from one of a node's components to those that are created after it.
 ///
-/// Gossip, runs and sessions are made before those who listen to them; the mailbox of this news is
-/// the one place where that knot is tied.
+/// Gossip, runs and sessions are created before their consumers, and the mailbox for these events
+/// is the one place that connects them.
 enum NodeEvent: Sendable {
     case gossip(GossipUpdate)
     case session(SessionManager.Update)
     case runner(RunnerLink.Update)
     case dispatcher(Dispatcher.Update)
-    /// Other apps have workers here now.
+    /// The set of apps that have workers on this node has changed.
     case apps
     /// The store has failures for the notifier.
     case post
-    /// The store has ends of a job's timers, of which some may wait for another attempt.
+    /// The store has recorded completions of a job's timers, some of which may await a retry.
     case timersEnded(UID, TimerHint?)
 }

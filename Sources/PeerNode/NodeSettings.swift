@@ -1,4 +1,4 @@
-// What a node is told when it starts.
+// A node's startup settings.
 
 package import LogSink
 package import Membership
@@ -15,14 +15,14 @@ package struct NodeSettings: Sendable {
     package var session = SessionSettings()
     package var retention = NodeRetention()
     package var host = RunnerHost()
-    /// Whether it starts its runner, rather than systemd.
+    /// Whether the node starts its runner, rather than leaving that to systemd.
     package var startsRunner = true
     /// Where the output of runs is kept, such as `postgres://rota@db/rota`; `nil`: in a file here.
     package var logStore: LogStoreURL?
     /// The file that ``logStore`` comes from, if any.
     var logStorePath: String?
     package var scheduling = SchedulerSettings()
-    /// Where runs go as spans.
+    /// The trace collector to which runs are exported as spans.
     var collector: Collector?
 
     package init(_ member: MemberSettings) {
@@ -32,7 +32,7 @@ package struct NodeSettings: Sendable {
 
 /// How much output a node keeps.
 package struct NodeRetention: Sendable {
-    /// All logs together, in bytes; default 4 GiB.
+    /// The size limit in bytes for all logs together; default 4 GiB.
     package var totalBytes: Int64 = 4 << 30
     /// How often retention is applied, here and in the store; default 60 s.
     package var interval = Duration.seconds(60)

@@ -1,26 +1,26 @@
-// The orders that a node has not put on the line to its runner yet.
+// The orders that a node has not yet sent to its runner.
 
 internal import LockLease
 internal import Runner
 internal import Vocabulary
 
-/// Lets orders onto the line a few at a time, tenants by turns.
+/// Sends orders to the runner a few at a time, round robin by tenant.
 ///
-/// What is on the line cannot be overtaken. So orders wait here, where trust and kills pass them,
-/// and after every ``window`` bytes the runner has to show that it has read them.
+/// Nothing can overtake data already on the connection, so orders wait here, where trust updates
+/// and kills can pass them. The runner must acknowledge every ``window`` bytes.
 struct OrderQueue {
-    /// An order as it goes over the line.
+    /// An order with its wire encoding.
     struct Line: Sendable {
         let order: RunOrder
         let bytes: [UInt8]
     }
 
-    /// The runner has less than this to read, and one order more.
+    /// The limit on unacknowledged bytes, which one final order may exceed.
     static let window = 64 << 10
     /// How many orders are encoded together, at most.
     private static let batch = 64
 
-    /// May still have orders that were removed.
+    /// The queue of each tenant, which may still contain removed orders.
     private var byTenant: [String: ArraySlice<RunOrder>] = [:]
     /// The tenants with orders; the first is next.
     private var turns: [String] = []
@@ -39,7 +39,7 @@ struct OrderQueue {
         byTenant[order.name.tenant, default: []].append(order)
     }
 
-    /// The orders that are to go next; they wait until they are removed.
+    /// The orders to send next, which stay queued until they are removed.
     var next: [RunOrder] {
         let queues = turns.prefix(Self.batch).compactMap { byTenant[$0] }
         guard !queues.isEmpty else { return [] }
@@ -49,7 +49,7 @@ struct OrderQueue {
             .filter { contains($0.grant.run) }
     }
 
-    /// Takes `order` out, which ends its tenant's turn; answers whether it has waited.
+    /// Removes `order` and ends its tenant's turn; returns whether it was queued.
     mutating func remove(_ order: RunOrder) -> Bool {
         guard waiting.remove(order.grant.run) != nil else { return false }
         let tenant = order.name.tenant
@@ -67,14 +67,14 @@ struct OrderQueue {
         unconfirmedBytes += line.bytes.count
     }
 
-    /// The runner has read all that was sent.
+    /// Records that the runner has read everything that was sent.
     mutating func confirmed() {
         unconfirmedBytes = 0
     }
 
-    /// The first of `orders`, up to the one that fills `room`.
+    /// Encodes the leading `orders`, up to and including the one that fills `room`.
     ///
-    /// - Complexity: O(their bytes), which is too long for a loop unless all are brief.
+    /// - Complexity: O(their bytes), which is too slow for an event loop unless all are short.
     static func lines(of orders: [RunOrder], filling room: Int) -> [Line] {
         var lines: [Line] = []
         var room = room

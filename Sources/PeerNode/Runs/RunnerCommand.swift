@@ -12,7 +12,7 @@ enum RunnerCommand {
     /// The first word of its command line.
     static let word = "runner"
 
-    /// Those of a node's settings that concern its runner.
+    /// The node settings that also apply to its runner.
     private static let settings: Set = [
         "config", "name", "data", "log-level", "host-rule", "secrets", "task-addresses",
         "task-user", "runner", "log-store", "log-store-file", "grace",

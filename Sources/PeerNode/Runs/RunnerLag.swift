@@ -6,7 +6,8 @@ internal import Vocabulary
 
 /// Why a runner cannot be relied on to keep tenants apart as the node's host rule says.
 enum RunnerLag: Equatable, Sendable {
-    /// Releases up to 0.2.0 know no `tenant` and `serve` lines.
+    /// The runner is of release 0.2.0 or earlier, which does not support `tenant` and `serve`
+    /// lines.
     case olderRelease
     case otherRule(path: String)
 
@@ -17,13 +18,13 @@ enum RunnerLag: Equatable, Sendable {
         }
     }
 
-    /// Why a run is given back at `node`, whose rule keeps tenants apart.
+    /// The message for a run that `node` returns because its rule requires tenant isolation.
     func refusal(at node: NodeName) -> String {
         "the runner of \(node) \(words), and would not keep tenants apart as the "
             + "host rule says. It is replaced once nothing runs: rota node drain \(node)"
     }
 
-    /// What `rota doctor` says of `node`.
+    /// The `rota doctor` finding for `node`.
     func finding(at node: NodeName, refusesRuns: Bool) -> Finding {
         let fix = Reasons.checks.drain(node)
         let path: String? = if case .otherRule(let path) = self { path } else { nil }

@@ -1,13 +1,13 @@
-// What a node gives to its line to the runner, and what it hears from there.
+// The inputs and outputs of a node's connection to its runner.
 
 package import Platform
 package import Runner
 package import Vocabulary
 
 extension RunnerLink {
-    /// What the node learns from here.
+    /// A notification for the rest of the node.
     package enum Update: Sendable {
-        /// Runs of this node's former life, with what they were started by.
+        /// The orders of the runs that this node's previous process started.
         case known([RunOrder])
         case report(RunReport)
         case messages(MessageOrder, of: RunOrder)
@@ -19,13 +19,13 @@ extension RunnerLink {
     package typealias Launch =
         @Sendable (@escaping @Sendable () -> Void) throws(SystemError) -> DetachedProcess?
 
-    /// What the node's settings ask of its runner.
+    /// The requirements that the node's settings place on its runner.
     package struct Demands: Sendable {
-        /// Where the node takes the host's rule from.
+        /// The path of the node's host rule.
         var ruleFile = RunnerHost.standardRulePath
-        /// Whether that rule, as it is now, may have `tenant` or `serve` lines.
+        /// Whether the current host rule may have `tenant` or `serve` lines.
         var keepsTenantsApart: @Sendable () -> Bool = { false }
-        /// Whether an idle runner of an older release is told to end; systemd's ends by itself.
+        /// Whether to stop an idle runner of an older release; one under systemd exits by itself.
         var replacesOlderRelease = false
 
         package init() {}

@@ -1,4 +1,4 @@
-// The node's end of the line to its runner: finds it, starts it, and never loses an order.
+// The node's connection to its runner, which finds or starts it and never loses an order.
 
 internal import LockLease
 package import LogSink
@@ -8,11 +8,10 @@ package import Runner
 package import Vocabulary
 internal import Workers
 
-/// Hands orders to the runner and hears how they ended, over as many connections as it takes.
+/// Sends orders to the runner and receives their reports, reconnecting as needed.
 ///
-/// An order counts as handed over once its report has come: after a break the runner tells which
-/// runs it knows, and what it does not know was never started and is ordered again. A report
-/// comes again until ``recorded(_:)``.
+/// An order is kept until its report arrives. After a reconnect the runner lists its runs; any
+/// other order was never started and is resent. Reports repeat until ``recorded(_:)``.
 ///
 /// Trust and kills go out at once; orders wait in an ``OrderQueue``, and long ones are encoded off
 /// the loop.
@@ -28,42 +27,42 @@ package actor RunnerLink {
     private let tell: @Sendable (Update) -> Void
     private var channel: LineChannel?
     private(set) var isReady = false
-    /// Whether the runner that is there shares no version of the words with this node.
+    /// Whether the current runner shares no protocol version with this node.
     private(set) var hasOtherWords = false
     /// The newest version of ``runnerProtocolVersions`` that the runner speaks.
     private var version = runnerProtocolVersions.newest
     private var knowsFlows: Bool { version >= 2 }
-    /// `nil`: the runner is as one that this node would start.
+    /// How the runner differs from one that this node would start now, if it does.
     private(set) var lag: RunnerLag?
     private var isReplacing = false
-    /// From the order that ends an older runner until the next one is ready.
+    /// Whether an older runner was asked to stop and its replacement is not yet ready.
     private var awaitsSuccessor = false
-    /// Those that came while no runner was ready.
+    /// The kills that arrived while no runner was ready.
     private var lateKills: [RunID: KillOrder] = [:]
-    /// What has been reported, and would be reported again by the next runner.
+    /// The runs reported but not yet recorded, which the next runner would report again.
     private var unrecorded: Set<RunID> = []
     private var queue = OrderQueue()
     private var pulse = RunnerPulse()
     private var isEncoding = false
-    /// The number of the question whose answer confirms the orders that are on the line.
+    /// The number of the echo request whose response acknowledges the orders sent so far.
     private var receipt: Int64?
-    /// What may be said only after the orders of these runs.
+    /// The requests that must be sent after the orders of their runs.
     private var followers: [(request: RunnerRequest, runs: [RunID])] = []
     private var isClosed = false
     private var isWaitedFor = true
     private var process: DetachedProcess?
     private var failures = 0
-    /// What has been ordered and not reported.
+    /// The orders that have no report yet.
     private var ordered: [RunID: RunOrder] = [:]
-    /// What the runner has told of since it was greeted.
+    /// The runs that the runner has listed since the handshake began.
     private var known: [RunID: RunOrder] = [:]
-    /// The last that was said of it; `nil`: nothing yet.
+    /// The latest trust update; the outer `nil` means that there has been none.
     private var trust: SessionTrust??
     private var holdPath: String?
     private var callbackCount: Int64 = 0
     private var callbacks: [Int64: CheckedContinuation<Bool?, Never>] = [:]
     private var deliveries: [Int64: CheckedContinuation<Attempt, Never>] = [:]
-    /// The deliveries for whose sake the runner was asked whether it lives, by the question.
+    /// Maps each pending liveness probe to the delivery for which it was sent.
     private var probes: [Int64: Int64] = [:]
     private var reports: [Int64: CheckedContinuation<Value?, Never>] = [:]
     private var readyWaiters: [CheckedContinuation<Bool, Never>] = []
@@ -74,13 +73,11 @@ package actor RunnerLink {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    /// Nothing happens before ``open()``.
+    /// Creates the link, which is idle until ``open()`` is called.
     ///
-    /// `address`: Where this node serves HTTP.
-    /// `patience`: How long a callback waits for the runner's word while the line stands. A
-    /// delivery bears three times as much silence.
-    /// `launch`: Called on the loop when there is no runner.
-    /// `tell`: Called on the loop, in order.
+    /// `address` is this node's HTTP address. `patience` is the timeout for a callback while
+    /// connected; a delivery tolerates three times as much silence. `launch` is called on the loop
+    /// when there is no runner. `tell` is called on the loop, in order.
     package init(
         loop: EventLoop,
         dataFolder: String,
@@ -110,14 +107,14 @@ package actor RunnerLink {
         encodeNext()
     }
 
-    /// A runner of an older release would drop an order that it cannot read.
+    /// Queues `order`, or fails it if an older runner could not parse it and would drop it.
     private func hand(_ order: RunOrder) {
         guard isReady else { return }
         if let lag, refusesRuns {
             let why = RunEnding(Reasons.endings.notStarted(lag.refusal(at: order.node)))
             return receive(.report(RunReport(order.grant, .returned, nil, why)))
         }
-        // The line to the runner has a limit, so this is not left to it.
+        // Checked here rather than by the runner, because the connection has a size limit.
         if let why = SecretMask.refusal(of: order.secrets.values.values) {
             return fail(order, .relaying(why))
         }
@@ -163,7 +160,7 @@ package actor RunnerLink {
         sendFollowers()
     }
 
-    /// Whose runs may go on, and until when; `nil`: the session has ended, and with it every run.
+    /// Sets which session's runs may continue, and until when; `nil` ends every run.
     package func rely(on trust: SessionTrust?) {
         self.trust = .some(trust)
         send(.rely(trust))
@@ -175,22 +172,22 @@ package actor RunnerLink {
         if version >= 4, ordered[run] != nil { send(.successor(of: run, at: time), after: [run]) }
     }
 
-    /// The file that keeps the session from passing for dead while this node starts again.
+    /// Has the runner hold the file that keeps the session from seeming dead during a restart.
     package func hold(_ path: String?) {
         holdPath = path
         if let path { send(.hold(path: path)) }
     }
 
-    /// The store has the end of `run`.
+    /// Notifies the runner that the store has recorded the end of `run`.
     package func recorded(_ run: RunID) {
         if isReady { channel?.gather(RunnerRequest.recorded(run).line) }
         unrecorded.remove(run)
         replaceIfIdle()
     }
 
-    /// Somebody has told the end of a run's asynchronous work; answers whether its token is known.
+    /// Forwards an asynchronous run's outcome, and returns whether its token is known.
     ///
-    /// `nil`: the runner does not answer, and nothing has come of it as far as is known.
+    /// Returns `nil` if the runner does not respond; the call then had no known effect.
     package func callback(_ run: RunID, token: String, outcome: CallbackOutcome) async -> Bool? {
         guard isReady else { return nil }
         callbackCount += 1
@@ -205,9 +202,9 @@ package actor RunnerLink {
         callbacks.removeValue(forKey: number)?.resume(returning: isKnown)
     }
 
-    /// Has the runner try to send; it may read secrets and start a mailer, which a node may not.
+    /// Has the runner attempt a delivery, as only it may read secrets and start a mailer.
     func deliver(_ delivery: Delivery) async -> Attempt {
-        // The mail of the older runner's last run is tried only once.
+        // Wait for the new runner: the mail of the old one's last run is tried only once.
         if awaitsSuccessor, isWaitedFor {
             _ = await withCheckedContinuation { readyWaiters.append($0) }
         }
@@ -219,7 +216,7 @@ package actor RunnerLink {
         callbackCount += 1
         let number = callbackCount
         var delivery = delivery
-        // A runner that goes on after it was taken for hung must not send what is tried elsewhere.
+        // A runner that recovers from a presumed hang must not send what is retried elsewhere.
         delivery.deadline = delivery.deadline.map { min($0, now.advanced(by: patience * 3)) }
         send(.deliver(number, delivery))
         watchRunner(during: number)
@@ -229,7 +226,7 @@ package actor RunnerLink {
         return await withCheckedContinuation { deliveries[number] = $0 }
     }
 
-    /// Gives up a delivery whose runner hangs; one that waits for a provider answers questions.
+    /// Abandons a delivery if the runner hangs; one waiting for a provider still answers probes.
     private func watchRunner(during delivery: Int64) {
         loop.call(at: SystemClock.monotonic.advanced(by: patience)) { [weak self] in
             self?.assumeIsolated { $0.probeRunner(during: delivery) }
@@ -247,14 +244,14 @@ package actor RunnerLink {
         }
     }
 
-    /// Looks whether the runner has long been silent, or away; call it twice a second.
+    /// Returns whether the runner has long been silent or unavailable; call it twice a second.
     func look() -> Bool {
         guard stopGrace == nil else { return false }
         if pulse.look() { _ = askForEcho() }
         return pulse.isSilent
     }
 
-    /// Runners of every release answer a callback in order, also one that is for no run.
+    /// Pings the runner with a callback for no run, to which every release responds in order.
     private func askForEcho() -> Int64 {
         callbackCount += 1
         send(.callback(callbackCount, RunID(""), token: "", CallbackOutcome(succeeded: false)))
@@ -268,7 +265,7 @@ package actor RunnerLink {
         replaceIfIdle()
     }
 
-    /// The runner's answer to a worker's report of `runs`; `nil` if it gives none.
+    /// Forwards a worker's report of `runs`; returns the runner's response, or `nil` if none.
     func pass(report: Value, of runs: [RunID]) async -> Value? {
         guard isReady, knowsFlows else { return nil }
         callbackCount += 1
@@ -299,13 +296,13 @@ package actor RunnerLink {
         send(.prune(policy))
     }
 
-    /// The runs the runner has, or is to have, by what this node knows.
+    /// The runs that the runner has or will receive, as far as this node knows.
     package var runs: Set<RunID> { Set(ordered.keys) }
 
-    /// Connects, starting the runner if there is none, and returns once all that it knows is told.
+    /// Connects, starting the runner if needed, and returns once it has listed its runs.
     ///
-    /// - Returns: Whether a runner has told all; `false` only after ``stopWaiting()``. That runner
-    ///   may be gone again, as an outdated one is at once, and the next is then on its way.
+    /// - Returns: Whether a runner became ready; `false` only after ``stopWaiting()``. That runner
+    ///   may already have exited, as an outdated one does, and its replacement is then starting.
     @discardableResult
     package func open() async -> Bool {
         connect()
@@ -313,7 +310,7 @@ package actor RunnerLink {
         return await withCheckedContinuation { readyWaiters.append($0) }
     }
 
-    /// Lets ``open()`` return, now and from now on, although the runner is not there.
+    /// Makes current and future calls of ``open()`` return without waiting for a runner.
     package func stopWaiting() {
         isWaitedFor = false
         endWaiting()
@@ -329,13 +326,13 @@ package actor RunnerLink {
     package func stop(grace: Duration) async {
         stopGrace = grace
         send(.stop(grace: grace), after: Array(ordered.keys))
-        // Its own ladder is bounded; a runner that does not answer at all is left to itself.
+        // The runner's shutdown is bounded, so stop waiting if it does not respond at all.
         let limit = SystemClock.monotonic.advanced(by: grace + .seconds(60))
         loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.stopped() } }
         await withCheckedContinuation { stopWaiter = $0 }
     }
 
-    /// Hangs up: the runner goes on.
+    /// Closes the connection and leaves the runner running.
     package func close() {
         isClosed = true
         channel?.close()
@@ -397,7 +394,7 @@ package actor RunnerLink {
 
     // MARK: A runner of an older release
 
-    /// Has it end when nothing is lost by that; orders wait for the next one.
+    /// Stops an older runner once nothing would be lost; new orders wait for its replacement.
     private func replaceIfIdle() {
         guard lag == .olderRelease, demands.replacesOlderRelease, isReady, stopGrace == nil,
             ordered.isEmpty, unrecorded.isEmpty, deliveries.isEmpty
@@ -412,7 +409,7 @@ package actor RunnerLink {
         }
     }
 
-    /// A next runner that does not start must not hold up messages for ever.
+    /// Stops waiting for a replacement runner, so that messages are not held up forever.
     private func giveUpSuccessor() {
         guard exchange(&awaitsSuccessor, with: false) else { return }
         endWaiting()
@@ -429,7 +426,7 @@ package actor RunnerLink {
         } catch {
             failures += 1
             startProcess()
-            // A runner needs some milliseconds to open its door, and longer to end orphans.
+            // A runner needs some milliseconds to start listening, and longer to end orphans.
             connectLater()
         }
     }
@@ -535,14 +532,14 @@ package actor RunnerLink {
             if let delivery = probes.removeValue(forKey: number) { watchRunner(during: delivery) }
             answer(number, isKnown)
         case .stopped where isReplacing:
-            // It leaves when its node hangs up.
+            // The runner exits when its node disconnects.
             channel?.close()
             receive(LineChannel.Event.ended)
         case .stopped: stopped()
         }
     }
 
-    /// Before the report of a run of a former life, what it was.
+    /// Reports the order of a previous process's run, which must precede that run's report.
     private func tellKnown(_ run: RunID) {
         guard ordered[run] == nil, let order = known[run] else { return }
         tell(.known([order]))
@@ -573,8 +570,7 @@ package actor RunnerLink {
         replaceIfIdle()
     }
 
-    /// The node closes its session next, and with it the runs whose handlers have not heard of
-    /// this.
+    /// Waits out worker leases, as closing the session ends runs whose handlers are unaware.
     private func stopOnceLeasesHaveEnded() {
         let graces = ordered.values.filter { $0.spec.task.app != nil }.map(\.spec.flow.outageGrace)
         guard let trust = trust ?? nil, let grace = graces.max() else { return stopped() }

@@ -1,4 +1,4 @@
-// What a runner of release 0.2.0 could not read.
+// Detection of jobs and deliveries that a runner of release 0.2.0 cannot parse.
 
 internal import Gossip
 internal import Manifests

@@ -1,12 +1,12 @@
-// Whether a node's runner still answers.
+// Liveness detection for a node's runner.
 
-/// Counts the node's looks since its runner last said anything; pure.
+/// Counts the node's checks since its runner last sent anything; pure.
 ///
-/// Looks and not seconds: a node that has stood still knows nothing against its runner.
+/// It counts checks rather than seconds, so that a stalled node does not blame its runner.
 struct RunnerPulse {
-    /// After so many looks the runner is asked; three seconds, at two looks a second.
+    /// The number of checks before the runner is pinged: three seconds, at two checks a second.
     private static let quiet = 6
-    /// After so many more it counts as silent; ten seconds.
+    /// The number of further checks before the runner counts as silent: ten seconds.
     private static let patience = 20
 
     private var looks = 0
@@ -15,7 +15,7 @@ struct RunnerPulse {
 
     mutating func hear() { looks = 0 }
 
-    /// Answers whether the runner is to be asked now.
+    /// Counts one check, and returns whether to ping the runner now.
     mutating func look() -> Bool {
         looks += 1
         return looks == Self.quiet

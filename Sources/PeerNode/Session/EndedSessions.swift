@@ -6,7 +6,8 @@ internal import Vocabulary
 struct EndedSessions: Equatable, Sendable {
     private var firstSeen: [SessionID: MonotonicInstant] = [:]
 
-    /// The time since `session` was first asked about, which is no longer than since it ended.
+    /// Returns the time since `session` was first queried, a lower bound on the time since it
+    /// ended.
     mutating func age(of session: SessionID, at now: MonotonicInstant) -> Duration {
         if let since = firstSeen[session] { return since.duration(to: now) }
         firstSeen = firstSeen.filter { $1.duration(to: now) < FlowSpec.outageGraceLimit * 2 }

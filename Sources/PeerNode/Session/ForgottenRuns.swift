@@ -1,32 +1,32 @@
-// Which runs have been claimed here, and are unknown here.
+// Cleanup of runs that this node has claimed but is not tracking.
 
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Closes the open runs of this node's session that nobody here has.
+/// Closes the open runs of this node's session that the node is not tracking.
 ///
-/// Two kinds have surely not begun, and are given back. One was claimed before a restart: the
-/// runner's journal has every run from before its start until the store has its end, and no session
-/// is resumed after a reboot. The other was won by a claim whose answer never came. Any other is
-/// lost, because a failover of the store may have forgotten its end.
+/// Two kinds have definitely not begun, and are returned. The first was claimed before a restart:
+/// the runner's journal holds every run from before its start until the store records its end, and
+/// no session is resumed after a reboot. The second was won by a claim whose response never
+/// arrived. Any other run is marked lost, because a store failover may have dropped its completion.
 struct ForgottenRuns: Sendable {
     let store: any LeaseStore
-    /// The session that lives, as far as is known here; `nil`: none yet.
+    /// Returns the live session, as far as this node knows; `nil` if there is none yet.
     let current: @Sendable () async -> SessionID?
-    /// Those of open runs that nobody here has; `nil`: that cannot be told now.
+    /// Returns the given open runs that this node is not tracking; `nil` if that is not known yet.
     let unknown: @Sendable ([RunRecord]) async -> [RunRecord]?
     let finish: @Sendable (Completions.Item) -> Void
     let log: DaemonLog
     var isUnanswered: @Sendable (RunID) async -> Bool = { _ in false }
-    /// The pauses before each look: a claim of the former life may still be on its way to the
-    /// store when this one begins.
+    /// The delays before each check, since a claim of the previous process may still be in flight
+    /// when this one starts.
     var pauses: [Duration] = [.milliseconds(500), .seconds(5), .seconds(30)]
-    /// The pause before a look that has failed is repeated.
+    /// The delay before a failed check is retried.
     var interval = Duration.seconds(1)
 
-    /// Looks as often as there are ``pauses``, each time until it is known what is forgotten, or
-    /// another session lives.
+    /// Closes the untracked runs of `session` after each of the ``pauses``, retrying each check
+    /// until it succeeds or another session is live.
     func close(of session: SessionID) async {
         var reported: Set<RunID> = []
         for pause in pauses {
@@ -49,8 +49,9 @@ struct ForgottenRuns: Sendable {
         }
     }
 
-    /// Looks again and again, until it is cancelled, for runs of the living session that nobody
-    /// here has: a run that two looks in a row have found is no claim on its way.
+    /// Periodically closes the live session's untracked runs, until cancelled.
+    ///
+    /// A run must be found by two consecutive checks, which rules out a claim still in flight.
     func watch(every interval: Duration, under monitor: ActivityMonitor) async {
         var suspects: Set<RunID> = []
         await monitor.loop("forgotten-runs", every: interval) {
@@ -66,7 +67,7 @@ struct ForgottenRuns: Sendable {
         }
     }
 
-    /// `nil`: it cannot be told now.
+    /// Returns the untracked open runs of `session`, or `nil` if they cannot be determined now.
     private func look(for session: SessionID) async -> [RunRecord]? {
         var filter = RunFilter()
         filter.session = session
@@ -84,7 +85,7 @@ struct ForgottenRuns: Sendable {
         }
     }
 
-    /// `why`: The reason why the run has surely not begun; `nil` if it may have.
+    /// Closes a run; `why` is the reason it has definitely not begun, or `nil` if it may have.
     private func report(
         _ record: RunRecord,
         of session: SessionID,
@@ -100,7 +101,7 @@ struct ForgottenRuns: Sendable {
                 ?? RunEnding(Reasons.endings.unknownToNode(), doubt: .nodeSilent),
             retryDelay: .zero
         )
-        // A record does not tell whether other jobs follow.
+        // A record does not show whether its job has followers, so assume that it does.
         completion.lane = .flows(tenant: record.name.tenant)
         finish(Completions.Item(session: session, completion: completion))
     }

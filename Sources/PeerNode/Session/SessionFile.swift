@@ -1,4 +1,4 @@
-// Which session this node had when it last ran, for its next life.
+// The saved session that a node's next process can resume.
 
 internal import Documents
 internal import LockLease
@@ -7,10 +7,10 @@ internal import Runner
 internal import Synchronization
 internal import Vocabulary
 
-/// The note of a session in a node's folder.
+/// The file in a node's data folder that records its session.
 ///
-/// A session is resumed only on the same boot of the same machine, at the same store, and once the
-/// process that had it is gone: so a copy of the folder elsewhere resumes nothing.
+/// A session is resumed only on the same boot of the same machine, with the same store, and once
+/// the process that held it is gone, so a copy of the folder elsewhere resumes nothing.
 struct SessionFile {
     private let path: String
 
@@ -18,10 +18,10 @@ struct SessionFile {
         path = RunnerPaths.sessionFile(in: dataFolder)
     }
 
-    /// Whether a former life has left one.
+    /// Whether a session file exists, as left by a previous process.
     var exists: Bool { FileStore.exists(path) }
 
-    /// Notes that this process has `session` at the store called `store`.
+    /// Records that this process holds `session` in the store identified by `store`.
     func write(_ session: SessionID, at store: String) throws(SystemError) {
         let ours = ProcessTable.entry(of: Machine.processID)
         let value: Value = [
@@ -34,9 +34,9 @@ struct SessionFile {
         try FileStore.rewrite(path, with: JSON.bytes(value), mode: 0o600)
     }
 
-    /// The session to go on with at the store called `store`, if there is one.
+    /// Returns the session to resume in the store identified by `store`, if there is one.
     ///
-    /// - Throws: That the file is there and cannot be read.
+    /// - Throws: If the file exists but cannot be read.
     func session(at store: String) throws -> SessionID? {
         guard let bytes = try FileStore.readIfPresent(path) else { return nil }
         let value = try JSON.parse(bytes)
@@ -51,7 +51,7 @@ struct SessionFile {
     }
 }
 
-/// Which session has been noted last, so that each is noted once.
+/// The session that was last saved, so that each is written only once.
 final class SavedSession: Sendable {
     private let session = Mutex<SessionID?>(nil)
 

@@ -1,4 +1,4 @@
-// A node's proof of life: when to renew, how long to trust it, and who else is dead.
+// A node's session: when to renew it, how long to trust it, and when other sessions are dead.
 
 package import LockLease
 package import Vocabulary
@@ -25,21 +25,21 @@ package import Vocabulary
 package struct SessionMachine: Equatable, Sendable {
     package enum Event: Equatable, Sendable {
         case start
-        /// Begins with the session of this node's former life, if that still lives.
+        /// Starts by resuming the session of this node's previous process, if it is still alive.
         case resume(SessionID)
-        /// Answers to ``Action/resume(_:)``.
+        /// The results of ``Action/resume(_:)``.
         case resumed(SessionID, sentAt: MonotonicInstant)
         case resumeFailed(SessionID, isLost: Bool)
-        /// Answers to ``Action/open``; the request was sent at `sentAt`.
+        /// The results of ``Action/open``; the request was sent at `sentAt`.
         case opened(SessionID, sentAt: MonotonicInstant)
         /// The store works, and has a live session of this node's name.
         case openRefused
         case openFailed
-        /// Answers to ``Action/renew(_:)``.
+        /// The results of ``Action/renew(_:)``.
         case renewed(SessionID, sentAt: MonotonicInstant)
         case renewFailed(SessionID, isLost: Bool)
         case observed([SessionView])
-        /// Kills moved, or something else that a renewal answers.
+        /// Kill orders, or other data that a renewal returns, have changed.
         case hurry
         case deadlineReached
     }
@@ -52,21 +52,22 @@ package struct SessionMachine: Equatable, Sendable {
         /// How long the session may be relied on; `nil`: not at all.
         case trust(SessionID?, until: MonotonicInstant?)
         case expire(SessionID, observed: Beat)
-        /// `endedFor`: How long this node has known that the session has ended.
+        /// Take over a session's runs; `endedFor` is how long this node has known that it has
+        /// ended.
         case takeOver(SessionID, endedFor: Duration = .zero)
         case wake(at: MonotonicInstant)
     }
 
     private enum Phase: Equatable {
         case idle
-        /// `until`: not asked again before then; `nil`: the answer is awaited.
+        /// Resuming a session; `until` is the next retry, or `nil` while a response is pending.
         case resuming(SessionID, until: MonotonicInstant?)
         case opening
         case waiting(until: MonotonicInstant)
         case live(SessionID)
     }
 
-    /// One session of another node, as last seen to move.
+    /// The last observed beat of another node's session, and when it was first seen.
     private struct Observation: Equatable {
         var beat: Beat
         var since: MonotonicInstant
@@ -78,7 +79,7 @@ package struct SessionMachine: Equatable, Sendable {
     private var nextObservation: MonotonicInstant?
     private var observations: [SessionID: Observation] = [:]
     private var observedAt: MonotonicInstant?
-    /// When the store has last answered a write of this node.
+    /// The time at which the store last responded to a write from this node.
     private var wroteAt: MonotonicInstant?
     private var ended = EndedSessions()
     private var renewalsUnderWay = 0
@@ -162,8 +163,8 @@ package struct SessionMachine: Equatable, Sendable {
     private mutating func openRefused(at now: MonotonicInstant) -> [Action] {
         let retry = now.advanced(by: settings.reopenInterval)
         phase = .waiting(until: retry)
-        // The namesake in the way may be this node's own former life, with nobody else left to see
-        // that it is dead.
+        // The conflicting session may be that of this node's previous process, with no other node
+        // left to expire it.
         return [.observe] + wake(at: retry, now)
     }
 
@@ -179,12 +180,12 @@ package struct SessionMachine: Equatable, Sendable {
         return [trust(session, sentAt: sentAt)] + proceed(at: now)
     }
 
-    /// Trust runs from before the request left, not from when its answer came.
+    /// Extends trust from the time the request was sent, not from when the response arrived.
     private func trust(_ session: SessionID, sentAt: MonotonicInstant) -> Action {
         .trust(session, until: sentAt.advanced(by: settings.term * 0.6))
     }
 
-    /// A session found dead is never renewed again; a new one follows at once.
+    /// Abandons a dead session for good, and immediately opens a new one.
     private mutating func lose() -> [Action] {
         phase = .opening
         renewalsUnderWay = 0
@@ -193,7 +194,7 @@ package struct SessionMachine: Equatable, Sendable {
         return [.trust(nil, until: nil), .open]
     }
 
-    /// Does what has become due, and says when to look again.
+    /// Returns the actions that are due, including the next wake-up.
     private mutating func proceed(at now: MonotonicInstant) -> [Action] {
         switch phase {
         case .idle, .opening, .resuming(_, nil):
@@ -210,7 +211,7 @@ package struct SessionMachine: Equatable, Sendable {
             var actions: [Action] = []
             if let due = nextRenewal, due <= now {
                 nextRenewal = now.advanced(by: settings.renewalInterval)
-                // A store that does not answer is not asked a third time before it does.
+                // Keep at most two renewals in flight to an unresponsive store.
                 if renewalsUnderWay < 2 {
                     renewalsUnderWay += 1
                     actions.append(.renew(session))
@@ -227,17 +228,17 @@ package struct SessionMachine: Equatable, Sendable {
         }
     }
 
-    /// Asks to be woken, unless a wake-up that was asked for before comes early enough: each asks
-    /// for the next one, so every one too many would go on for ever.
+    /// Requests a wake-up unless a pending one is early enough; each wake-up requests the next, so
+    /// a duplicate would repeat forever.
     private mutating func wake(at instant: MonotonicInstant, _ now: MonotonicInstant) -> [Action] {
         if let wakeAt, wakeAt > now, wakeAt <= instant { return [] }
         wakeAt = instant
         return [.wake(at: instant)]
     }
 
-    /// Notes which sessions moved, and ends those that have stood still for too long.
+    /// Records which sessions were renewed, and expires those that have stalled for too long.
     ///
-    /// Without a session of our own nothing can be taken over.
+    /// This node cannot take over runs without a session of its own.
     private mutating func judge(
         _ views: [SessionView],
         ours: SessionID?,
@@ -270,11 +271,11 @@ package struct SessionMachine: Equatable, Sendable {
     }
 }
 
-/// How often a node proves that it lives.
+/// The timing of session renewals and liveness checks.
 package struct SessionSettings: Equatable, Sendable {
     /// How long a session may go without a renewal; others act after 1.2 of it; default 10 s.
     package var term = Duration.seconds(10)
-    /// How often the others are looked at; a read, not a write; default 1 s.
+    /// How often other nodes' sessions are checked, which needs only a read; default 1 s.
     package var observationInterval = Duration.seconds(1)
     /// How long to wait after a refusal to open; default 1 s.
     package var reopenInterval = Duration.seconds(1)

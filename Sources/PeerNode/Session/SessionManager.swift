@@ -4,13 +4,13 @@ package import LockLease
 package import Platform
 package import Vocabulary
 
-/// Keeps this node's session, and ends those of the dead.
+/// Maintains this node's session, and expires the sessions of dead nodes.
 package actor SessionManager {
-    /// What the rest of the node learns from here.
+    /// A notification for the rest of the node.
     package enum Update: Sendable {
         case trusted(SessionID?, until: MonotonicInstant?)
         case renewal(Renewal)
-        /// Runs of a dead node that this one has given their verdict.
+        /// The runs of a dead node that this node has closed.
         case tookOver([RunRecord])
         /// Another live node has our name.
         case nameInUse(StoreError)
@@ -67,15 +67,15 @@ package actor SessionManager {
         }
     }
 
-    /// The session that lives, as far as is known here.
+    /// The live session, as far as this node knows.
     package var current: SessionID? { session }
 
-    /// Renews soon: something that a renewal answers has moved.
+    /// Renews the session early, because data that a renewal returns has changed.
     package func hurry() {
         handle(.hurry)
     }
 
-    /// Ends the session in good order; no claim may be under way.
+    /// Closes the session gracefully; no claim may be in flight.
     package func close() async {
         work.close()
         guard let session else { return }

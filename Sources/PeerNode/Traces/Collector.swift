@@ -1,4 +1,4 @@
-// Where spans go.
+// The destination of exported trace spans.
 
 internal import HTTPClient
 internal import Membership
@@ -14,10 +14,10 @@ struct Collector: Sendable {
     private let url: String
     private let headers: FileSetting<Headers>
 
-    /// `endpoint`: With or without the path of traces.
+    /// Creates a collector for `endpoint`, which may include or omit the traces path.
     ///
-    /// `headerLines`: Such as `Authorization: Bearer x`; errors do not repeat them. They are read
-    /// again from `file` for each call.
+    /// `headerLines` holds headers such as `Authorization: Bearer x`, which errors never quote.
+    /// They are read again from `file` for each call.
     init(endpoint: String, headerLines: String = "", from file: String? = nil) throws(MemberError) {
         guard endpoint.wholeMatch(of: #/https?://[^\s/?#:][^\s?#]*/#) != nil else {
             throw MemberError("--otlp-endpoint is no URL. Write one such as http://localhost:4318")

@@ -1,9 +1,9 @@
-// Spans as a collector takes them; pure.
+// The encoding of spans for a collector; pure.
 
 internal import LockLease
 internal import Vocabulary
 
-/// An `ExportTraceServiceRequest` in JSON: ids are hexadecimal, and 64-bit numbers are texts.
+/// An `ExportTraceServiceRequest` in JSON: IDs are hexadecimal, and 64-bit numbers are strings.
 ///
 /// - SeeAlso: OTLP 1.5, "JSON Protobuf Encoding".
 enum SpanDocument {
@@ -17,7 +17,7 @@ enum SpanDocument {
         return ["resourceSpans": [["resource": ["attributes": service], "scopeSpans": [scope]]]]
     }
 
-    /// How many spans an answer of success says that the collector has left out.
+    /// Returns the number of spans that the collector's success response reports as rejected.
     static func rejectedCount(in answer: Value) -> Int {
         let count = answer["partialSuccess"]?["rejectedSpans"]
         return max(0, count?.integer.map { Int($0) } ?? Int(count?.string ?? "") ?? 0)
