@@ -1,4 +1,4 @@
-// Where a runner hears from its node: one connection at a time, the newest counts.
+// The runner's server for its node; a new connection replaces the previous one.
 
 internal import LockLease
 internal import LogSink
@@ -16,20 +16,20 @@ package actor RunnerServer {
     private var listener: Socket?
     private var node: LineChannel?
     private var hasGreeted = false
-    /// Of ``node``; what is left of a former one is ordered again, or closed by the next.
+    /// The requests of ``node``; the next node resends or closes what an earlier one left.
     private var requests = RequestQueue()
     let decoder: SideThread
-    /// Kept locked while there are runs.
+    /// The hold file, which stays locked while there are runs.
     private var hold: (path: String, lock: FileLock)?
-    /// What was last noted beside the hold.
+    /// The expiry that was last written next to the hold file.
     private var heldUntil: MonotonicInstant?
     private(set) var isStopping = false
-    /// Every run is reported.
+    /// Whether a stop has finished, so that every run is reported.
     private var hasStopped = false
     private var isLeaving = false
     private var isOutdated = false
     private var takesStarts = true
-    /// Of the jobs that have run since the logs were last pruned.
+    /// The tenant of each job that has run since the logs were last pruned.
     private var newTenants: [UID: String] = [:]
     private var waiter: CheckedContinuation<Void, Never>?
 
@@ -50,9 +50,9 @@ package actor RunnerServer {
         self.log = log
     }
 
-    /// Lets a node in, from now on.
+    /// Starts accepting connections from the node.
     ///
-    /// - Throws: ``SystemError`` if the socket cannot be made.
+    /// - Throws: ``SystemError`` if the socket cannot be created.
     package func open(_ manager: RunManager) throws(SystemError) {
         self.manager = manager
         manager.assumeIsolated {
@@ -68,7 +68,7 @@ package actor RunnerServer {
         lookAroundLater()
     }
 
-    /// Returns once the runner has been told to stop, or nobody needs it.
+    /// Returns once the runner has been stopped or is no longer needed.
     package func ended() async {
         guard !isLeaving else { return }
         await withTaskCancellationHandler {
@@ -78,7 +78,7 @@ package actor RunnerServer {
         }
     }
 
-    /// Leaves further runs to the next runner: the node orders again what that one does not know.
+    /// Ignores further starts; the node resends them to the next runner.
     func refuseStarts() {
         takesStarts = false
     }
@@ -92,7 +92,7 @@ package actor RunnerServer {
         hold = nil
     }
 
-    /// Passes a report on, if a node listens; it is asked for again by the next one.
+    /// Sends a report if a node is connected; the next node to connect requests it again.
     func tell(_ report: RunReport) {
         if hasGreeted { node?.gather(RunnerEvent.report(report).line) }
         // This process may die together with its node, and the run would then be done again.
@@ -107,9 +107,9 @@ package actor RunnerServer {
     private func accept() {
         guard let socket = listener?.accept() else { return }
         guard socket.isOwnUser else { return log.warning("runner.stranger") }
-        // What is about to leave takes no orders: the next runner will.
+        // A stopping runner accepts no connections; the next runner will.
         guard !isStopping else { return }
-        // A node that has started again is the only one: its former life is gone.
+        // A new connection means that the node restarted, and its previous process is gone.
         node?.close()
         hasGreeted = false
         requests = RequestQueue()
@@ -136,7 +136,9 @@ package actor RunnerServer {
         }
     }
 
-    /// The loop has to hear of trust meanwhile, or one tenant's order would end everybody's runs.
+    /// Decodes a long line off the loop, which must keep receiving trust renewals.
+    ///
+    /// Otherwise one tenant's large order could end every tenant's runs.
     private func decodeAside(_ line: [UInt8]) {
         requests.keepPlace()
         decoder.compute {
@@ -175,7 +177,7 @@ package actor RunnerServer {
             }
             node?.send(RunnerEvent.callback(number, isKnown: isKnown).line)
         case .deliver(let number, let delivery):
-            // Only the node that has asked knows the number.
+            // The request number is valid only on the connection that sent it.
             Task { [node] in
                 let attempt = await manager.sender.send(delivery)
                 if node === self.node { node?.send(RunnerEvent.tried(number, attempt).line) }
@@ -203,7 +205,7 @@ package actor RunnerServer {
         node.send(RunnerEvent.hello(settings.words).line)
         guard settings.words.common(with: spoken) != nil else {
             log.error("runner.other-version", ["node": "\(spoken)", "runner": "\(settings.words)"])
-            // Whom it does not understand cannot keep it here.
+            // An incompatible node must not keep this runner alive.
             node.close()
             self.node = nil
             return lookAroundLater()
@@ -239,7 +241,7 @@ package actor RunnerServer {
         }
     }
 
-    /// Has the hold outlast this process for as long as the leases that workers are given.
+    /// Extends the hold beyond this process's lifetime, until the workers' leases have expired.
     private func prolongHold() {
         if let end = manager?.assumeIsolated({ $0.cancelledBy }) { prolongHold(until: end) }
     }
@@ -254,7 +256,7 @@ package actor RunnerServer {
         }
     }
 
-    /// Without a node and without runs there is no session to speak for.
+    /// Releases the hold once there is no node and no run, and so no session to protect.
     private func releaseHold() {
         guard node == nil else { return }
         holdForUnrecordedEnds()
@@ -300,7 +302,9 @@ package actor RunnerServer {
 
     // MARK: Leaving
 
-    /// Only when a node has come: it has just proved that the new program and settings work.
+    /// Checks whether the runner is outdated, and if so exits once it is idle.
+    ///
+    /// Called only when a node connects, which proves that the new program and settings work.
     private func checkWhetherOutdated() {
         do throws(SystemError) {
             guard !isOutdated, try settings.isOutdated else { return }
@@ -317,7 +321,8 @@ package actor RunnerServer {
         leaveOnceIdle()
     }
 
-    /// systemd ends whatever is left in the unit, also what runs have left behind on purpose.
+    /// Exits once idle; under systemd it also waits for processes that runs left on purpose, which
+    /// would be killed with the unit.
     private func leaveOnceIdle() {
         if isIdle, settings.service == nil || cgroups?.hasLeftovers != true { return leave() }
         loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(230))) { [weak self] in
@@ -336,8 +341,8 @@ package actor RunnerServer {
         }
     }
 
-    /// Leaves if nobody has come back, nothing runs and every log is written; what is not recorded
-    /// is on the disk.
+    /// Exits if no node has reconnected, nothing runs and every log is written; unrecorded reports
+    /// are safe on disk.
     private func lookAround() {
         guard node == nil, !isLeaving else { return }
         if isIdle { leave() } else { lookAroundLater() }

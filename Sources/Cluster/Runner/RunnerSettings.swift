@@ -1,4 +1,4 @@
-// What a runner is told when it starts.
+// A runner's startup settings and file locations.
 
 package import LogSink
 internal import Platform
@@ -7,14 +7,14 @@ package import Vocabulary
 /// The settings of one runner.
 package struct RunnerSettings: Sendable {
     package var name: NodeName
-    /// The folder of its node.
+    /// The data folder of the runner's node.
     package var dataFolder: String
-    /// How long a runner without a node and without runs stays.
+    /// How long a runner with no node and no runs waits before exiting.
     package var patience = Duration.seconds(30)
     package var host = RunnerHost()
-    /// The versions of its words with the node that it speaks.
+    /// The versions of the runner protocol that it supports.
     package var words = runnerProtocolVersions
-    /// `nil`: its node has started it.
+    /// The settings for running under systemd; `nil` if the node started the runner.
     package var service: RunnerService?
 
     package init(name: NodeName, dataFolder: String) {
@@ -22,7 +22,7 @@ package struct RunnerSettings: Sendable {
         self.dataFolder = dataFolder
     }
 
-    /// The log store that the node has named, else its own file.
+    /// The log store that the node configured, or else the local file.
     var logStore: LogStoreURL {
         get throws(LogError) {
             if let service { return service.logStore ?? .local(in: dataFolder) }
@@ -36,7 +36,7 @@ package struct RunnerSettings: Sendable {
         }
     }
 
-    /// The log store's URL as the operator's file has it, or else as the latest node was given it.
+    /// The log store's URL, from the operator's file or else from the latest node's settings.
     func logStoreSetting() throws -> FileSetting<String> {
         let text = try logStore.text
         if let service { return FileSetting(text, path: service.logStorePath) }
@@ -49,7 +49,7 @@ package struct RunnerSettings: Sendable {
         )
     }
 
-    /// Whether a runner that started now would be another.
+    /// Whether a runner started now would have a different program or settings.
     var isOutdated: Bool {
         get throws(SystemError) {
             if let service { return service.isOutdated() }
@@ -59,19 +59,19 @@ package struct RunnerSettings: Sendable {
         }
     }
 
-    /// Where it is found, and what says that it is there.
+    /// The folder with the runner's socket and status files.
     var doorFolder: String { RunnerPaths.folder(in: dataFolder) }
 }
 
-/// What is different about a runner that systemd starts, in a unit of its own.
+/// The additional settings of a runner that systemd starts in its own unit.
 ///
-/// It stays without a node, and it ends whenever it is outdated and idle, to be started anew.
+/// Such a runner keeps running without a node, and exits to be restarted when outdated and idle.
 package struct RunnerService: Sendable {
-    /// It starts before its node, which therefore cannot tell it; `nil`: its own file.
+    /// The log store, set here because the runner starts before its node; `nil` for the local file.
     let logStore: LogStoreURL?
     /// The file that ``logStore`` comes from, if any.
     let logStorePath: String?
-    /// How long runs may finish when it is told to stop.
+    /// How long runs may take to finish when the runner is stopped.
     let grace: Duration
     /// Whether its program or its settings have been replaced since it started.
     let isOutdated: @Sendable () -> Bool
@@ -89,26 +89,26 @@ package struct RunnerService: Sendable {
     }
 }
 
-/// What the host's owner has said about tasks, as words of a command line.
+/// The host owner's settings for tasks, as given on the command line.
 package struct RunnerHost: Equatable, Sendable {
-    /// Where the rule is that nobody need have written.
+    /// The default path of the host rule, where the file is optional.
     package static let standardRulePath = "/etc/rota/host.rule"
 
-    /// A file with what tasks may do here, which must be there; `nil`: the standard one, if it is.
+    /// The host rule's file, which must exist; `nil` uses the default one if present.
     package var rulePath: String?
     /// The folders that secrets may be in; empty: ``SecretResolver/standardFolder``.
     package var secretFolders: [String] = []
-    /// Networks that HTTP tasks may not reach, or may after all; empty: the standard ones.
+    /// The networks denied or explicitly allowed to HTTP tasks; empty for the defaults.
     package var addresses = ""
-    /// As whom tasks run that name no user; `nil`: as the runner's own.
+    /// The default user for tasks; `nil` means the runner's own user.
     package var taskUser: String?
 
     package init() {}
 
-    /// Where the rule is looked for.
+    /// The effective path of the host rule.
     package var ruleFile: String { rulePath ?? Self.standardRulePath }
 
-    /// As a runner's command line says it.
+    /// These settings as arguments for a runner's command line.
     package var arguments: [String] {
         var words: [String] = []
         if let rulePath { words += ["--host-rule", rulePath] }
@@ -121,10 +121,10 @@ package struct RunnerHost: Equatable, Sendable {
     /// What a node writes into ``RunnerPaths/hostFile(in:)``.
     package var fileBytes: [UInt8] { arguments.flatMap { Array($0.utf8) + [0] } }
 
-    /// The rule as its file has it now.
+    /// Reads the current rule from its file.
     ///
-    /// - Throws: ``HostRuleError`` if it is not to be trusted or understood, or a file that was
-    ///   named is not there: somebody meant something by it.
+    /// - Throws: ``HostRuleError`` if the file is untrusted or invalid, or if an explicitly named
+    ///   file is missing, since the owner intended some rule.
     package func readRule() throws(HostRuleError) -> HostRule {
         guard let rulePath else {
             return try HostRuleFile.read(Self.standardRulePath) ?? HostRule()
@@ -140,45 +140,45 @@ package struct RunnerHost: Equatable, Sendable {
     }
 }
 
-/// Where a node and its runner meet.
+/// The paths that a node and its runner share.
 package enum RunnerPaths {
     package static let socket = "door"
 
     package static func folder(in dataFolder: String) -> String { dataFolder + "/runner" }
-    /// Names the process, for people and for what has to end it.
+    /// The file with the runner's pid, for operators and for tools that must stop it.
     static func processFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/pid"
     }
 
-    /// Names the cgroup below which its runs have theirs, for people and for what cleans up.
+    /// The file that names the parent of the runs' cgroups, for operators and cleanup tools.
     package static func cgroupFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/cgroup"
     }
 
-    /// Names the session that the node resumes after a restart.
+    /// The file that names the session which the node resumes after a restart.
     package static func sessionFile(in dataFolder: String) -> String { dataFolder + "/session" }
 
-    /// Says why the log store does not work; it is there only for as long as that lasts.
+    /// The file with the log store's error, which exists only while the failure lasts.
     package static func logFailureFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/log-failure"
     }
 
-    /// Has the time at which `log-limit` has last removed logs.
+    /// The file with the time at which `log-limit` last removed logs.
     package static func logLimitFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/log-limit-reached"
     }
 
-    /// Is there while an outdated runner waits for a moment without runs.
+    /// A marker file that exists while an outdated runner waits to become idle.
     package static func outdatedFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/outdated"
     }
 
-    /// What the node that was started last has been told about tasks.
+    /// The file with the task settings of the most recently started node.
     package static func hostFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/host"
     }
 
-    /// The log store's address, as the node was told it: it may hold a password.
+    /// The file with the node's log store URL, which may contain a password.
     package static func logStoreFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/log-store"
     }

@@ -1,14 +1,14 @@
-// What a runner must know of a session: whose runs may go on, and for how long.
+// The session whose runs a runner may continue, and for how long.
 
 internal import LockLease
 package import Vocabulary
 
-/// How far runs may rely on the session that claimed them.
+/// How long runs may rely on the session that claimed them.
 package struct SessionTrust: Equatable, Sendable {
     package let session: SessionID
-    /// Runs start until then, and none of them can be taken over.
+    /// The time until which runs may start and cannot be taken over.
     package let until: MonotonicInstant
-    /// How long they have between TERM and KILL afterwards: others may start them again soon.
+    /// The delay between TERM and KILL after `until`, when other nodes may soon restart the runs.
     package let grace: Duration
 
     package init(session: SessionID, until: MonotonicInstant, grace: Duration) {
@@ -17,10 +17,10 @@ package struct SessionTrust: Equatable, Sendable {
         self.grace = grace
     }
 
-    /// The trust in a session of `term`, as a renewal has granted it.
+    /// The trust that a renewal grants for a session with this `term`.
     ///
-    /// It ends after 0.6 of the term, and nobody takes over before 1.2: half a term is certain,
-    /// with some to spare for KILL.
+    /// Trust ends after 0.6 of the term, and no takeover happens before 1.2. A grace of half a term
+    /// is therefore safe, with some time to spare for KILL.
     package init(session: SessionID, until: MonotonicInstant, term: Duration) {
         self.init(session: session, until: until, grace: term / 2)
     }

@@ -1,8 +1,8 @@
-// Where work goes whose length a tenant decides, so that no loop waits for it.
+// A thread for work whose duration a tenant controls, so that it never blocks an event loop.
 
 package import Platform
 
-/// A thread beside a loop, for computing that touches nothing of the loop's.
+/// A helper thread for computations that do not touch an event loop's state.
 package final class SideThread: Sendable {
     private let own: EventLoop
     private let home: EventLoop
@@ -16,9 +16,9 @@ package final class SideThread: Sendable {
         own.stop()
     }
 
-    /// Computes `work` after what was given before, and hands the result to `take` on the loop.
+    /// Runs `work` after all earlier work, and passes the result to `take` on the loop.
     ///
-    /// `isBrief`: It takes less than waking a thread, so the loop does it, and out of turn.
+    /// `isBrief` work is cheaper than waking a thread, so it runs on the loop and out of order.
     package func compute<Result: Sendable>(
         isBrief: Bool = false,
         _ work: @escaping @Sendable () -> Result,

@@ -1,10 +1,10 @@
-// The specs of the last orders, each with its text.
+// A cache of recent orders' specs and their encodings.
 
 internal import Manifests
 internal import Synchronization
 internal import Vocabulary
 
-/// Writes and reads specs, and remembers the last few: timers bring the same one by the thousand.
+/// Encodes and decodes specs, caching the last few because timers repeat one thousands of times.
 final class SpecTexts: Sendable {
     static let shared = SpecTexts()
 
@@ -13,7 +13,7 @@ final class SpecTexts: Sendable {
 
     private let known = Mutex<[(digest: Digest, spec: JobSpec, text: String)]>([])
 
-    /// `digest` is the job's; it tells specs apart whose texts differ only in their normal form.
+    /// Encodes `spec`; the job's `digest` distinguishes specs that differ only in normal form.
     func text(of spec: JobSpec, _ digest: Digest) -> String {
         let found = known.withLock { $0.last { $0.digest == digest && $0.spec == spec } }
         if let found { return found.text }
@@ -22,7 +22,7 @@ final class SpecTexts: Sendable {
         return text
     }
 
-    /// `nil` if this release cannot read `text`.
+    /// Decodes a spec; `nil` if this release cannot parse `text`.
     func spec(of text: String, _ digest: Digest) -> JobSpec? {
         let found = known.withLock { $0.last { $0.digest == digest && $0.text == text } }
         if let found { return found.spec }

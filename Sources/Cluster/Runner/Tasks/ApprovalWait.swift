@@ -3,7 +3,7 @@
 internal import Platform
 internal import Vocabulary
 
-/// Keeps its run open until the deadline; an answer closes the run in the store, and ends this.
+/// Keeps its run open until the deadline, or until a decision closes the run in the store.
 struct ApprovalWait: ProcesslessTask {
     let loop: EventLoop
     let receive: TaskReceiver
@@ -17,7 +17,7 @@ struct ApprovalWait: ProcesslessTask {
 }
 
 extension ApprovalTask.Fallback {
-    /// What its run ends as when the deadline has passed.
+    /// The run's final state and message when the deadline has passed.
     var verdict: (RunState, String) {
         switch self {
         case .refuse: (.timedOut, "nobody has answered in time, which counts as refused")

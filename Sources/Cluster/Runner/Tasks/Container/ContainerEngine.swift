@@ -1,4 +1,4 @@
-// Calls podman for all runs of a runner, and sees that no container stays.
+// Calls podman for all runs of a runner, and ensures that no container is left behind.
 
 internal import Platform
 internal import Synchronization
@@ -6,19 +6,19 @@ internal import Vocabulary
 
 /// Owns podman's processes; called on the manager's loop only.
 ///
-/// They live in a cgroup beside those of runs. So no kill hits the process that records a
-/// container's exit, or the one that all containers of a user share. A note in the data folder
-/// names each container with its user, so that the next life removes what this one leaves.
+/// They have a cgroup separate from the runs', so a kill never hits the process that records a
+/// container's exit, or the one that a user's containers share. A marker file in the data folder
+/// names each container and its user, so that the next runner process can remove leftovers.
 final class ContainerEngine: Sendable {
-    /// What is kept of each stream of a call, from its end.
+    /// The number of trailing bytes kept from each output stream of a call.
     private static let keptBytes = 8_192
-    /// After its monitor was killed, a container may need a second one.
+    /// The number of removal attempts; a container whose monitor was killed may need a second.
     private static let removalTries = 4
 
     private struct Call {
         let child: ChildProcess
         var printed: [ChildStream: [UInt8]] = [:]
-        /// The time that it has overrun.
+        /// The timeout that the call exceeded, if it did.
         var overrun: Duration?
     }
 
@@ -28,7 +28,7 @@ final class ContainerEngine: Sendable {
     }
 
     let cgroups: CgroupRoot?
-    /// By user.
+    /// The state of podman repairs, keyed by user.
     private let repairs = Mutex<[String: Repair]>([:])
     private let notes: String
     private let loop: EventLoop
@@ -43,15 +43,15 @@ final class ContainerEngine: Sendable {
         self.log = log
     }
 
-    /// Of the calls under way.
+    /// The process ids of the podman calls in progress.
     var processIDs: [Int32] { calls.withLock { $0.values.map(\.child.processID) } }
 
-    /// Where podman's own processes are; it need not exist.
+    /// The cgroup of podman's own processes, which may not exist.
     var cgroup: CgroupFolder? { cgroups.map { CgroupFolder(path: $0.path + "/podman") } }
 
-    /// Starts `command`, and ends it after `patience`; it answers once, after this has returned.
+    /// Starts `command` with the timeout `patience`; `answer` is called once, after this returns.
     ///
-    /// With `forward`, all that it prints goes there as it comes.
+    /// If `forward` is set, it receives all output as it arrives.
     @discardableResult
     func call(
         _ command: ChildCommand,
@@ -86,16 +86,16 @@ final class ContainerEngine: Sendable {
         }
     }
 
-    /// Notes a container before it is created.
+    /// Writes a container's marker file before the container is created.
     func intend(_ plan: ContainerPlan) throws(SystemError) {
         try FileStore.makeFolder(notes, mode: 0o700)
         try FileStore.rewrite("\(notes)/\(plan.name)", with: Array(plan.user.name.utf8))
     }
 
-    /// A note that stays costs the next life one call.
+    /// Removes a container's marker file; a leftover one only costs the next runner one call.
     func forget(_ name: String) { FileStore.discard("\(notes)/\(name)") }
 
-    /// Removes a container; one that stays keeps its note, and is tried again every minute.
+    /// Removes a container; on failure its marker file stays, and removal is retried every minute.
     func remove(
         _ name: String,
         of user: HostUser,
@@ -122,9 +122,9 @@ final class ContainerEngine: Sendable {
         }
     }
 
-    /// Has podman forget the processes of `user`'s containers, unless it has since `brokenAt`.
+    /// Resets podman's record of `user`'s container processes, unless done since `brokenAt`.
     ///
-    /// All who ask share one call: a second would stop the containers that have started since.
+    /// Concurrent callers share one call: a second would stop the containers started since.
     func repair(
         for user: HostUser,
         brokenAt: MonotonicInstant,
@@ -146,7 +146,7 @@ final class ContainerEngine: Sendable {
         }
     }
 
-    /// Removes, one by one, all that a previous life has noted; call it before the first run.
+    /// Removes the previous process's containers one by one; call it before the first run.
     func removeLeftovers() { remove(inTurn: (FileStore.names(in: notes) ?? [])[...]) }
 
     private func remove(inTurn names: ArraySlice<String>) {
@@ -181,7 +181,7 @@ final class ContainerEngine: Sendable {
     }
 
     private func finish(_ number: Int, with exit: ChildExit) -> Podman.Answer? {
-        // What podman has started may hold the pipes for much longer.
+        // Processes that podman started may keep the pipes open for much longer.
         calls.withLock { $0[number]?.child }?.closeOutput()
         guard let call = calls.withLock({ $0.removeValue(forKey: number) }) else { return nil }
         call.child.release()

@@ -1,57 +1,57 @@
-// The life of one container, from the look for its image to its removal.
+// The state machine of one container, from the image lookup to removal.
 
 internal import Platform
 internal import Vocabulary
 
-/// Decides which call of podman comes next; there is one at a time.
+/// Decides which podman call comes next; only one runs at a time.
 ///
-/// Each step is a call of its own, so that podman's failures are never taken for the task's exit
-/// code. The end is told once, and whatever may have been created is removed after it.
+/// Each step is a separate call, so that podman's failures are never mistaken for the task's exit
+/// code. The end is reported once, and anything that may have been created is then removed.
 struct ContainerMachine: Equatable, Sendable {
     enum Step: Equatable, Sendable {
-        /// Answers the image's id and digest.
+        /// Returns the image's id and digest.
         case findImage
         case pull
         case create(imageID: String)
         /// Makes the container's first process, which waits before it runs anything.
         case prepare
-        /// Answers that process's id.
+        /// Returns the id of the container's first process.
         case findProcess
-        /// Lets the task begin, and lasts as long as it does.
+        /// Starts the task, and lasts until it exits.
         case attach
-        /// Answers the container's state and exit code.
+        /// Returns the container's state and exit code.
         case readExit
     }
 
     enum Event: Equatable, Sendable {
         case begun
         case answered(Podman.Answer)
-        /// The answer to ``Action/confine(_:)``, with what has gone wrong.
+        /// The response to ``Action/confine(_:)``, with the error if it failed.
         case confined(failure: String?)
-        /// `hasProgram`: Whether the task's program is there to get a signal.
+        /// A stop request; `hasProgram` is whether the task's program exists to receive a signal.
         case stop(EndSignal, hasProgram: Bool)
     }
 
     enum Action: Equatable, Sendable {
         case call(Step)
-        /// Ends the call under way, which then answers.
+        /// Kills the call in progress, which still delivers its result.
         case cancelCall
-        /// Has podman work again, and then begins anew.
+        /// Repairs podman's state, and then starts over.
         case repair
         /// Remembers the first process, and gives it the run's limits.
         case confine(Int32)
-        /// To the first process.
+        /// Sends a signal to the container's first process.
         case signal(EndSignal)
         case note(String)
         case recordImage(String)
         case end(RunMachine.Ending)
-        /// The last action, once.
+        /// Removes whatever was created; always the last action, and emitted once.
         case cleanUp(isCreated: Bool)
     }
 
     private let image: ImageName
     private let pull: ContainerTask.Pull
-    /// `nil` before the beginning and after the end.
+    /// The current step; `nil` before the start and after the end.
     private var step: Step?
     private var isRepaired = false
     private var isPulled = false
@@ -107,7 +107,7 @@ struct ContainerMachine: Equatable, Sendable {
         return [.note("pulling \(image.reference)")] + call(.pull)
     }
 
-    /// By the image's id, so that what runs is what is recorded, whoever moves its tag meanwhile.
+    /// Creates the container by image id, so that the recorded image runs even if its tag moves.
     private mutating func create(from words: [String]) -> [Action] {
         guard words.count == 2,
             let pinned = ImageName("\(image.repository)@\(image.digest ?? words[1])")
@@ -131,9 +131,9 @@ struct ContainerMachine: Equatable, Sendable {
         let isFirst = !exchange(&isStopped, with: true)
         return switch step {
         case .findImage, .pull: [.cancelCall]
-        // Cut short, these would leave what podman cannot remove; nothing of the task runs yet.
+        // Interrupting these would leave state that podman cannot remove; the task has not begun.
         case .create, .prepare, .findProcess: []
-        // Podman would prepare anew a container that has ended before it began.
+        // Podman would reinitialize a container that was killed before it started.
         case .attach where isFirst && !hasProgram: [.cancelCall, .signal(.kill)]
         case .attach, .readExit, nil: [.signal(signal)]
         }

@@ -1,21 +1,21 @@
-// What podman is told for one container.
+// The podman commands for one container.
 
 internal import Documents
 internal import Platform
 internal import Vocabulary
 
-/// A container that its host allows, as calls of podman.
+/// Builds the podman commands for a container that the host rule allows.
 struct ContainerPlan: Sendable {
-    /// By which people find Rota's containers; its value is the run.
+    /// The label that identifies Rota's containers; its value is the run's id.
     static let label = "rota.run"
     /// The longest line that podman reads from a file of variables.
     private static let lineBytes = 65_000
 
     let run: RunID
-    /// With all its variables, and the limits that it has in all.
+    /// The task with all its variables and its effective limits.
     let task: ContainerTask
     let user: HostUser
-    /// Those of the limits that no cgroup holds.
+    /// The limits that no cgroup enforces.
     var processLimits = TaskLimits()
     var allowsNewPrivileges = true
 
@@ -59,7 +59,7 @@ struct ContainerPlan: Sendable {
         }
     }
 
-    /// `nil`: as long as it likes.
+    /// The timeout of `step`; `nil` for none.
     func patience(for step: ContainerMachine.Step) -> Duration? {
         switch step {
         case .pull: task.pullTimeout
@@ -72,7 +72,7 @@ struct ContainerPlan: Sendable {
 
     private func podman(_ words: String...) -> ChildCommand { Podman.command(words, as: user) }
 
-    /// No value is an argument, which every user of the host could read.
+    /// The `create` command; variables' values stay out of its arguments, which any user can read.
     private func creation(from image: String) -> ChildCommand {
         var command = podman("create", "--name=\(name)", "--label=\(Self.label)=\(run.text)")
         var lines = ""
@@ -121,7 +121,7 @@ struct ContainerPlan: Sendable {
         return options
     }
 
-    /// A variable in a file of such; `nil` if no line can hold it.
+    /// Formats a variable as a line of an env file; `nil` if it cannot fit on one.
     private static func line(_ name: String, _ value: String) -> String? {
         let line = "\(name)=\(value)"
         let fits = line.utf8.count <= lineBytes && !line.utf8.contains { [0, 10, 13].contains($0) }

@@ -5,10 +5,10 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// A container under way.
+/// A running container task.
 ///
-/// Its end is proven by the kernel, not by podman: when the first process of a namespace has
-/// ended, all others have.
+/// The kernel proves its end, not podman: when the first process of a PID namespace has ended, all
+/// others have too.
 ///
 /// - SeeAlso: pid_namespaces(7).
 final class ContainerRun: RunningTask {
@@ -26,9 +26,9 @@ final class ContainerRun: RunningTask {
     private let begin = SystemClock.monotonic
     private let state: Mutex<State>
 
-    /// Begins; its events come after this has returned.
+    /// Starts the container; its events arrive after this returns.
     ///
-    /// - Throws: ``SpawnError`` if its note or its cgroup cannot be made.
+    /// - Throws: ``SpawnError`` if its marker file or its cgroup cannot be created.
     init(
         _ plan: ContainerPlan,
         by engine: ContainerEngine,
@@ -66,7 +66,7 @@ final class ContainerRun: RunningTask {
     func closeOutput() { state.withLock(\.call)?.closeOutput() }
 
     func release() {
-        // Only after a run was given up is a call left; its answer leads to the removal.
+        // A call remains only if the run was abandoned; its result then triggers the removal.
         state.withLock(\.call)?.end(.kill)
         cgroup?.remove()
     }
@@ -104,7 +104,8 @@ final class ContainerRun: RunningTask {
     private func call(_ step: ContainerMachine.Step) {
         var command = plan.command(for: step)
         if step == .prepare {
-            // The container sees the cgroup that it is born in; runtimes size their heaps by it.
+            // The container sees the cgroup in which it is created; runtimes size their heaps by
+            // it.
             command.cgroup = cgroup
             command.mark = ProcessMark(plan.run.text)
         }
@@ -120,10 +121,10 @@ final class ContainerRun: RunningTask {
         state.withLock { $0.call = child }
     }
 
-    /// Leaves `process` alone in the run's cgroup, so that limits count the task and not podman.
+    /// Makes `process` the only member of the run's cgroup, so that limits exclude podman.
     private func failure(ofConfining process: Int32) -> String? {
         let members = cgroup?.processIDs ?? []
-        // The task's user can make podman name any process, and the runner could end any.
+        // The task's user can make podman report any pid, and the runner could kill any process.
         guard let entry = ProcessTable.entry(of: process),
             members.contains(process) || ProcessMark(of: process) == ProcessMark(plan.run.text)
         else { return "podman names process \(process), which is not of this run" }
@@ -139,7 +140,7 @@ final class ContainerRun: RunningTask {
     }
 
     private func finish() {
-        // What a failed preparation has left.
+        // Kill any processes left by a failed preparation.
         cgroup?.kill()
         state.withLock { $0.isCleanedUp = true }
     }

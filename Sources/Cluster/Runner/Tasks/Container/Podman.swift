@@ -1,4 +1,4 @@
-// How podman is called, and how its answers are read.
+// Builds podman commands and parses their output.
 
 internal import Platform
 internal import Vocabulary
@@ -7,23 +7,23 @@ internal import Vocabulary
 ///
 /// - SeeAlso: podman(1).
 package enum Podman {
-    /// What a call has come to.
+    /// The result of a podman call.
     enum Answer: Equatable, Sendable {
-        /// With the words that it has printed.
+        /// The call succeeded and printed these words.
         case done([String])
         case failed(String)
     }
 
-    /// For a call that neither pulls nor runs the task; some storage drivers copy the whole image.
+    /// The timeout of calls other than pull and attach; some storage drivers copy the whole image.
     static let patience = Duration.seconds(300)
 
-    /// What podman gets of the runner's own variables.
+    /// The environment variables that podman inherits from the runner.
     private static let inherited = [
         "CONTAINERS_CONF", "CONTAINERS_REGISTRIES_CONF", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY",
         "http_proxy", "https_proxy", "no_proxy",
     ]
 
-    /// Where it is installed; `nil` if it is not.
+    /// The path of podman; `nil` if it is not installed.
     package static var program: String? { path(of: "podman") }
 
     /// Debian's packages that containers need, and whose programs this host lacks.
@@ -53,12 +53,12 @@ package enum Podman {
         return command
     }
 
-    /// Also ends it, and removes the volumes that its image has declared; none there is no failure.
+    /// The command that kills and removes a container, if it exists, and its image's volumes.
     static func removal(of name: String, as user: HostUser) -> ChildCommand {
         command(["rm", "--force", "--time=0", "--volumes", "--ignore", name], as: user)
     }
 
-    /// Whether it believes in containers whose processes are all gone, and so refuses any work.
+    /// Whether podman refuses all work because it still tracks containers whose processes are gone.
     static func needsRepair(_ failure: String) -> Bool {
         failure.contains("invalid internal status")
     }

@@ -1,4 +1,4 @@
-// The user ids that a user's containers have for the users inside them.
+// The subordinate id ranges to which the users inside a user's containers are mapped.
 
 package import Platform
 internal import Vocabulary
@@ -24,7 +24,7 @@ package enum SubordinateIDs {
 
     /// A free range for `user`, or `nil` if it has one in each of `tables`.
     ///
-    /// Users with neighbouring ids are offered different ranges, since all may be taken at once.
+    /// Users with neighbouring ids get different ranges, since all suggestions may be applied.
     package static func missing(for user: HostUser, in tables: [String]) -> ClosedRange<Int>? {
         let rows = tables.map { table in
             table.split(separator: "\n").map { $0.split(separator: ":") }.filter { $0.count == 3 }

@@ -1,4 +1,4 @@
-// What an executor's answers mean; pure.
+// Interprets the responses of an XXL-JOB executor; pure.
 
 internal import Documents
 internal import HTTPClient
@@ -7,7 +7,7 @@ internal import Vocabulary
 /// The outcome of one request to an executor.
 struct ExecutorAnswer: Sendable {
     let result: Result<HTTPAnswer, HTTPClientError>
-    /// Null if there is none, or it is no JSON.
+    /// The parsed response body; null if it is missing or not JSON.
     let body: Value
 
     init(_ result: Result<HTTPAnswer, HTTPClientError>) {
@@ -17,16 +17,16 @@ struct ExecutorAnswer: Sendable {
 
     var status: Int? { ifSuccessful { try result.get().status } }
     var isSuccess: Bool { body["code"] == 200 }
-    /// Whether the executor itself has answered, and not a proxy in its place.
+    /// Whether the executor itself responded, rather than a proxy in its place.
     var isThere: Bool { status.map { !(502...504).contains($0) } ?? false }
 
-    /// As the answer to `idleBeat`.
+    /// The executor's status, if this is a response to `idleBeat`.
     var beat: ExecutorWatch.Beat? {
         guard isThere else { return nil }
         return isSuccess ? .idle : body["code"] == 500 ? .busy : .unsupported
     }
 
-    /// As the answer to `run`; `nil` if the run has begun, or may have.
+    /// The failure in a response to `run`; `nil` if the run has begun, or may have.
     var refusal: RunMachine.Ending? {
         if case .failure(let error) = result, error.problem.isBeforeSending {
             return .failed("\(error)")
@@ -48,7 +48,7 @@ struct ExecutorAnswer: Sendable {
         )
     }
 
-    /// As the answer to `log` from `line` on; `nil` if there is no more now.
+    /// The text in a response to `log` that starts at `line`; `nil` if there is none yet.
     func page(from line: Int) -> (text: String, next: Int)? {
         guard
             let page = ["content", "data"].compactMap({ body[$0] }).first(where: {

@@ -6,16 +6,16 @@ internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// Speaks as XXL-JOB's admin does, from 2.2 to 3.4.
+/// Implements the admin's side of the XXL-JOB protocol, versions 2.2 to 3.4.
 struct ExecutorCall: Sendable {
     struct Executor: Sendable {
         let address: String
-        /// What it has registered with, and expects back.
+        /// The access token with which the executor registered, and which it expects in requests.
         let token: String
     }
 
     let task: ExecutorTask
-    /// In the order in which they are tried.
+    /// The candidate executors, in the order in which they are tried.
     let executors: [Executor]
     private let shard: Shard
     private let param: Value
@@ -61,14 +61,14 @@ struct ExecutorCall: Sendable {
         executors = all.indices.map { all[(first + $0) % all.count] }
     }
 
-    /// The first executor that answers, or the first that is idle.
+    /// The first executor that responds, or the first idle one if the task requires that.
     func choose() async -> Executor? {
         var doubtful: [(executor: Executor, isThere: Bool)] = []
         for executor in executors {
             let answer = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
-            // Any JSON will do for a beat: a refused run then says what is wrong.
+            // Accept any JSON for a beat: if the run is then refused, its error gives the cause.
             if task.pick == .idle ? answer.isSuccess : answer.body != .null { return executor }
-            // It has no `beat`, or a proxy answers for it.
+            // The executor lacks `beat`, or a proxy responded in its place.
             if task.pick != .idle, answer.status != nil {
                 doubtful.append((executor, answer.isThere))
             }
@@ -76,7 +76,7 @@ struct ExecutorCall: Sendable {
         return (doubtful.first(where: \.isThere) ?? doubtful.first)?.executor
     }
 
-    /// The store has decided on overlap, and the runner keeps the timeout.
+    /// Starts the run; overlap is decided by the store, and the timeout is enforced by the runner.
     func run(at executor: Executor) async -> ExecutorAnswer {
         await send(
             "run",

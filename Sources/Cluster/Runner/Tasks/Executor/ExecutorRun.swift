@@ -6,23 +6,23 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Starts the run once, copies its log, and ends with its callback or its executor's silence.
+/// Starts the run once, copies its log, and ends on its callback or when the executor goes silent.
 final class ExecutorRun: ProcesslessTask {
     private struct State {
         var outcome: CallbackOutcome?
         var isCancelled = false
         var isGraceOver = false
         var isReleased = false
-        /// Cancelled to look at once.
+        /// The current polling delay, which is cancelled to poll at once.
         var pause: Task<Void, Never>?
     }
 
     /// How far the executor's log has been copied.
     private struct Copy {
         var line = 1
-        /// Why the last page was not the end.
+        /// Why copying stopped before the end of the log.
         var obstacle: String?
-        /// An executor answers all of the rest at once, so one that was too large stays so.
+        /// Set if a response was too large; executors return the whole rest, so retries would fail.
         var isGivenUp = false
     }
 
@@ -36,7 +36,7 @@ final class ExecutorRun: ProcesslessTask {
         Task { tell(.ended(await run())) }
     }
 
-    /// The first callback counts.
+    /// Records the outcome from a callback; only the first one counts.
     func settle(_ outcome: CallbackOutcome) { change { $0.outcome = $0.outcome ?? outcome } }
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         change {
@@ -62,7 +62,7 @@ final class ExecutorRun: ProcesslessTask {
             )
         }
         note("runs at \(executor.address)")
-        // Without an answer it may have begun, so it is never sent again.
+        // The run may have begun even without a response, so the request is never resent.
         if let refusal = await call.run(at: executor).refusal { return refusal }
         return await follow(at: executor)
     }

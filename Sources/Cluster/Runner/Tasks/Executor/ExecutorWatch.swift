@@ -2,22 +2,22 @@
 
 internal import Vocabulary
 
-/// Decides when a run is given up.
+/// Decides when to stop waiting for a run's callback.
 ///
-/// XXL-JOB's admin asks `idleBeat` only to choose an executor. So some lack it, some always say
-/// busy or idle, and Java's says idle as soon as it has interrupted a handler.
+/// XXL-JOB's admin calls `idleBeat` only to choose an executor. So some executors lack it, some
+/// always report busy or idle, and Java's reports idle as soon as it has interrupted a handler.
 struct ExecutorWatch {
-    /// What an executor has said to `idleBeat`.
+    /// An executor's response to `idleBeat`.
     enum Beat { case busy, idle, unsupported }
 
-    /// Executors repeat a callback every 30 s, and count as gone after 90.
+    /// The silence after which an executor counts as gone; they repeat a callback every 30 s.
     private static let silence = Duration.seconds(90)
-    /// For one that has never said busy; so long the admin waits too.
+    /// The idle timeout for an executor that has never reported busy, the same as the admin's.
     private static let doubtfulIdleness = Duration.seconds(600)
     private static let shortestGrace = Duration.seconds(3)
 
     private var answeredAt: MonotonicInstant
-    /// When the run may last have been at work.
+    /// The last time at which the run may have been active.
     private var activeAt: MonotonicInstant
     private var wasBusy = false
     private var killTakenAt: MonotonicInstant?
@@ -31,7 +31,7 @@ struct ExecutorWatch {
     var isKillTaken: Bool { killTakenAt != nil }
 
     mutating func hear(_ beat: Beat, at now: MonotonicInstant) {
-        // One that has known the question has been replaced, as by a proxy's page.
+        // The executor supported `idleBeat` before, so this is something else, such as a proxy.
         guard beat != .unsupported || !wasBusy else { return }
         answeredAt = now
         wasBusy = wasBusy || beat == .busy

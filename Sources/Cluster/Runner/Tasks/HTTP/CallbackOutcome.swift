@@ -1,4 +1,4 @@
-// How somebody else says that asynchronous work is over.
+// The callback by which a remote server reports the end of asynchronous work.
 
 internal import Documents
 internal import Sealing
@@ -10,8 +10,8 @@ package struct CallbackOutcome: Equatable, Sendable {
     package static let messageLimit = 1_024
 
     package let succeeded: Bool
-    /// What the other side says about it; without control characters, and cut to 1,024 characters
-    /// and 4,096 bytes: one character may be of any length.
+    /// The server's message without control characters, cut to 1,024 characters and also to 4,096
+    /// bytes, since one character can be of any length.
     package let message: String
 
     package init(succeeded: Bool, message: String = "") {
@@ -27,12 +27,12 @@ package struct CallbackOutcome: Equatable, Sendable {
         )
     }
 
-    /// Why a body says nothing, with what to write instead.
+    /// Why a callback's body is invalid, and what to send instead.
     package struct ValidationError: Error, Equatable, Sendable {
         package let detail: String
     }
 
-    /// Reads a body that a stranger has sent.
+    /// Parses an untrusted request body.
     package init(body: [UInt8]) throws(ValidationError) {
         let value: Value
         do throws(DocumentError) {
@@ -49,14 +49,14 @@ package struct CallbackOutcome: Equatable, Sendable {
     }
 }
 
-/// Where the end of one run's asynchronous work is told.
+/// The URL and token with which the end of one run's asynchronous work is reported.
 package struct CallbackAddress: Equatable, Sendable {
-    /// Stands for the token where a member has checked the caller; no path can hold it.
+    /// Replaces the token when a member has authenticated the caller; no URL path can contain it.
     package static let vouched = ""
 
-    /// Handed to the server in `Rota-Callback`; has the token in it.
+    /// The URL sent to the server in `Rota-Callback`, which includes the token.
     package let url: String
-    /// What a caller must know; nobody can guess it.
+    /// The unguessable secret that a caller must present.
     package let token: String
 
     package init(url: String, token: String) {
@@ -64,7 +64,7 @@ package struct CallbackAddress: Equatable, Sendable {
         self.token = token
     }
 
-    /// 256 bits that nobody can guess, in hexadecimal digits.
+    /// Returns 256 random bits in hexadecimal.
     static func makeToken() -> String {
         SecureRandom.bytes(32).map { byte in
             let digits = String(byte, radix: 16)
@@ -72,7 +72,7 @@ package struct CallbackAddress: Equatable, Sendable {
         }.joined()
     }
 
-    /// Takes the same time for every wrong token of the right length.
+    /// Whether `text` is the token, compared in constant time if its length is right.
     func isToken(_ text: String) -> Bool {
         let (mine, theirs) = (Array(token.utf8), Array(text.utf8))
         guard mine.count == theirs.count, !mine.isEmpty else { return false }

@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// The requests of one run, one after the other.
 struct HTTPPlan {
-    /// The header that says where the end of asynchronous work is to be told.
+    /// The header with the URL to call when asynchronous work ends.
     static let callbackHeader = "Rota-Callback"
 
     /// The request to make now.
@@ -15,13 +15,13 @@ struct HTTPPlan {
     private var fallbacks: ArraySlice<String>
     private var redirectsLeft: Int
     private let redirectLimit: Int
-    /// What a stranger may see: our own headers without the callback.
+    /// The headers that are safe to send to another origin: Rota's own, without the callback.
     private let harmless: [(name: String, value: String)]
 
     /// Plans the first request, with `values` in the task's templates.
     ///
-    /// `callback` is where the end of asynchronous work is told; `addresses` says what the node's
-    /// owner lets tasks reach. Throws what has no value on this node.
+    /// `callback` is the URL to call when asynchronous work ends, and `addresses` limits what tasks
+    /// may reach. Throws if a template variable has no value on this node.
     init(
         _ task: HTTPTask,
         for order: RunOrder,
@@ -53,7 +53,7 @@ struct HTTPPlan {
         case nil: break
         }
         if let callback { headers.append((Self.callbackHeader, callback)) }
-        // Only a request without effects is sent on by itself to where a redirection points.
+        // By default, only requests without side effects follow redirects.
         let isSafe = ["GET", "HEAD"].contains(task.method)
         redirectLimit = task.redirectLimit ?? (isSafe ? 5 : 0)
         redirectsLeft = redirectLimit
@@ -67,7 +67,7 @@ struct HTTPPlan {
             ),
             headers: headers,
             body: Array(body.utf8),
-            // The run's own timeout comes first; this one ends what did not hear of it.
+            // The run's own timeout fires first; this one is a backstop.
             timeout: order.spec.timeout.map { $0 + order.spec.killGrace },
             connectTimeout: task.connectTimeout,
             maximumResponse: 1 << 40,
@@ -75,11 +75,11 @@ struct HTTPPlan {
         )
         call.addresses = addresses
         call.needsNewConnection = !fallbacks.isEmpty
-        // Who asks for a coding wants to see it.
+        // A task that sets `Accept-Encoding` gets the body still encoded.
         call.unpacksBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }
     }
 
-    /// Aims the request at the next address, and answers that; `nil` if it may have been sent.
+    /// Switches to the next fallback and returns it; `nil` if the request may have been sent.
     mutating func fallBack(after problem: HTTPClientError.Problem) -> String? {
         guard problem.isBeforeSending, redirectsLeft == redirectLimit,
             let origin = fallbacks.popFirst()
@@ -88,7 +88,7 @@ struct HTTPPlan {
         return origin
     }
 
-    /// Whether an answer with `status` and `location` sends us on.
+    /// Whether a response with `status` and `location` is a redirect to follow.
     func isRedirected(_ status: Int, _ location: String?) -> Bool {
         redirectLimit > 0 && location != nil && [301, 302, 303, 307, 308].contains(status)
     }
@@ -98,10 +98,10 @@ struct HTTPPlan {
         let words: String
     }
 
-    /// Makes the request to where an answer has sent us the next one.
+    /// Makes the redirect's target the next request.
     ///
-    /// Nobody but the server that the job names gets its headers, its body, its credentials, its
-    /// certificate or its callback; and what began encrypted stays so.
+    /// Only the server that the job names gets its headers, body, credentials, certificate or
+    /// callback. A redirect from HTTPS to HTTP is refused.
     ///
     /// - SeeAlso: RFC 9110, section 15.4.
     mutating func follow(_ status: Int, to location: String) throws(Refusal) {
@@ -138,9 +138,9 @@ struct HTTPPlan {
         call.url = redirect.url
     }
 
-    /// The request that ends asynchronous work at `location`, where its 202 said that it is.
+    /// The request that cancels asynchronous work at the `location` from its 202 response.
     ///
-    /// - Returns: `nil` for another server, which is none of our business.
+    /// - Returns: `nil` if `location` is on another server.
     func ending(at location: String) -> HTTPCall? {
         guard let place = Redirect(location: location, from: call.url), place.isSameOrigin else {
             return nil
@@ -158,7 +158,7 @@ struct HTTPPlan {
     }
 }
 
-/// What a timer's payload looks like; a webhook's body is kept without its headers.
+/// Guesses the media type of a timer's payload, since a webhook's headers are not stored.
 private func mediaType(of payload: String) -> String {
     guard JSON.skim(Array(payload.utf8)) == nil, !payload.isEmpty else { return "application/json" }
     let isForm =

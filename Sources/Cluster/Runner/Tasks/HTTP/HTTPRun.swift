@@ -1,4 +1,4 @@
-// HTTP tasks: one request, whose answer is the run's output.
+// HTTP tasks: one request, whose response is the run's output.
 
 internal import LogSink
 package import HTTPClient
@@ -6,7 +6,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// What HTTP tasks need of the world.
+/// The HTTP client interface that HTTP tasks use.
 package protocol HTTPSending: Sendable {
     func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPAnswer
     func stream(
@@ -17,26 +17,26 @@ package protocol HTTPSending: Sendable {
 
 extension HTTPClient: HTTPSending {}
 
-/// A request under way, or the work that it has begun elsewhere.
+/// A request in flight, or the asynchronous work that it started on a server.
 ///
-/// TERM cancels it; KILL gives it up, whether or not the client has noticed. Of work elsewhere TERM
-/// tells the server that does it, if that has said where to.
+/// TERM cancels the request; KILL abandons it, whether or not the client has noticed. For
+/// asynchronous work, TERM notifies the server if it provided a location.
 final class HTTPRun: RunningTask {
     private struct State {
         var request: Task<Void, Never>?
         var status: Int?
         var location: String?
-        /// The answer's beginning, for a pattern to be looked for in.
+        /// The start of the response body, kept for pattern matching.
         var head: [UInt8] = []
         var bodyBytes = 0
         /// Bytes that are on their way to the loop.
         var pending = 0
         var isPaused = false
-        /// A 202 has come, and the run goes on elsewhere.
+        /// The request plan, set once a 202 has arrived and the work continues on the server.
         var waiting: HTTPPlan?
-        /// What a callback said before the answer was complete.
+        /// The outcome from a callback that arrived before the response was complete.
         var early: CallbackOutcome?
-        /// It was told to end.
+        /// Whether the run has been asked to stop.
         var isEnding = false
         var isOver = false
     }
@@ -52,11 +52,11 @@ final class HTTPRun: RunningTask {
     private let valve = TransferFlowControl()
     private let state = Mutex(State())
 
-    /// Sends the request of `task`, with `values` in its templates; its events come after this has
-    /// returned.
+    /// Sends the request of `task`, with `values` in its templates; events arrive after this
+    /// returns.
     ///
-    /// `callback` is where the end of asynchronous work is told; such tasks need one. `addresses`
-    /// says what the node's owner lets tasks reach. `identity` is what the task's files hold.
+    /// Asynchronous tasks need `callback`, at which their end is reported. `addresses` limits what
+    /// tasks may reach. `identity` holds the contents of the task's TLS files.
     init(
         _ task: HTTPTask,
         for order: RunOrder,
@@ -107,7 +107,7 @@ final class HTTPRun: RunningTask {
         if signal == .terminate, let plan {
             endElsewhere(plan, location)
         }
-        // Not from within the call: the manager is in the middle of its actions.
+        // Defer this, because the manager is in the middle of its actions.
         if signal == .kill { loop.call { self.finish(.failed("the request was given up")) } }
     }
 
@@ -139,9 +139,9 @@ final class HTTPRun: RunningTask {
         valve.open()
     }
 
-    /// Somebody says that the work is over; `false` if that is not who was asked to.
+    /// Handles a callback that reports the work as finished; `false` if its token is wrong.
     ///
-    /// Only the first word counts; later ones are taken and change nothing.
+    /// Only the first callback counts; later ones are accepted and change nothing.
     func callback(token: String, outcome: CallbackOutcome) -> Bool {
         guard let callback, callback.isToken(token) else { return false }
         let isWaiting = state.withLock { state in
@@ -156,7 +156,7 @@ final class HTTPRun: RunningTask {
 // MARK: The request
 
 extension HTTPRun {
-    /// Makes one request after the other; answers how the task ended, or `nil` if it goes on.
+    /// Sends the plan's requests in turn; returns how the task ended, or `nil` if it continues.
     private func perform(_ first: HTTPPlan) async -> RunMachine.Ending? {
         var plan = first
         let start = SystemClock.monotonic
@@ -199,7 +199,7 @@ extension HTTPRun {
         return .failed("HTTP \(status), but the answer broke off: \(error)")
     }
 
-    /// On the client's thread.
+    /// Handles an event of the response, on the HTTP client's thread.
     private func receive(_ event: HTTPStreamEvent, _ plan: HTTPPlan) {
         switch event {
         case .head(let status, let headers):
@@ -207,7 +207,7 @@ extension HTTPRun {
             state.withLock { ($0.status, $0.location) = (status, location) }
         case .chunk(let bytes):
             let isFull: Bool? = state.withLock { state in
-                // What a redirect says beside where it leads is for people without redirects.
+                // Discard a redirect's body, which is only for clients that do not follow it.
                 guard !state.isOver, !plan.isRedirected(state.status ?? 0, state.location) else {
                     return nil
                 }
@@ -224,7 +224,7 @@ extension HTTPRun {
         }
     }
 
-    /// On the loop.
+    /// Passes body bytes on as output, on the event loop.
     private func deliver(_ bytes: [UInt8]) {
         let isOver = state.withLock { state in
             state.pending -= bytes.count
@@ -235,7 +235,7 @@ extension HTTPRun {
         if hasRoom { valve.open() }
     }
 
-    /// What a complete answer means.
+    /// Derives the task's outcome from a complete response.
     private func judge(
         _ status: Int,
         _ plan: HTTPPlan,
@@ -254,8 +254,8 @@ extension HTTPRun {
         guard let text = task.expectedBody, isExpected(status) else {
             return .exit(.httpStatus(status))
         }
-        // Read when the job was edited, so it can be read.
-        // A search through a megabyte is too long for the loop.
+        // The pattern was validated when the job was edited. Searching a megabyte would block the
+        // loop for too long.
         let isFound = await Task.detached {
             ifValid { try BytePattern(text) }?.isFound(in: head) ?? false
         }
@@ -284,7 +284,7 @@ extension HTTPRun {
         )
     }
 
-    /// Tells the server that the work is to end; it need not listen.
+    /// Asks the server to cancel the asynchronous work, which it may ignore.
     private func endElsewhere(_ plan: HTTPPlan, _ location: String?) {
         let call = location.flatMap(plan.ending(at:))
         Task { [self] in
@@ -315,7 +315,7 @@ extension HTTPRun {
         }
         guard isFirst else { return }
         receive(.outputClosed)
-        // Once the request is sent, the work may go on without it; only a callback tells its end.
+        // Once the request is sent, the work may outlive it; only a callback confirms its end.
         if case .failed(let why) = ending, task.isAsynchronous, state.withLock(\.isEnding) {
             receive(.ended(.abandoned(why.text)))
         } else {

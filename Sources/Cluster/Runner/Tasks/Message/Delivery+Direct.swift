@@ -5,9 +5,9 @@ package import Messages
 internal import Vocabulary
 
 extension Delivery {
-    /// One try from this process, which reads no secret from a file and starts no program.
+    /// Makes one attempt from this process, without reading secret files or starting programs.
     ///
-    /// `addresses`: As `--task-addresses` has it.
+    /// `addresses` has the format of `--task-addresses`.
     package func sendFromHere(reaching addresses: String) async -> Attempt {
         guard let rule = ifValid({ try AddressRule(addresses) }) else {
             return Attempt(.later, "--task-addresses cannot be read")

@@ -11,14 +11,14 @@ struct Mailer: Sendable {
 
     let host: TaskHost
     let loop: EventLoop
-    /// Told of a mailer's process, and again of its end.
+    /// Called when a sendmail process starts, and again when it exits.
     let watch: @Sendable (Int32, _ isRunning: Bool) -> Void
     /// Where sendmail is looked for.
     var folders =
         (ProcessVariables.value(of: "PATH") ?? "").split(separator: ":").map(String.init)
         .filter { $0.hasPrefix("/") } + ["/usr/sbin"]
 
-    /// One try to hand over `text`, the whole mail for the recipient of `message`.
+    /// Makes one attempt to pass `text`, the complete mail for `message`, to sendmail.
     func send(_ text: [UInt8], of message: Message) async -> Attempt {
         guard let program = folders.map({ "\($0)/sendmail" }).first(where: FileStore.exists) else {
             return .hostFault(
@@ -75,7 +75,7 @@ struct Mailer: Sendable {
                 return
             }
             child.closeOutput()
-            // It may have left a process that delivers.
+            // Sendmail may have left a background process that does the delivery.
             child.leave()
             child.release()
             if let cgroup { host.cgroups?.letGo(cgroup) }
