@@ -1,68 +1,68 @@
-// How one instant of one job stands, over all its attempts and parts.
+// The state of one scheduled time of a job, across all its attempts and shards.
 
 package import Vocabulary
 
-/// One instant of a job that has a ``JobFlow``, as the ledger keeps it.
+/// One scheduled time of a job that has a ``JobFlow``, as stored in the ledger.
 package struct FlowStep: Equatable, Sendable {
     package enum Phase: String, Sendable {
-        /// For the jobs before it.
+        /// The step is waiting for its upstream jobs.
         case waiting
-        /// It has a trigger or a run.
+        /// The step has a trigger or a run.
         case begun
-        /// No further attempt comes.
+        /// The step has finished, and no further attempt follows.
         case ended
-        /// It ended without a run.
+        /// The step ended without a run.
         case passed
     }
 
     package internal(set) var phase = Phase.waiting
-    /// How it has ended; of parts, the worst so far.
+    /// The step's outcome; with shards, the worst so far.
     package internal(set) var state = RunState.skipped
-    /// Why it ended, where no run says so.
+    /// Why the step ended, if no run records the reason.
     package internal(set) var reason = ""
-    /// How the jobs before it have ended, by name.
+    /// The outcomes of the upstream jobs, by name.
     package internal(set) var heard: [String: RunState] = [:]
-    /// Of a job with a schedule: which instant of each it waits for.
+    /// For a job with its own schedule, the awaited scheduled time of each upstream job.
     package internal(set) var awaited: [String: Instant] = [:]
-    /// By ``InputName``.
+    /// The step's inputs, keyed by ``InputName``.
     package internal(set) var inputs: [String: String] = [:]
     package internal(set) var results: [String: String] = [:]
     package internal(set) var parts = StepParts()
-    /// The highest that any of its runs has had.
+    /// The highest attempt number among the step's runs.
     package internal(set) var attempt = 0
-    /// Started by hand in the middle of a chain: no other job has this instant.
+    /// Whether the step was started manually mid-chain, so no other job shares its scheduled time.
     package internal(set) var isAlone = false
-    /// The parameters that its chain was started with, by their own names.
+    /// The parameters that the chain was started with, keyed by unprefixed name.
     package internal(set) var startParameters: [String: String] = [:]
-    /// Its own results that do not travel.
+    /// The step's own results that are not passed downstream.
     package internal(set) var dropped: [String: ResultLoss] = [:]
-    /// The inputs that it lacks although they may have been set, by ``InputName``.
+    /// The inputs that are missing although they may have been set, by ``InputName``.
     package internal(set) var withheld: [String: ResultLoss] = [:]
-    /// When a pause has passed it over.
+    /// When the step was skipped because of a pause.
     package internal(set) var cutAt: Instant?
-    /// The jobs before it that have begun anew while it was under way.
+    /// The upstream jobs that restarted while this step was in progress.
     var outdated: Set<String> = []
-    /// Whether it is of a serial chain or backfill, whose instants take turns.
+    /// Whether the step belongs to a chain or backfill that runs one scheduled time at a time.
     var isSerial = false
-    /// Of a follower.
+    /// For a follower, the chain's first job and the upstream run that led to this step.
     var origin: ChainOrigin?
-    /// Its run that has ended last; a mark is none.
+    /// The step's most recently finished run, not counting marks.
     var lastRun: RunID?
-    /// Whether it is no longer kept itself, and was made of what its runs tell; never stored.
+    /// Whether the step was rebuilt from its runs because it is no longer retained; never stored.
     var isRebuilt = false
 
     package var isOver: Bool { phase == .ended || phase == .passed }
 
-    /// Whether nothing is known of it.
+    /// Whether the step holds no information.
     var isBlank: Bool { self == FlowStep() }
 
-    /// Whether it would have run but for a pause of its job.
+    /// Whether the step was skipped only because its job was paused.
     package var isCut: Bool { phase == .passed && (cutAt != nil || isCutInLegacyRecord) }
 
-    /// Release 0.2.0 stored only this sentence, and no ``cutAt``.
+    /// Detects a pause in a 0.2.0 record, which has only this reason and no ``cutAt``.
     private var isCutInLegacyRecord: Bool { reason == "it was paused" }
 
-    /// Where all is kept that the store knows of a job's steps.
+    /// The ledger key prefix for all data about a job's steps.
     package static func prefix(of job: UID) -> String { "local/flow/\(job)/" }
 
     static func key(_ job: UID, _ instant: Instant) -> String {
@@ -70,33 +70,33 @@ package struct FlowStep: Equatable, Sendable {
     }
 }
 
-/// The parts of a step, by their numbers from 1.
+/// The shards of a step, numbered from 1.
 package struct StepParts: Equatable, Sendable {
-    /// So many have a trigger or a run at once, so that no commit grows with their number.
+    /// The most shards with a trigger or run at once, which bounds the size of commits.
     static let window = 256
 
-    /// 0: it is not divided.
+    /// The number of shards, or 0 if the step is not sharded.
     package internal(set) var count = 0
     package internal(set) var failed: [Int] = []
-    /// How many have been given a trigger, from the first on.
+    /// The number of shards that have been given a trigger, starting from the first.
     var issued = 0
     var live: [Int] = []
-    /// Those that are to run once more.
+    /// The shards waiting to be rerun.
     var again: [Int] = []
     var firstAttempt = 1
     var isStopped = false
-    /// Of a broadcast, the node of each.
+    /// For a broadcast, the node of each shard.
     var nodes: [NodeName] = []
-    /// For each of the step's results, the part whose value it is.
+    /// The shard that supplied each of the step's results.
     var owners: [String: Int] = [:]
-    /// The value that each part has given each result.
+    /// Each result's values, by shard.
     var results: [String: [Int: String]] = [:]
-    /// The results that only parts have lost which did not go well.
+    /// The results that were dropped only by unsuccessful shards.
     var lostByFailed: Set<String> = []
 
     package var ended: Int { issued - live.count - again.count }
 
-    /// The next one to be given a trigger, if there is room.
+    /// Returns the next shard to trigger and marks it live, if `window` has room.
     mutating func issue() -> Int? {
         guard !isStopped, live.count < Self.window, !again.isEmpty || issued < count else {
             return nil
@@ -107,22 +107,22 @@ package struct StepParts: Equatable, Sendable {
     }
 }
 
-/// Which steps of a job are kept.
+/// The index of a job's retained steps.
 struct StepIndex {
     static let keptOver = 100
-    /// More starts than this do not wait for one job.
+    /// The maximum number of starts that may wait for one job.
     static let backlog = 1_000
 
-    /// Up to here an instant may have run although it has no step.
+    /// The time up to which a scheduled time may have run although it has no step.
     var horizon: Instant
     var open: [Instant] = []
     var over: [Instant] = []
-    /// Of a first job: the instant that it has last begun to run, or was marked for.
+    /// For a chain's first job, the scheduled time most recently started or marked.
     var lastBegun: Instant?
 
     static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "index" }
 
-    /// Lists a step; answers the one that is forgotten for it.
+    /// Adds a step to the index, and returns the scheduled time evicted to make room, if any.
     mutating func put(_ instant: Instant, isOver: Bool) -> Instant? {
         open.removeAll { $0 == instant }
         over.removeAll { $0 == instant }
@@ -226,21 +226,21 @@ extension StepIndex {
 }
 
 extension LeaseStore {
-    /// The steps that are kept of these instants, in their order; one read.
+    /// Returns the retained step for each of `runs`, in order, using one read.
     package func steps(of runs: [RunKey]) async throws(StoreError) -> [FlowStep?] {
         let keys = runs.map { FlowStep.key($0.job, $0.instant) }
         let found = try await ledger(keys: Array(Set(keys)))
         return keys.map { key in decoded(found[key], at: key) { try FlowStep($0) } }
     }
 
-    /// The instants of `job` whose steps are kept, oldest first.
+    /// The scheduled times of `job` whose steps are retained, oldest first.
     package func stepInstants(of job: UID) async throws(StoreError) -> [Instant] {
         let key = StepIndex.key(job)
         let index = decoded(try await ledger(key), at: key) { try StepIndex($0) }
         return index.map { ($0.open + $0.over).sorted() } ?? []
     }
 
-    /// Claims, and gives each grant its inputs where its item asks for them.
+    /// Claims `items`, and attaches inputs to the grants of those that request them.
     ///
     /// - Throws: As ``claim(_:id:items:)``; `unknown` if only the inputs could not be read.
     package func claimWithInputs(

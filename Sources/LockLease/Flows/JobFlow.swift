@@ -1,26 +1,26 @@
-// What the store knows of a job's chain, parts and pool.
+// The store's view of a job's chain, shards and pool.
 
 package import Vocabulary
 
-/// The part of a ``JobGate`` that most jobs do not have, and for which they pay nothing.
+/// The optional part of a ``JobGate``, which most jobs omit at no cost.
 package struct JobFlow: Equatable, Sendable {
-    /// A job that must have ended first.
+    /// An upstream job that must finish first.
     struct Need: Equatable {
         let name: String
         let job: UID
         let end: WantedEnd
-        /// The first job of its chain, if the job that needs it has a schedule.
+        /// The first job of the upstream chain, if the dependent job has its own schedule.
         let first: UID?
     }
 
     var needs: [Need] = []
-    /// Set if it has needs and a schedule.
+    /// How long to wait for `needs`; set only if the job has both needs and a schedule.
     var within: Duration?
     var followers: [UID] = []
-    /// Only these results are handed to it.
+    /// The names of the upstream results that the job receives.
     var inputNames: [String] = []
     var shards: Sharding?
-    /// How long a part waits for its node.
+    /// How long a shard waits for its node.
     var startDeadline = Duration.zero
     var pool: String?
     var priority = 0
@@ -29,12 +29,12 @@ package struct JobFlow: Equatable, Sendable {
     var isSerial = false
     var cooldown: Duration?
     var outageGrace = Duration.zero
-    /// Where its runs are Pods.
+    /// The site of the job's Pods, if its runs are Pods.
     var site: PodSite?
 
     init() {}
 
-    /// `nil` for a job each of whose instants is one run by itself.
+    /// Derives the flow of `job`, or `nil` if each scheduled time is a single independent run.
     package init?(_ job: Job) {
         guard job.spec.needsFlows || !job.links.isEmpty else { return nil }
         let flow = job.spec.flow
@@ -57,7 +57,7 @@ package struct JobFlow: Equatable, Sendable {
     }
 
     var isFollower: Bool { !needs.isEmpty && within == nil }
-    /// Whether the claim of an instant starts nothing, and leaves triggers instead.
+    /// Whether claiming a scheduled time creates triggers instead of starting a run.
     var defers: Bool {
         within != nil || shards != nil || pool != nil || isSerial || cooldown != nil
     }
@@ -125,30 +125,31 @@ extension JobFlow {
     }
 }
 
-/// What only a node knows, and tells the store with its claim of a job that has a ``JobFlow``.
+/// Information that only a node has, sent with its claim of a job that has a ``JobFlow``.
 package struct ClaimContext: Equatable, Sendable {
-    /// Whose job it is.
+    /// The job's tenant.
     package var tenant = ""
     /// The nodes that may run the job.
     package var nodes: [NodeName] = []
-    /// For each claimed instant, and each first job in ``JobLinks``: when that was last due.
+    /// When each first job in ``JobLinks`` was last due, for each claimed scheduled time.
     ///
-    /// Both are compared before their jitter.
+    /// Both times are compared without their jitter.
     package var lastDue: [Instant: [UID: Instant]] = [:]
-    /// By how much jitter has delayed each claimed instant, if at all.
+    /// The delay that jitter added to each claimed scheduled time, if any.
     package var jitter: [Instant: Duration] = [:]
-    /// Those that the job declares.
+    /// The parameters that the job declares.
     package var parameters: [String: JobParameter] = [:]
-    /// The values that the job's schedules give each claimed instant.
+    /// The parameter values that the job's schedules set for each claimed scheduled time.
     package var scheduled: [Instant: [String: String]] = [:]
-    /// Whether its runs are to be given their inputs.
+    /// Whether the job's runs must be given their inputs.
     package var needsInputs = false
 
     package init() {}
 }
 
 extension JobGate {
-    /// Takes the flow from a column, which is empty without one; answers whether it makes sense.
+    /// Decodes the flow from a column, which is empty if there is none; returns whether it is
+    /// valid.
     package mutating func readFlow(_ bytes: [UInt8]) -> Bool {
         flow = bytes.isEmpty ? nil : ifValid { try JobFlow(bytes) }
         return bytes.isEmpty || flow != nil

@@ -2,9 +2,9 @@
 
 package import Vocabulary
 
-/// Jobs and keys of the ledger that were decided about together.
+/// A set of jobs and ledger keys whose decisions depend on each other.
 ///
-/// What a call has made of one group holds whatever has become of the others meanwhile.
+/// A call's result for one group stays valid regardless of concurrent changes to the others.
 package struct JobGroup: Equatable {
     package var jobs: Set<UID>
     package var ledgerKeys: Set<String>
@@ -32,8 +32,7 @@ package struct JobGroup: Equatable {
 }
 
 extension SliceFacts {
-    /// All that was consulted or is among the `changed` jobs, in groups that have nothing in
-    /// common.
+    /// Partitions the consulted facts and the `changed` jobs into disjoint groups.
     ///
     /// - Complexity: O(subjects²) comparisons of sets.
     package func groups(changing changed: [UID]) -> [JobGroup] {
@@ -46,11 +45,11 @@ extension SliceFacts {
             for other in groups[apart...] { group.add(other) }
             groups.replaceSubrange(apart..., with: [group])
         }
-        // What was looked at for nobody in particular may have decided anything.
+        // A fact consulted without a subject may have affected any decision.
         return consulted[nil] == nil ? groups : [whole(changing: changed)]
     }
 
-    /// The same as one group.
+    /// Returns all consulted facts and `changed` jobs as a single group.
     package func whole(changing changed: [UID]) -> JobGroup {
         var group = JobGroup(jobs: Set(changed + consulted.keys.compactMap(\.self)))
         for fact in consulted.values.joined() { group.add(fact) }

@@ -1,19 +1,19 @@
-// A pool's rate, as a bucket of starts that fills as time goes by.
+// A pool's rate limit, as a token bucket of starts.
 
 internal import Vocabulary
 
 /// How many starts a ``StartRate`` allows at one moment.
 ///
-/// The bucket holds a twentieth of the rate and is filled with the rest. So starts come evenly, and
-/// no period has more than the rate, wherever it begins.
+/// The bucket holds a twentieth of the rate and refills with the remainder, so starts are spread
+/// evenly and no sliding period exceeds the rate.
 ///
 /// - SeeAlso: ITU-T I.371, the generic cell rate algorithm.
 struct StartPace {
     private let capacity: Int64
-    /// All times are in microseconds.
+    /// The time to refill one start; this and the other times are in microseconds.
     private let interval: Int64
     private let now: Int64
-    /// When the bucket was empty, as if nothing had been taken since.
+    /// The time at which the bucket was empty, assuming no starts since.
     private var empty: Int64
 
     init(_ rate: StartRate, _ bytes: [UInt8]?, at instant: Instant) {
@@ -23,18 +23,18 @@ struct StartPace {
         now = instant.unixMilliseconds * 1_000
         var reader = CompactReader(bytes ?? [])
         let kept = ifValid { try reader.number() } ?? 0
-        // What a clock has written that was far ahead must not hold the pool up for as long.
+        // A value written by a clock that was far ahead must not block the pool until then.
         let isAbsurd = kept > now + rate.period.length.milliseconds * 1_000
         fullAt = Instant(unixMilliseconds: ((isAbsurd ? 0 : kept) + capacity * interval) / 1_000)
         empty = max(isAbsurd ? 0 : kept, now - capacity * interval)
     }
 
-    /// When the bucket is full, or was: from then on the rate holds nothing back.
+    /// When the bucket is or was full, after which the rate limit delays nothing.
     let fullAt: Instant
 
     var room: Int { Int(max(0, now - empty) / interval) }
 
-    /// When the bucket is half full: who comes a little later than that loses nothing.
+    /// When the bucket is half full, so that a slightly late caller loses no starts.
     var refill: Instant {
         Instant(unixMilliseconds: (empty + (capacity + 1) / 2 * interval + 999) / 1_000)
     }

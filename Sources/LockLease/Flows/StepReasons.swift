@@ -6,7 +6,7 @@ extension Reasons {
     package static let steps = StepReasons()
 }
 
-/// The store keeps these as sentences, so their wording stays; see ``StoredSentences``.
+/// Step reasons, stored as text, so their wording must not change; see ``StoredSentences``.
 package final class StepReasons: Catalogue {
     package let startTakenBack = PlainSentence("start-taken-back", "its start was taken back")
     package let stepPaused = PlainSentence("step-paused", "it was paused")
@@ -25,6 +25,6 @@ package final class StepReasons: Catalogue {
 extension FlowStep {
     private static let stops = StoredSentences(of: Reasons.steps)
 
-    /// Its ``reason`` with a code; `nil` if it has none.
+    /// The step's ``reason`` as a coded reason, or `nil` if it is empty.
     package var stop: Reason? { reason.isEmpty ? nil : Self.stops.reason(saying: reason) }
 }

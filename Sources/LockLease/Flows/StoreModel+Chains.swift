@@ -1,9 +1,9 @@
-// What the end of one job makes of the jobs after it, in the same call.
+// Propagates a job's outcome to its downstream jobs within the same call.
 
 internal import Vocabulary
 
 extension StoreModel {
-    /// Notes that an attempt at `key` begins, and answers its step.
+    /// Records the start of an attempt at `key`, and returns its step.
     @discardableResult
     mutating func begin(
         _ key: RunKey,
@@ -33,7 +33,8 @@ extension StoreModel {
         return step
     }
 
-    /// Has a backfilled instant begin as if it had never run; the jobs after it wait for it again.
+    /// Resets a backfilled step as if it had never run, and makes downstream jobs wait for it
+    /// again.
     mutating func renew(
         _ step: inout FlowStep,
         of job: JobCursor,
@@ -58,7 +59,7 @@ extension StoreModel {
         save(step, key.job, key.instant, at: now)
     }
 
-    /// Notes that no further attempt at `key` comes.
+    /// Records the outcome of the final attempt at `key`.
     mutating func conclude(
         _ key: RunKey,
         _ cause: Cause,
@@ -85,7 +86,7 @@ extension StoreModel {
         issueParts(step, of: job, key.instant, at: now)
     }
 
-    /// Takes a trigger back, and ends the step that has waited for it.
+    /// Removes a trigger, and ends the step that was waiting for it.
     mutating func withdraw(_ trigger: Trigger, at now: Instant) {
         pending[trigger.id] = nil
         guard jobs[trigger.key.job]?.cursor.gate.flow != nil || trigger.cause.isPart else { return }
@@ -98,7 +99,7 @@ extension StoreModel {
         conclude(trigger.key, trigger.cause, as: .killed, at: now)
     }
 
-    /// Saves a step that is over, and lets the jobs after it go on.
+    /// Saves a finished step, and advances its downstream jobs.
     mutating func end(_ step: FlowStep, of job: JobCursor, _ instant: Instant, at now: Instant) {
         guard step.outdated.isEmpty || !job.flow.isFollower else {
             var step = step
@@ -108,7 +109,7 @@ extension StoreModel {
         }
         save(step, job.uid, instant, at: now)
         for uid in step.isAlone ? [] : job.flow.followers {
-            // Asked for beside the job, which spares a round trip.
+            // Request these together with the job, to save a round trip.
             for key in [FlowStep.key(uid, instant), StepIndex.key(uid)] { has(.ledger(key)) }
             guard let follower = self.job(uid) else { continue }
             if follower.flow.isFollower {
@@ -119,7 +120,7 @@ extension StoreModel {
         }
     }
 
-    /// Starts or passes over a job without a schedule, once all before it have ended.
+    /// Starts or skips a job without a schedule, once all its upstream jobs have finished.
     mutating func follow(_ job: JobCursor, _ instant: Instant, at now: Instant) {
         var step = step(job.uid, instant)
         guard step.phase == .waiting else { return }
@@ -143,7 +144,7 @@ extension StoreModel {
         }
     }
 
-    /// Gives a step its trigger, or those of its parts that have not gone well.
+    /// Creates a step's trigger, or triggers for its unsuccessful shards.
     mutating func start(
         _ step: FlowStep,
         of job: JobCursor,
@@ -161,7 +162,7 @@ extension StoreModel {
         _ = add(key, of: job.name, cause, Lineage(), notBefore: now)
     }
 
-    /// Ends a step without a run; to the jobs after it, it counts as skipped.
+    /// Ends a step without a run; downstream jobs treat it as skipped.
     mutating func pass(
         _ step: FlowStep,
         of job: JobCursor,
@@ -177,7 +178,7 @@ extension StoreModel {
         end(step, of: job, instant, at: now)
     }
 
-    /// Has the jobs after `job` forget how it ended; those that are under way follow again after.
+    /// Clears the outcome of `job` downstream; steps in progress are re-evaluated when they finish.
     mutating func reopenFollowers(of job: JobCursor, _ instant: Instant, at now: Instant) {
         var rest = [job]
         var seen: Set = [job.uid]
@@ -185,7 +186,7 @@ extension StoreModel {
             for uid in job.flow.followers {
                 guard let follower = self.job(uid), follower.flow.isFollower else { continue }
                 var step = step(uid, instant)
-                // After a restore, one may have begun of which nothing is left.
+                // After a restore, a step may be `begun` without any run or trigger.
                 if step.phase == .begun, !takeBackStart(step, of: uid, instant),
                     isBusy(follower, at: instant)
                 {
@@ -193,7 +194,7 @@ extension StoreModel {
                     save(step, uid, instant, at: now)
                     continue
                 }
-                // Also behind a job that has nothing of the instant: it may have been added since.
+                // Continue past a job with no step for this time, which may have been added since.
                 if seen.insert(uid).inserted { rest.append(follower) }
                 guard !step.isBlank else { continue }
                 step.reopen(for: [job.name.name])
@@ -202,7 +203,7 @@ extension StoreModel {
         }
     }
 
-    /// Takes back the start of a follower that no node has begun; answers whether there was one.
+    /// Cancels a follower's unclaimed start, and returns whether there was one.
     private mutating func takeBackStart(_ step: FlowStep, of job: UID, _ instant: Instant) -> Bool {
         let start = triggers(of: job).first { $0.key.instant == instant && $0.cause == .after }
         guard let start, step.parts.count == 0 else { return false }
@@ -210,7 +211,7 @@ extension StoreModel {
         return true
     }
 
-    /// Takes the end and the results of `need` into `step`, if that instant of it is over.
+    /// Copies the outcome and results of `need` into `step`, if its step at `instant` is over.
     mutating func hear(
         _ need: JobFlow.Need,
         _ instant: Instant,
@@ -230,7 +231,7 @@ extension StoreModel {
         }
         let prefix = InputName.result("", of: need.name)
         for name in job.flow.inputNames where name.hasPrefix(prefix) {
-            // A name with a dot in it may be another job's.
+            // A name containing a dot may belong to another job.
             let isOthers = job.flow.needs.contains {
                 $0.name.count > need.name.count && name.hasPrefix(InputName.result("", of: $0.name))
             }
@@ -256,7 +257,7 @@ extension StoreModel {
 
     // MARK: Jobs with a schedule of their own
 
-    /// Gives the `step` of `instant` what it is to wait for, and what of that has ended.
+    /// Records in `step` which upstream scheduled times it waits for, and any known outcomes.
     mutating func findNeeds(
         of step: inout FlowStep,
         _ job: JobCursor,
@@ -266,7 +267,7 @@ extension StoreModel {
         let due = instant.advanced(by: .zero - (snapshot?.jitter[instant] ?? .zero))
         for need in job.flow.needs {
             guard let first = need.first else { continue }
-            // Starts by hand are in no schedule, and what is due just now may have no step yet.
+            // Manual starts are in no schedule, and a time that just came due may have no step yet.
             var known = (index(of: first).map { $0.open + $0.over } ?? []).filter { $0 <= due }
             if let last = snapshot?.lastDue[instant]?[first] {
                 known.append(self.instant(standingFor: last, of: first, begun: known))
@@ -276,13 +277,13 @@ extension StoreModel {
         }
     }
 
-    /// Has an instant wait for its needs; a node that claims its trigger finds that time is up.
+    /// Makes a step wait for its upstream jobs, with a trigger that serves as the timeout.
     mutating func wait(_ step: FlowStep, of job: JobCursor, _ key: RunKey, at now: Instant) {
         guard !isBacklogged(job) else {
             return pass(step, of: job, key.instant, because: .after, at: now)
         }
         save(step, job.uid, key.instant, at: now)
-        // Jitter may have put what it waits for behind it.
+        // Jitter may have moved an awaited time later than this one.
         let start = max(now, step.awaited.values.max() ?? now)
         _ = add(
             key,
@@ -293,7 +294,7 @@ extension StoreModel {
         )
     }
 
-    /// Starts the instants of `job` that have waited for nothing but this end of `other`.
+    /// Starts the steps of `job` that were waiting only for this step of `other` to finish.
     private mutating func release(
         _ job: JobCursor,
         after other: JobCursor,
@@ -317,7 +318,7 @@ extension StoreModel {
 }
 
 extension FlowStep {
-    /// Has it wait anew for the jobs `names`.
+    /// Resets the step to wait again for the jobs `names`.
     fileprivate mutating func reopen(for names: Set<String>) {
         for name in names.union(outdated) { heard[name] = nil }
         phase = .waiting
@@ -328,7 +329,7 @@ extension FlowStep {
         forgetParameters()
     }
 
-    /// Whether all jobs before it have ended as it wants.
+    /// Whether all upstream jobs have finished with the required outcomes.
     func meets(_ flow: JobFlow) -> Bool {
         flow.needs.allSatisfy { heard[$0.name].map($0.end.isMet) ?? false }
     }

@@ -2,16 +2,16 @@
 
 package import Vocabulary
 
-/// What the ledger keeps of a job that has a cooldown.
+/// A job's cooldown state, as stored in the ledger.
 package struct Cooldown {
     fileprivate var lastEnd: Instant
-    /// The latest time to which a start was put off; an edit may since have shortened the wait.
+    /// The latest time to which a start was deferred; an edit may since have shortened the wait.
     fileprivate var heldUntil: Instant
     fileprivate var wasBackfill: Bool
 
     package static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "cooldown" }
 
-    /// `nil`: no run has ended yet.
+    /// Decodes the stored state; `nil` means that no run has finished yet.
     package init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
         lastEnd = ifValid { try reader.instant() } ?? .epoch
@@ -27,9 +27,9 @@ package struct Cooldown {
         return writer.bytes
     }
 
-    /// When one of `length` is over, or was.
+    /// When a cooldown of `length` ends or ended.
     package func end(of length: Duration, at now: Instant) -> Instant {
-        // What a clock has written that was far ahead must not hold the job up for as long.
+        // A time written by a clock that was far ahead must not block the job until then.
         let isAbsurd = now.duration(to: lastEnd) > length + .seconds(60)
         return isAbsurd || lastEnd == .epoch ? .epoch : lastEnd.advanced(by: length)
     }
@@ -45,7 +45,8 @@ extension StoreModel {
         ledger[Cooldown.key(job.uid)] = cooldown.bytes
     }
 
-    /// Until when a start of `job` is put off; `nil` unless it is cooling down.
+    /// Records and returns the time to which a start is deferred; `nil` unless `job` is cooling
+    /// down.
     mutating func hold(_ job: JobCursor, at now: Instant) -> Instant? {
         guard let end = cooldownEnd(of: job, at: now) else { return nil }
         var cooldown = cooldown(of: job)
@@ -54,7 +55,7 @@ extension StoreModel {
         return end
     }
 
-    /// What the claim of `trigger` comes to while its job cools down; `nil`: it may go on.
+    /// The outcome of claiming `trigger` during a cooldown, or `nil` if the claim may proceed.
     mutating func cooldownRefusal(
         of trigger: Trigger,
         _ job: JobCursor,
@@ -63,13 +64,13 @@ extension StoreModel {
         guard job.flow.cooldown != nil else { return nil }
         if case .manual = trigger.cause { return nil }
         guard let end = cooldownEnd(of: job, at: now) else {
-            // A backfill is always the older, and would keep the schedule out for days.
+            // Backfill triggers are always older, and would starve the schedule for days.
             let yields =
                 trigger.cause.isBackfill && cooldown(of: job).wasBackfill
                 && triggers(of: job.uid).contains { !$0.cause.isBackfill && $0.notBefore <= now }
             return yields ? .taken(cursor: job.at) : nil
         }
-        // Of these there may be thousands, which keep their order by their times.
+        // Never move backfills or catch-ups: there may be thousands, ordered by their times.
         guard trigger.notBefore < end, !trigger.cause.isBackfill, trigger.cause != .catchUp else {
             return .early(clock: trigger.notBefore.advanced(by: end.duration(to: now)))
         }
@@ -77,7 +78,7 @@ extension StoreModel {
         return .won([])
     }
 
-    /// Notes whose turn it has been: a backfill's, or another start's.
+    /// Records whether the latest start was a backfill, so that other starts get their turn.
     mutating func noteTurn(of cause: Cause, _ job: JobCursor) {
         guard job.gate.flow?.cooldown != nil, !cause.isPart else { return }
         var cooldown = cooldown(of: job)
@@ -85,7 +86,7 @@ extension StoreModel {
         ledger[Cooldown.key(job.uid)] = cooldown.bytes
     }
 
-    /// Brings forward what still waits for a longer cooldown than `job` has now.
+    /// Moves up starts that were deferred by a longer cooldown than `job` has now.
     mutating func shortenCooldown(of job: JobCursor, at now: Instant) {
         guard job.gate.flow?.defers == true else { return }
         let end = cooldownEnd(of: job, at: now) ?? now
@@ -102,9 +103,10 @@ extension StoreModel {
         ledger[Cooldown.key(job.uid)] = cooldown.bytes
     }
 
-    /// The instant of `uid` that a precondition goes by, if `due` is its last and `begun` have run.
+    /// The time of `uid` that a precondition uses, given its last `due` time and those `begun`.
     ///
-    /// A job with a cooldown skips the instants that meet another, which then stands in for them.
+    /// A job with a cooldown skips scheduled times that overlap another, which substitutes for
+    /// them.
     mutating func instant(standingFor due: Instant, of uid: UID, begun: [Instant]) -> Instant {
         guard let job = job(uid), job.flow.cooldown != nil else { return due }
         let underWay = instantsUnderWay(of: uid) { !$0.isBackfill }.filter { $0 <= due }
@@ -122,7 +124,7 @@ extension StoreModel {
         return end > now ? end : nil
     }
 
-    /// As a new one, since back ends index a trigger by its time.
+    /// Reschedules `trigger` by replacing it, since back ends index triggers by time.
     private mutating func move(_ trigger: Trigger, to time: Instant) {
         guard let lineage = pending.removeValue(forKey: trigger.id)?.lineage else { return }
         _ = add(trigger.key, of: trigger.name, trigger.cause, lineage, notBefore: time)

@@ -1,26 +1,26 @@
-// How the rules of flows ask for what a slice does not have yet.
+// How the flow rules request data that is not yet loaded into a slice.
 
 package import Vocabulary
 
-/// Something that the rules look at, and that no back end could know to load before they ask.
+/// Data that the rules need, and that a back end cannot know to load in advance.
 package enum StoreFact: Hashable {
     case ledger(String)
     case job(UID)
     /// A job with its open runs and its triggers.
     case work(UID)
-    /// A job's closed runs of one instant.
+    /// A job's closed runs for one scheduled time.
     case past(UID, Instant)
 }
 
-/// What a back end has loaded on request, and what the rules still lack.
+/// The facts that a back end has loaded on request, and those the rules still lack.
 ///
-/// A decision that lacked something counts for nothing: the back end loads that, and asks again.
+/// A decision made with missing facts is discarded: the back end loads them and retries.
 package struct SliceFacts {
     package private(set) var loaded: Set<StoreFact> = []
     package fileprivate(set) var lacking: Set<StoreFact> = []
     /// The job whose claim or end is being decided.
     var subject: UID?
-    /// What the rules have looked at for each subject, beside that job itself.
+    /// The facts that the rules consulted for each subject, apart from that job itself.
     private(set) var consulted: [UID?: Set<StoreFact>] = [:]
 
     package init() {}
@@ -45,7 +45,7 @@ extension Set<StoreFact> {
         }
     }
 
-    /// The jobs that are asked for and not in `model`.
+    /// The requested jobs that are not in `model`.
     package func jobs(besides model: StoreModel) -> [UID] {
         let all = works + compactMap { if case .job(let job) = $0 { job } else { nil } }
         return Set<UID>(all).filter { model.jobs[$0] == nil }.sorted()
@@ -53,7 +53,7 @@ extension Set<StoreFact> {
 }
 
 extension StoreModel {
-    /// Whether `fact` is here; if not, it is asked for.
+    /// Returns whether `fact` is loaded, and requests it if not.
     @discardableResult
     mutating func has(_ fact: StoreFact) -> Bool {
         isInFlow = true
@@ -63,17 +63,17 @@ extension StoreModel {
         return false
     }
 
-    /// Answers whether `job` has a flow.
+    /// Returns whether `job` has a flow.
     ///
-    /// If so, the back end holds still all that the call looks at, as it does for every call that
-    /// asks for a fact.
+    /// If so, the back end protects everything the call reads from concurrent changes, as for any
+    /// call that requests a fact.
     @discardableResult
     mutating func enterFlow(of job: JobCursor) -> Bool {
         if job.gate.flow != nil { has(.ledger(StepIndex.key(job.uid))) }
         return job.gate.flow != nil
     }
 
-    /// A job that is not deleted.
+    /// Returns the job unless it is deleted, and requests it if it is not loaded.
     mutating func job(_ uid: UID) -> JobCursor? {
         if jobs[uid] == nil { has(.job(uid)) } else { facts?.consult(.job(uid)) }
         return jobs[uid].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
@@ -81,7 +81,7 @@ extension StoreModel {
 
     mutating func value(_ key: String) -> [UInt8]? { has(.ledger(key)) ? ledger[key] : nil }
 
-    /// All that waits for a job, oldest first; its open runs are loaded with them.
+    /// A job's pending triggers, oldest first; its open runs are loaded with them.
     mutating func triggers(of job: UID) -> [Trigger] {
         has(.work(job))
         return pending.values.lazy.map(\.trigger).filter { $0.key.job == job }.sorted {
@@ -93,7 +93,7 @@ extension StoreModel {
         value(StepIndex.key(job)).flatMap { bytes in ifValid { try StepIndex(bytes) } }
     }
 
-    /// A step as it is kept, or as the runs tell of one that is not; a new one if nothing does.
+    /// Returns the stored step, or else one rebuilt from its runs, or else a blank one.
     mutating func step(_ job: UID, _ instant: Instant) -> FlowStep {
         let key = FlowStep.key(job, instant)
         let isLoaded = [has(.ledger(key)), has(.ledger(StepIndex.key(job)))].allSatisfy(\.self)
@@ -104,7 +104,7 @@ extension StoreModel {
         return rebuiltStep(job, instant)
     }
 
-    /// What the runs of an instant tell, whether or not a step is kept.
+    /// Rebuilds a step from the runs of a scheduled time, ignoring any stored step.
     mutating func rebuiltStep(_ job: UID, _ instant: Instant) -> FlowStep {
         has(.past(job, instant))
         let isWaiting = triggers(of: job).contains {
@@ -132,7 +132,7 @@ extension StoreModel {
 }
 
 extension RunState {
-    /// What two parts come to together.
+    /// The combined outcome of two shards.
     func worse(_ other: Self) -> Self {
         [.failed, .timedOut, .lost, .killed, .succeeded].first { $0 == self || $0 == other }
             ?? .skipped
@@ -140,6 +140,6 @@ extension RunState {
 }
 
 extension JobCursor {
-    /// Parts that are under way go on if an edit takes the job's flow away.
+    /// The job's flow or an empty one, so that running shards continue if an edit removes it.
     var flow: JobFlow { gate.flow ?? JobFlow() }
 }

@@ -1,13 +1,14 @@
-// What a claim comes to where a job's flow has a say.
+// Decides claims for jobs that have a flow.
 
 internal import Vocabulary
 
 extension StoreModel {
-    /// The job as its overlap policy sees it: an instant is one, whatever its parts and its wait.
+    /// The job as its overlap policy sees it: a scheduled time counts once, even sharded or
+    /// waiting.
     mutating func overlapping(_ job: JobCursor) -> JobCursor {
         guard job.gate.flow?.defers == true else { return job }
         var job = job
-        // With a cooldown any start may wait for long, and further ones would pile up behind it.
+        // With a cooldown any start can wait a long time, and more would pile up behind it.
         let countsAll = job.flow.cooldown != nil
         job.open =
             instantsUnderWay(of: job.uid) { cause in
@@ -17,7 +18,7 @@ extension StoreModel {
         return job
     }
 
-    /// Leaves the triggers for an instant that would start now, if its job did not defer it.
+    /// Creates triggers for a scheduled time that its job defers instead of starting now.
     mutating func postpone(
         _ key: RunKey,
         _ cause: Cause,
@@ -27,7 +28,7 @@ extension StoreModel {
     ) {
         let end = hold(job, at: now)
         guard end != nil || !divert(key, cause, of: job, snapshot, at: now) else { return }
-        // The catch-ups behind this one wait from now on.
+        // A catch-up keeps `now`, because the catch-ups queued behind it wait from now on.
         _ = add(
             key,
             of: job.name,
@@ -37,7 +38,7 @@ extension StoreModel {
         )
     }
 
-    /// What the claim of `trigger` comes to instead of a run; `nil`: it may start.
+    /// The outcome of claiming `trigger` if it does not start a run; `nil` if it may start.
     mutating func detour(
         of trigger: Trigger,
         _ job: JobCursor,
@@ -47,7 +48,7 @@ extension StoreModel {
     ) -> ClaimOutcome? {
         if case .part(let owner) = trigger.cause {
             guard let owner, owner != node else { return poolRefusal(of: trigger, job, at: now) }
-            // Once its time is up, another node takes it only to report it as lost.
+            // After the start deadline, another node claims the shard only to report it as lost.
             return trigger.notBefore.duration(to: now) < job.flow.startDeadline
                 ? .early(clock: now) : poolRefusal(of: trigger, job, at: now)
         }
@@ -68,7 +69,7 @@ extension StoreModel {
         return .won([])
     }
 
-    /// Has an instant wait for other jobs, give up on them, or be divided; answers whether it did.
+    /// Makes a step wait for upstream jobs, give up on them, or be sharded; returns whether it did.
     private mutating func divert(
         _ key: RunKey,
         _ cause: Cause,
@@ -84,7 +85,7 @@ extension StoreModel {
         return true
     }
 
-    /// Judges an instant that has not begun; a backfill's is judged also if it has run before.
+    /// Evaluates the precondition of a step that has not begun, or of a backfill that ran before.
     private mutating func isHeldByPrecondition(
         _ key: RunKey,
         _ cause: Cause,
@@ -100,7 +101,7 @@ extension StoreModel {
             return true
         }
         findNeeds(of: &step, job, key.instant, snapshot)
-        // What a person starts does not wait.
+        // Manual starts do not wait for preconditions.
         guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
             if cause.isBackfill, !mayYetBeMet(step, of: job, key.instant, at: now) {
                 if let need = job.flow.needs.first(where: { step.heard[$0.name] == nil }) {
@@ -117,7 +118,7 @@ extension StoreModel {
         return false
     }
 
-    /// Whether a past instant has a reason to wait: its time is not up, or what it needs is coming.
+    /// Whether a past step should wait: its deadline is still ahead, or upstream work is under way.
     private mutating func mayYetBeMet(
         _ step: FlowStep,
         of job: JobCursor,
@@ -135,7 +136,7 @@ extension StoreModel {
 }
 
 extension JobCursor {
-    /// Whether it runs on every node and the claim names none, so that its time has to wait.
+    /// Whether the job runs on every node but the claim lists none, so the start must wait.
     fileprivate func lacksNodes(in snapshot: ClaimContext?) -> Bool {
         flow.shards == .nodes && snapshot?.nodes.isEmpty != false
     }

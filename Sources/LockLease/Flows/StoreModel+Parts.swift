@@ -1,9 +1,9 @@
-// An instant that is divided into parts, each of which is claimed by itself.
+// Splits a scheduled time into shards, each of which is claimed separately.
 
 internal import Vocabulary
 
 extension StoreModel {
-    /// Fixes the parts of `key`, and gives the first of them their triggers.
+    /// Determines the shards of `key`, and creates triggers for the first of them.
     mutating func divide(
         _ key: RunKey,
         _ cause: Cause,
@@ -18,7 +18,7 @@ extension StoreModel {
         switch job.flow.shards {
         case .count(let count): step.parts.count = count
         case .nodes: (step.parts.count, step.parts.nodes) = (nodes.count, nodes)
-        // Without executors, one part fails and says so.
+        // Without executors, a single shard fails and reports the reason.
         case .executors: step.parts.count = max(1, nodes.count)
         case .input(let name):
             let text = step.inputs[name]
@@ -39,7 +39,7 @@ extension StoreModel {
         issueParts(step, of: job, key.instant, at: now)
     }
 
-    /// Gives further parts their triggers, or ends the step with its last part.
+    /// Creates triggers for further shards, or ends the step after its last shard.
     mutating func issueParts(
         _ step: FlowStep,
         of job: JobCursor,
@@ -62,7 +62,7 @@ extension StoreModel {
         end(step, of: job, instant, at: now)
     }
 
-    /// Runs the parts that have failed or never ended; the others stay as they are.
+    /// Reruns the shards that failed or never finished, leaving the others unchanged.
     mutating func resumeParts(
         _ step: FlowStep,
         of job: JobCursor,
@@ -78,7 +78,7 @@ extension StoreModel {
         issueParts(step, of: job, instant, at: now)
     }
 
-    /// Gives no further part of an instant a trigger.
+    /// Stops creating triggers for the remaining shards of a scheduled time.
     mutating func haltParts(of job: UID, _ instant: Instant, at now: Instant) {
         var step = step(job, instant)
         guard step.phase == .begun, step.parts.count > 0 else { return }
@@ -86,7 +86,7 @@ extension StoreModel {
         save(step, job, instant, at: now)
     }
 
-    /// Takes back all that waits of one instant.
+    /// Withdraws all waiting starts of one scheduled time.
     mutating func stop(_ job: JobCursor, _ instant: Instant, at now: Instant) {
         haltParts(of: job.uid, instant, at: now)
         for trigger in triggers(of: job.uid) where trigger.key.instant == instant {
@@ -94,7 +94,7 @@ extension StoreModel {
         }
     }
 
-    /// The instants that have a run, or a trigger of a cause that `counts`.
+    /// The scheduled times that have an open run, or a trigger whose cause satisfies `counts`.
     mutating func instantsUnderWay(of job: UID, counting counts: (Cause) -> Bool) -> [Instant] {
         let waiting = triggers(of: job).filter { counts($0.cause) }.map(\.key.instant)
         return Set(waiting + open { $0.key.job == job }.map(\.record.key.instant)).sorted()

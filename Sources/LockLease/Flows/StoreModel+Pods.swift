@@ -1,12 +1,12 @@
 // Runs whose work outlives their node.
 //
-// One run is open for as long as the Pod is at work. So overlap, pools, quotas, chains and kills
-// need not know that its node has changed.
+// One run is open for as long as the Pod is running, so overlap, pools, quotas, chains and kills
+// are unaffected by a change of node.
 
 internal import Vocabulary
 
 extension StoreModel {
-    /// Keeps `run` open for another node, if only its node has left; answers whether it did.
+    /// Keeps `run` open for another node if only its node is gone; returns whether it did.
     mutating func leavePod(of run: StoredRun, _ end: Completion, at now: Instant) -> Bool {
         guard run.record.outlivesNode, end.state == .lost || end.state == .returned,
             !end.hasNoPod
@@ -16,7 +16,7 @@ extension StoreModel {
         return true
     }
 
-    /// Closes `run`, whose Pod nobody has seen end, as lost.
+    /// Closes `run` as lost, when its Pod was never seen to finish.
     mutating func giveUp(_ run: StoredRun, at now: Instant) {
         let ending = RunEnding(Reasons.endings.podGone(), doubt: .serverSilent)
         var end = Completion(closing: run, as: .lost, ending.adding(note: ending.doubt?.note))
@@ -24,7 +24,7 @@ extension StoreModel {
         _ = close(run, end, at: now)
     }
 
-    /// Hands the Pod of `former` to a new run, with its start and its kill; no limit counts that.
+    /// Moves the Pod, start time and kill order of `former` to a new run, exempt from all limits.
     ///
     /// If `session` has ended meanwhile, its takeover frees the Pod again.
     mutating func adopt(

@@ -1,8 +1,8 @@
-// Pools: so many runs at once over several jobs.
+// Pools, which limit concurrent runs across several jobs.
 
 package import Vocabulary
 
-/// A pool, as it stands in keys of the ledger.
+/// A pool's name as used in ledger keys.
 struct PoolName {
     let text: String
 
@@ -16,7 +16,7 @@ struct PoolName {
     fileprivate var editKey: String { "local/pool-edit/" + text }
 }
 
-/// A pool's limit and rate, where claims find them.
+/// Writes a pool's limit and rate to the ledger keys that claims read.
 package enum PoolLimit {
     /// The write that sets the limit of `pool`, or with `nil` removes it.
     package static func write(_ limit: Int?, for pool: ObjectKey) -> LedgerWrite {
@@ -24,13 +24,13 @@ package enum PoolLimit {
         return limit.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
     }
 
-    /// The same for when it was edited, which may have freed places.
+    /// The write that sets or removes the time of the pool's last edit, which may have freed slots.
     package static func write(editedAt time: Instant?, for pool: ObjectKey) -> LedgerWrite {
         let key = PoolName(pool).editKey
         return time.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
     }
 
-    /// The same for its rate.
+    /// The write that sets the rate of `pool`, or with `nil` removes it.
     package static func write(rate: StartRate?, for pool: ObjectKey) -> LedgerWrite {
         let key = PoolName(pool).rateKey
         return rate.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
@@ -38,7 +38,7 @@ package enum PoolLimit {
 }
 
 extension LeaseStore {
-    /// Until when the rate of `pool` explains that a start waits; long past if it has no rate.
+    /// Until when the rate limit of `pool` justifies a wait; the distant past if it has none.
     package func pacedUntil(of pool: ObjectKey, at now: Instant) async throws(StoreError) -> Instant
     {
         let name = PoolName(pool)
@@ -48,23 +48,23 @@ extension LeaseStore {
     }
 }
 
-/// Who may be using a pool.
+/// The jobs that may be using a pool.
 ///
-/// Places are not counted up and down: the jobs' open runs are the count, so none can leak.
+/// Slot usage is derived from the jobs' open runs rather than from a counter, so none can leak.
 private struct PoolUse {
-    /// How long a free place is kept for the start whose turn it is; no node may want that one.
+    /// How long a free slot is reserved for the next start in line, which no node may ever claim.
     static let precedence = Duration.seconds(2)
 
-    /// For so long no place is kept again for a job that has let one go by.
+    /// How long a job gets no reservations after letting one expire.
     static let lapse = Duration.seconds(30)
 
     var jobs: [UID] = []
     var freedAt = Instant.epoch
-    /// When each job has last let a place go by, by the text of its uid.
+    /// When each job last let a reservation expire, by uid string.
     var lapsed: [String: Instant] = [:]
-    /// Since when timers have left a start to each job that has not taken it, likewise.
+    /// Since when timers have reserved a still unused start for each job, by uid string.
     var offered: [String: Instant] = [:]
-    /// The jobs that have taken such a start since a timer last had one, likewise.
+    /// The uids of the jobs that have used such a reservation since a timer last started.
     var served: Set<String> = []
 
     init(_ bytes: [UInt8]?) {
@@ -93,9 +93,9 @@ private struct PoolUse {
         return writer.bytes
     }
 
-    /// How many of the starts `ahead` have not had a free place for too long.
+    /// Returns how many of the starts `ahead` still have an unexpired reservation.
     ///
-    /// The others lose their turn if they take up all that is `free`.
+    /// The others lose their turn if `ahead` would fill all `free` slots.
     mutating func honour(_ ahead: [Trigger], among free: Int, at now: Instant) -> Int {
         let late = ahead.filter { max($0.notBefore, freedAt).duration(to: now) >= Self.precedence }
         if ahead.count >= free {
@@ -104,10 +104,10 @@ private struct PoolUse {
         return ahead.count - late.count
     }
 
-    /// Offers one start to each job of those `ahead`, which are oldest first; answers to how many.
+    /// Reserves one start per job in `ahead`, which is oldest first; returns the number reserved.
     ///
-    /// A job that has not taken it in time loses its turn. Timers free places all the time, so
-    /// `freedAt` says nothing of that.
+    /// A job that does not use it in time loses its turn. `freedAt` cannot measure this, because
+    /// timers free slots constantly.
     mutating func offer(to ahead: [Trigger], at now: Instant) -> Int {
         let due = Dictionary(ahead.map { ($0.key.job.text, $0.notBefore) }) { first, _ in first }
         var kept = 0
@@ -126,7 +126,7 @@ private struct PoolUse {
 }
 
 extension StoreModel {
-    /// Notes that `job` waits for its pool or has a place in it, or that it has freed one `at`.
+    /// Records that `job` waits for or holds a slot in its pool, or that it freed one at `now`.
     mutating func usePool(of job: UID, freeingAt now: Instant? = nil) {
         guard let cursor = jobs[job]?.cursor, enterFlow(of: cursor), let key = cursor.pool?.useKey
         else { return }
@@ -136,7 +136,7 @@ extension StoreModel {
         ledger[key] = use.bytes
     }
 
-    /// Notes that a timer has freed a place; answers whether any job's starts may wait for it.
+    /// Records that a timer freed a slot, and returns whether any job may be waiting for it.
     mutating func free(placeIn pool: PoolName, at now: Instant) -> Bool {
         var use = PoolUse(value(pool.useKey))
         guard !use.jobs.isEmpty else { return false }
@@ -145,7 +145,7 @@ extension StoreModel {
         return true
     }
 
-    /// Why the pool of `job` has no place for `trigger`; `nil` if it has one.
+    /// The outcome if the pool of `job` has no slot for `trigger`; `nil` if it has one.
     mutating func poolRefusal(
         of trigger: Trigger,
         _ job: JobCursor,
@@ -162,7 +162,7 @@ extension StoreModel {
             let edited = Instant(rfc3339: String(decoding: bytes, as: UTF8.self)),
             now.duration(to: edited) < PoolUse.precedence
         {
-            // That time is a master's, and is ignored if its clock is far ahead.
+            // The edit time comes from a master's clock, and is ignored if it is far ahead.
             use.freedAt = max(use.freedAt, edited)
         }
         guard free > use.honour(ahead, among: free, at: now) else {
@@ -170,7 +170,7 @@ extension StoreModel {
         }
         if var pace = pace(of: pool, at: now) {
             guard pace.room > 0 else {
-                // The claimant comes back when this clock would have reached the trigger's time.
+                // The claimant retries when the reported clock would reach the trigger's time.
                 let wait = now.duration(to: pace.refill)
                 return .early(clock: trigger.notBefore.advanced(by: .zero - wait))
             }
@@ -183,12 +183,11 @@ extension StoreModel {
         return nil
     }
 
-    /// The free places of `pool`, and how many places and starts the timers of `job` leave to
-    /// others: one to each job with a start that is due, of the same priority or a higher one.
+    /// The free slots of `pool`, and how many slots and starts the timers of `job` leave to others.
     ///
-    /// With jobs of the same priority they take turns, where there is not enough for both.
-    ///
-    /// `starts`: How many its rate allows now.
+    /// One is left for each job of equal or higher priority with a due start. If there are too few,
+    /// timers alternate with jobs of equal priority. `starts` is how many the rate limit allows
+    /// now.
     mutating func poolRoom(
         forTimersOf job: JobCursor,
         in pool: PoolName,
@@ -214,7 +213,7 @@ extension StoreModel {
         return (free, kept)
     }
 
-    /// `nil`: the pool has no rate.
+    /// The pool's rate limiter, or `nil` if it has no rate.
     mutating func pace(of pool: PoolName, at now: Instant) -> StartPace? {
         let rate = value(pool.rateKey).flatMap { StartRate(String(decoding: $0, as: UTF8.self)) }
         return rate.map { StartPace($0, value(pool.paceKey), at: now) }
@@ -222,10 +221,9 @@ extension StoreModel {
 
     mutating func save(_ pace: StartPace, of pool: PoolName) { ledger[pool.paceKey] = pace.bytes }
 
-    /// The free places, the starts that have them before `job`, and the use to write down if it
-    /// takes any.
+    /// The free slots, the starts ahead of `job`, and the usage to store if `job` takes a slot.
     ///
-    /// `goesFirst`: Whether a start that is due, of a job with that priority, has precedence.
+    /// `goesFirst` decides whether a due start of a job with the given priority has precedence.
     private mutating func places(
         in pool: PoolName,
         for job: JobCursor,
@@ -235,7 +233,7 @@ extension StoreModel {
         var use = PoolUse(value(pool.useKey))
         let whole = value(pool.limitKey).flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
         let limit = whole - TimerUse.count(value(TimerUse.key(pool)))
-        // Asked for in the same round trip as the rest.
+        // Request these in the same round trip as the rest.
         has(.ledger(pool.rateKey))
         has(.ledger(pool.editKey))
         for uid in use.jobs { has(.work(uid)) }

@@ -1,4 +1,4 @@
-// A further attempt at an instant that is over: run once more, or done by a person.
+// Further attempts for a finished scheduled time: reruns, and marks for work done by hand.
 
 internal import Vocabulary
 
@@ -9,7 +9,7 @@ extension StoreModel {
         guard let job = chain.first else { return FlowOutcome() }
         var step = standing(of: job, instant)
         let following = step.isAlone ? [] : Array(chain.dropFirst())
-        // One that is under way would end with what the attempt before has left.
+        // A job still in progress would finish with the previous attempt's results.
         for busy in [job] + (order.scope == .again ? following : []) where isBusy(busy, at: instant)
         {
             return FlowOutcome(.underWay(busy.name.name))
@@ -45,9 +45,9 @@ extension StoreModel {
         return outcome
     }
 
-    /// Has a step that ran by its precondition hear that anew; answers whether it still holds.
+    /// Re-evaluates the precondition under which a step ran, and returns whether it still holds.
     ///
-    /// Parts that run again keep the inputs that the others have had.
+    /// Rerun shards keep the inputs that the other shards had.
     mutating func keepsPrecondition(_ step: inout FlowStep, of job: JobCursor) -> Bool {
         guard job.flow.within != nil, step.phase == .ended, step.meets(job.flow) else {
             return true
@@ -63,7 +63,7 @@ extension StoreModel {
         return judged.meets(job.flow)
     }
 
-    /// Gives `step` its next attempt, with the inputs that it has had.
+    /// Starts the next attempt of `step`, with its previous inputs.
     mutating func restart(
         _ step: FlowStep,
         of job: JobCursor,
@@ -76,7 +76,7 @@ extension StoreModel {
         if job.gate.flow == nil {
             _ = add(key, of: job.name, .manual(by: author), lineage, notBefore: now)
         } else if job.flow.within != nil, step.attempt == 0 || step.phase == .passed {
-            // Its precondition has not been met, and is judged when a node claims this.
+            // The precondition was never met, so it is evaluated when a node claims this trigger.
             var step = step
             step.phase = .waiting
             save(step, job.uid, instant, at: now)
@@ -105,7 +105,7 @@ extension StoreModel {
         {
             return FlowOutcome(.overtaken(later))
         }
-        // One that was passed over may not have heard what its chain was started with.
+        // A skipped step may not have received its chain's start parameters.
         for need in job.flow.needs
         where job.flow.isFollower && !step.isAlone && step.heard[need.name] == nil {
             hear(need, instant, &step, for: job)
@@ -127,7 +127,7 @@ extension StoreModel {
         return outcome
     }
 
-    /// Writes a run that no node has had, so that all who read runs and events know of the mark.
+    /// Writes a run record without a node, so that the mark appears among runs and events.
     private mutating func record(
         _ order: FlowOrder.Mark,
         of job: JobCursor,
@@ -159,7 +159,7 @@ extension StoreModel {
         tell(.ended(run, .over(order.state)), at: now)
     }
 
-    /// A job without a flow has no steps, or only those from a time when it had one.
+    /// Returns the step, rebuilt if the job has no flow, since any stored one is then outdated.
     private mutating func standing(of job: JobCursor, _ instant: Instant) -> FlowStep {
         job.gate.flow == nil ? rebuiltStep(job.uid, instant) : step(job.uid, instant)
     }

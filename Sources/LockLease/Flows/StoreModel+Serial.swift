@@ -1,8 +1,8 @@
-// One instant of a whole chain at a time.
+// Serial chains, which run one scheduled time at a time.
 
 internal import Vocabulary
 
-/// The stretches of a job's past whose backfills may run side by side in its chain.
+/// The ranges of a job's past whose backfills may run in parallel in its chain.
 private struct ParallelStretches {
     private static let limit = 100
 
@@ -31,7 +31,7 @@ private struct ParallelStretches {
 
     func contains(_ instant: Instant) -> Bool { all.contains { $0.contains(instant) } }
 
-    /// What is forgotten for it goes one instant at a time, which is never wrong.
+    /// Marks `stretch` parallel or serial; ranges evicted by `limit` become serial, which is safe.
     mutating func set(_ stretch: ClosedRange<Instant>, isParallel: Bool) {
         let before = stretch.lowerBound.advanced(by: .milliseconds(-1))
         let after = stretch.upperBound.advanced(by: .milliseconds(1))
@@ -48,9 +48,9 @@ private struct ParallelStretches {
 }
 
 extension StoreModel {
-    /// Notes whether the backfill of `instants` may have several of them in the chain of `job`.
+    /// Records whether the backfill of `instants` may run in parallel in the chain of `job`.
     ///
-    /// Instants between them that another backfill has queued stay as that one has ordered them.
+    /// Times in between that another backfill queued keep that backfill's setting.
     mutating func noteBackfill(of job: JobCursor, _ instants: [Instant], isParallel: Bool) {
         guard leadsChain(job) else { return }
         let queued = pending.values.map(\.trigger).filter {
@@ -65,7 +65,7 @@ extension StoreModel {
         ledger[ParallelStretches.key(job.uid)] = stretches.bytes
     }
 
-    /// Whether any job follows it that has no schedule of its own.
+    /// Whether `job` has a downstream job without a schedule of its own.
     mutating func leadsChain(_ job: JobCursor) -> Bool {
         job.flow.followers.map { self.job($0)?.flow.isFollower == true }.contains(true)
     }
@@ -75,14 +75,14 @@ extension StoreModel {
             && !ParallelStretches(value(ParallelStretches.key(job.uid))).contains(instant)
     }
 
-    /// Whether `trigger` would bring a second instant into a chain that is to have one.
+    /// Whether `trigger` would bring a second scheduled time into a serial chain.
     mutating func awaitsChain(_ trigger: Trigger, of job: JobCursor) -> Bool {
         guard !job.flow.isFollower, !trigger.cause.isFurtherAttempt else { return false }
         let instant = trigger.key.instant
         var isSerial = job.flow.isSerial
         if trigger.cause == .after {
             let step = step(job.uid, instant)
-            // Its time is up, and it starts nothing.
+            // If the step has not begun, the trigger is its timeout and starts nothing.
             guard step.phase == .begun else { return false }
             isSerial = isSerial || step.isSerial
         } else if trigger.cause.isBackfill {
@@ -99,18 +99,18 @@ extension StoreModel {
         return false
     }
 
-    /// The oldest instant of which anything runs in the chain of `first`, or is about to go on.
+    /// The oldest scheduled time that is running or about to continue in the chain of `first`.
     ///
-    /// Nothing is counted up and down, so nothing can leak: the runs and triggers are the count.
+    /// This is derived from runs and triggers rather than from a counter, so nothing can leak.
     ///
-    /// The schedule of a chain that is not serial may never leave it idle. There, instants after
-    /// `regularThrough` count only if they are a serial backfill's.
+    /// A chain that is not serial may never be idle, so its times after `regularThrough` count only
+    /// if they belong to a serial backfill.
     mutating func busyInstant(
         inChainOf first: JobCursor,
         besides own: Instant? = nil,
         regularThrough: Instant = .endOfTime
     ) -> Instant? {
-        // The jobs of last time, all at once; else each step down the chain is a round trip.
+        // Prefetch the chain's last known jobs, or each level would cost a round trip.
         var reader = CompactReader(value(Self.membersKey(first.uid)) ?? [])
         for uid in ifValid({ try reader.texts() }) ?? [] { has(.work(UID(uid))) }
         let members = Set(chain(from: first.uid).map(\.uid))
@@ -128,9 +128,9 @@ extension StoreModel {
 
     private static func membersKey(_ job: UID) -> String { FlowStep.prefix(of: job) + "members" }
 
-    /// The instant that keeps a step in mid-chain from going on, since the chain has one at a time.
+    /// The other scheduled time, if any, that blocks a step in the middle of a serial chain.
     ///
-    /// A first job's attempt waits for its turn instead, unless it goes on with its parts.
+    /// A first job's attempt waits for its turn instead, unless it resumes its shards.
     mutating func rivalInstant(
         of job: JobCursor,
         _ instant: Instant,
@@ -143,10 +143,10 @@ extension StoreModel {
         return busyInstant(inChainOf: first, besides: instant, regularThrough: .startOfTime)
     }
 
-    /// The last instant that has been in the serial chain of `step` after this one, if any has.
+    /// The last scheduled time that entered the serial chain of `step` after `instant`, if any.
     ///
-    /// A first job brings its data anew, unless some of its parts have gone well and stay, or it
-    /// is only marked.
+    /// A first job is exempt because it regenerates its data, unless it keeps some successful
+    /// shards or is only marked.
     mutating func overtaker(
         of step: FlowStep,
         _ job: JobCursor,
@@ -163,7 +163,9 @@ extension StoreModel {
         return later.first { self.step(first.uid, $0).attempt > 0 }
     }
 
-    /// Notes whose data a serial chain has now; the order of ends also moves for a cancelled start.
+    /// Records which scheduled time's data a serial chain now holds.
+    ///
+    /// Completion order cannot show this, since a cancelled start changes it too.
     mutating func noteBegun(_ instant: Instant, of job: JobCursor) {
         let last = job.flow.isSerial ? instant : nil
         guard var index = index(of: job.uid), index.lastBegun != last else { return }
@@ -171,7 +173,7 @@ extension StoreModel {
         ledger[StepIndex.key(job.uid)] = index.bytes
     }
 
-    /// From `job` up to its chain's first job; `nil` if the instant is not the chain's.
+    /// The jobs from `job` up to its chain's first; `nil` if `instant` was started mid-chain.
     private mutating func path(to job: JobCursor, at instant: Instant) -> [JobCursor]? {
         var path = [job]
         while let last = path.last {

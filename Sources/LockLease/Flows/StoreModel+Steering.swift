@@ -1,9 +1,9 @@
-// What people do to one instant of a whole chain, and to an approval.
+// User commands for one scheduled time of a whole chain, and for approvals.
 
 package import Vocabulary
 
 extension StoreModel {
-    /// An order that is refused has changed nothing.
+    /// Executes `order`; a refused order changes nothing.
     package mutating func steer(_ order: FlowOrder, at now: Instant) -> FlowOutcome {
         var outcome = FlowOutcome()
         switch order {
@@ -42,7 +42,7 @@ extension StoreModel {
         return outcome
     }
 
-    /// `first`, and all jobs that have its instants.
+    /// Returns `first` and all downstream jobs that share its scheduled times.
     mutating func chain(from first: UID) -> [JobCursor] {
         var (found, rest, seen) = ([JobCursor](), [first][...], Set([first]))
         while let uid = rest.popFirst() {
@@ -113,7 +113,7 @@ extension StoreModel {
 
     private mutating func wantsRetry(_ job: JobCursor, _ instant: Instant) -> Bool {
         var step = step(job.uid, instant)
-        // An edit may have given it a need that had ended by then.
+        // An edit may have added an upstream job that had already finished.
         for need in job.flow.needs
         where job.flow.isFollower && step.phase == .waiting && !self.step(need.job, instant).isAlone
         { hear(need, instant, &step, for: job) }
@@ -121,10 +121,10 @@ extension StoreModel {
             return false
         }
         return switch step.phase {
-        // Nothing of it is left, as after a restore of the store.
+        // The step has no run or trigger left, as after a restore of the store.
         case .begun: true
         case .ended: !step.state.wentWell
-        // A pause or a kill was in its way, or an edit took away what it waited for.
+        // A pause or a kill blocked the step, or an edit removed the job it waited for.
         case .passed, .waiting:
             step.state == .killed && step.isOver || job.flow.isFollower && step.meets(job.flow)
         }
@@ -142,7 +142,7 @@ extension StoreModel {
         for job in chain where !isAlone && !busy.contains(job) {
             var step = step(job.uid, instant)
             if step.state == .lost || !step.parts.failed.isEmpty {
-                // A late report that its run never began must not start it after this.
+                // A late report that the run never began must not restart it after this kill.
                 step.parts.isStopped = true
                 save(step, job.uid, instant, at: now)
             }

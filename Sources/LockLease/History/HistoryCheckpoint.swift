@@ -2,12 +2,12 @@
 
 package import Vocabulary
 
-/// How far the history of a store had gone when somebody looked.
+/// The extent of a store's history at the time it was observed.
 package struct HistoryCheckpoint: Equatable, Sendable {
     package let storeID: String
-    /// Of the list's head.
+    /// The job list's head revision.
     package let revision: Revision
-    /// ``StoreIdentity/writes``.
+    /// The store's write count; see ``StoreIdentity/writes``.
     package let writes: Int64
 
     package init(storeID: String, revision: Revision, writes: Int64) {
@@ -24,12 +24,12 @@ package struct HistoryCheckpoint: Equatable, Sendable {
         )
     }
 
-    /// For messages: `revision 1.45 after 1203 writes`.
+    /// A description for messages, such as `revision 1.45 after 1203 writes`.
     package var progress: String { "revision \(revision) after \(writes) writes" }
 
-    /// Whether a store that is at `found` now may be the one that was at `self` before.
+    /// Throws unless a store now at `found` could be the one previously seen at this checkpoint.
     ///
-    /// A new epoch begins only when somebody accepts what is there, so it may count from anywhere.
+    /// A new epoch begins only when a user accepts the store's state, so its counters may restart.
     package func check(_ found: Self) throws(StoreError) {
         guard found.storeID == storeID else { throw .anotherStore(seen: self, found: found) }
         guard found.revision.epoch <= revision.epoch else { return }
@@ -38,7 +38,7 @@ package struct HistoryCheckpoint: Equatable, Sendable {
         }
     }
 
-    /// The further of two marks of one store.
+    /// Returns the later of two checkpoints of one store.
     func further(_ other: Self) -> Self {
         if other.revision.epoch != revision.epoch {
             return other.revision.epoch > revision.epoch ? other : self
@@ -52,10 +52,10 @@ package struct HistoryCheckpoint: Equatable, Sendable {
 }
 
 extension HistoryCheckpoint: CustomStringConvertible {
-    /// The three parts with a space between them, as a file keeps them.
+    /// The three fields separated by spaces, as stored in a file.
     package var description: String { "\(storeID) \(revision) \(writes)" }
 
-    /// Reads a ``description``; `nil` for any other text.
+    /// Parses a ``description``, or returns `nil` for any other string.
     package init?(_ text: String) {
         let parts = text.split(whereSeparator: \.isWhitespace)
         guard parts.count == 3, let revision = Revision(String(parts[1])),
