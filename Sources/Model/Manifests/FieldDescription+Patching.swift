@@ -1,13 +1,13 @@
-// Where a patch takes the place of a short form, instead of going into it.
+// Merge patches, including those that replace a short form instead of merging into it.
 
 internal import Fields
 package import Vocabulary
 
 extension [FieldDescription] {
-    /// The `present` document without the names and lists of names that `patch` replaces.
+    /// Returns the `present` document without the short-form names that `patch` replaces.
     ///
-    /// `after: {b: failed}` is a whole value, and takes the place of `after: a` as RFC 7396 says.
-    /// One with a `null` in it can only be meant for the mapping that the names stand for.
+    /// `after: {b: failed}` is a complete value, and replaces `after: a` as RFC 7396 says. A patch
+    /// that contains `null` can only be meant for the expanded mapping, so the names are kept.
     package func outlasting(_ patch: Value, of present: Value?) -> Value? {
         guard var members = present?.object else { return present }
         for field in self {

@@ -1,17 +1,17 @@
-// Where the jobs of a graph stand in a picture; pure.
+// The layout of a job graph on a grid; pure.
 
 internal import Vocabulary
 
 extension JobGraph {
-    /// A cell of the picture, counted from 0.
+    /// A cell of the grid, counted from 0.
     package struct Place: Hashable, Sendable {
         package let column: Int
         package let row: Int
     }
 
-    /// Each job one column behind the last that it names, and as near their rows as there is room.
+    /// Places each job one column after its last upstream job, as close to their rows as possible.
     ///
-    /// - Complexity: O((jobs + ties) · log jobs).
+    /// - Complexity: O((jobs + edges) · log jobs).
     package func places() -> [String: Place] {
         var places: [String: Place] = [:]
         var cells = FreeCells()

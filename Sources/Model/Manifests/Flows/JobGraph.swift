@@ -1,28 +1,31 @@
-// Jobs that name one another in `after`: whether they can, and in which order; pure.
+// Validation and topological ordering of jobs that are linked by `after`; pure.
 
 package import Vocabulary
 
-/// Jobs that are connected by `after`, checked.
+/// A validated graph of jobs that are connected by `after`.
 package struct JobGraph: Sendable {
     package typealias Member = (uid: UID, job: Job)
 
-    /// Why jobs are no graph, and at which of them that shows.
+    /// The reason that the jobs do not form a valid graph, and the job where it was detected.
     struct ValidationError: Error {
         let job: String
         let problem: Problem
     }
 
-    /// The most jobs in one chain: the end of one may settle them all in one commit.
+    /// The maximum number of jobs in a chain, since one run's end may update them all in one
+    /// commit.
     package static let limit = 200
 
-    /// By name, each with its links made right.
+    /// The jobs by name, each with its links recomputed.
     package private(set) var members: [String: Member]
-    /// Each job behind all that it names.
+    /// The job names in topological order: each after all of its upstream jobs.
     package private(set) var order: [String] = []
-    /// Whose instants each job has.
+    /// For each job, the first job of its chain, whose scheduled times it shares.
     package private(set) var firsts: [String: String] = [:]
 
-    /// - Throws: With the path: a job is unknown, jobs form a circle, or one has two first jobs.
+    /// Builds and validates the graph.
+    ///
+    /// - Throws: A problem with the path to an unknown job, a cycle, or a job with two first jobs.
     package init(_ members: [String: Member]) throws(Problem) {
         do { try self.init(checking: members) } catch { throw error.problem }
     }
@@ -94,7 +97,7 @@ package struct JobGraph: Sendable {
 
     /// The jobs that run after `first` in its chain if every run succeeds, in order.
     ///
-    /// `instant`: A job that is paused then is passed over; `nil`: pauses do not count.
+    /// Jobs that are paused at `instant` are skipped; if it is `nil`, pauses are ignored.
     package func followers(onSuccessOf first: String, at instant: Instant? = nil) -> [String] {
         var run: Set = [first]
         return order.filter { name in
@@ -107,7 +110,7 @@ package struct JobGraph: Sendable {
         }
     }
 
-    /// The jobs that come after `name`, however far, in order.
+    /// Returns all direct and indirect downstream jobs of `name`, in order.
     package func followers(of name: String) -> [String] {
         var reached: Set = [name]
         return order.filter { other in

@@ -4,7 +4,7 @@ package import Fields
 internal import Messages
 package import Vocabulary
 
-/// What people write about a pool.
+/// The user-defined settings of a pool.
 package struct PoolSpec: Equatable, Sendable {
     /// How many runs of its jobs may be under way at once.
     package var limit = 0

@@ -1,4 +1,4 @@
-// Where a field of a job applies.
+// The kinds of start and of task to which each field of a job applies.
 
 internal import Fields
 package import Vocabulary
@@ -8,12 +8,12 @@ package enum StartKind: String, CaseIterable, Sendable {
     case schedule, follower, manual, timer, webhook
 }
 
-/// The kinds of start and of task that obey a field.
+/// The kinds of start and of task to which a field applies.
 ///
-/// A job that sets the field elsewhere is refused if releases have always refused that, and gets a
-/// warning otherwise.
+/// A job that sets the field outside its scope is rejected if every release has rejected that, and
+/// gets a warning otherwise.
 package struct FieldScope: Sendable {
-    /// What ignores a field in one job.
+    /// The task or the kinds of start that ignore a field in one job.
     enum Gap {
         case task
         case starts([StartKind])
@@ -21,7 +21,7 @@ package struct FieldScope: Sendable {
 
     package var starts: Set<StartKind>
     package var tasks: Set<TaskKind>
-    /// How the job's other fields change these kinds, for the reference.
+    /// A note for the reference manual on how the job's other fields change this scope.
     package fileprivate(set) var remark = ""
     fileprivate var adjust: (@Sendable (JobSpec, inout Self) -> Void)?
     fileprivate var refusal: (@Sendable (JobSpec) -> Reason?)?
@@ -36,12 +36,12 @@ package struct FieldScope: Sendable {
     }
 }
 
-/// A row of a job's table; a field without its scope is none, and so does not compile there.
+/// A row of the job's field table; the type makes a field without a scope a compile error.
 struct ScopedField<Owner: Document>: Sendable {
     var field: Field<Owner>
     var scope: FieldScope
 
-    /// The same with a scope that depends on the job, as `remark` says.
+    /// Returns a copy whose scope depends on the job, as `remark` describes.
     func adjusted(
         _ remark: String,
         _ adjust: @escaping @Sendable (JobSpec, inout FieldScope) -> Void
@@ -52,14 +52,14 @@ struct ScopedField<Owner: Document>: Sendable {
         return row
     }
 
-    /// The same, which is refused outside its scope wherever `refusal` has a reason.
+    /// Returns a copy that is rejected outside its scope whenever `refusal` returns a reason.
     func refusedElsewhere(_ refusal: @escaping @Sendable (JobSpec) -> Reason?) -> Self {
         var row = self
         row.scope.refusal = refusal
         return row
     }
 
-    /// The same, whose warning tells a job with timers what to write instead.
+    /// Returns a copy whose warning includes `advice` if the job has timers.
     func advisingTimers(_ advice: Reason) -> Self {
         var row = self
         row.scope.adviceForTimers = advice
@@ -78,7 +78,7 @@ extension Field {
 }
 
 extension [ScopedField<JobSpec>] {
-    /// The same rows with a `rule` that completes the job after the last one's turn.
+    /// Returns these rows with a `rule` that completes the job after the last of them.
     func then(_ rule: @escaping Field<JobSpec>.Rule) -> Self {
         dropLast() + suffix(1).map { ScopedField(field: $0.field.then(rule), scope: $0.scope) }
     }
@@ -96,7 +96,7 @@ extension JobSpec {
         rows.map { ($0.field.name, $0.scope) }
     }
 
-    /// A start by hand counts only where it is the only kind: it is meant to pass by the schedule.
+    /// The ways the job starts; `manual` only if there is no other, as it bypasses the schedule.
     private var startKinds: [StartKind] {
         var kinds: [StartKind] = schedule != nil ? [.schedule] : isFollower ? [.follower] : []
         if timers != nil { kinds.append(hook == nil ? .timer : .webhook) }
@@ -112,7 +112,7 @@ extension JobSpec {
     }
 
     static func checkScopes(_ spec: Self, _ members: Members<Self>) {
-        // A stored spec was checked when it was written, and an unreadable schedule is not none.
+        // A stored spec is already validated, and an invalid schedule must not count as absent.
         guard !members.place.reading.isStored,
             members.has(\.schedules) == members.isRead(\.schedules)
         else { return }
@@ -121,7 +121,7 @@ extension JobSpec {
         }
     }
 
-    /// The names of the fields that it sets, and that none of its runs obeys.
+    /// The names of the fields that the spec sets but that affect none of its runs.
     package var fieldsWithoutEffect: Set<String> {
         let idle = gaps.filter {
             if case .starts(let kinds) = $0.gap { kinds == startKinds } else { true }
@@ -129,9 +129,9 @@ extension JobSpec {
         return Set(idle.map(\.row.field.name))
     }
 
-    /// A warning for each field that its task, or one of its kinds of start, does not obey.
+    /// Returns a warning for each field that the job's task, or one of its kinds of start, ignores.
     ///
-    /// `defaults`: Those of its tenant, which are given to all jobs alike and get no warning.
+    /// The tenant's `defaults` apply to all jobs alike, and so get no warning.
     package func ignoredFields(besides defaults: [String: Value] = [:]) -> [Reason] {
         let shell = shellInPlaceOfFirstLine.map { [Reasons.warnings.firstLineIgnored($0)] }
         return (shell ?? []) + overriddenFields(besides: defaults)

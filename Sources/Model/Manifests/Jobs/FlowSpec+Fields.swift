@@ -1,4 +1,4 @@
-// The fields by which a job follows others, has parts, stands in a pool and takes parameters.
+// The job fields for dependencies, shards, pools and parameters.
 
 package import Fields
 package import Vocabulary
@@ -130,14 +130,15 @@ extension FlowSpec: Document {
 }
 
 extension Format<[String: WantedEnd]> {
-    /// A name, names with their wanted ends, or a list of either.
+    /// A job name, a map from job names to required outcomes, or a list of either.
     fileprivate static var predecessors: Self {
         let ends = Shape.map(of: .word(WantedEnd.allCases.map(\.rawValue)), count: .max)
         let entry = Shape.oneOf([.scalar(bytes: 127), ends])
         return Self(.oneOf([entry, .list(of: entry, count: .max)])) { value, place in
             var after: [String: WantedEnd] = [:]
             for item in value.array ?? [value] {
-                // `2024` is a name, too. Of a fraction the digits are lost by now.
+                // `2024` is a valid name too. A fraction is not accepted, as its original digits
+                // are lost.
                 let text =
                     item.string ?? item.integer.map(String.init) ?? item.bool.map(String.init)
                 let wanted = item.object ?? [text ?? "": .string(WantedEnd.succeeded.rawValue)]

@@ -1,12 +1,13 @@
-// What an edit, a pause and its end leave behind: eras, so that no instant changes its meaning.
+// Edits, pauses and resumes of a job, which record eras so that past scheduled times stay
+// unchanged.
 
 package import Vocabulary
 
 extension Job {
-    /// The job under `newSpec` from `instant` on.
+    /// Returns the job with `newSpec` in effect after `instant`.
     ///
-    /// Instants up to and including `instant` keep the schedule they were due under; those after it
-    /// have the new one's. A pause stays, unless it has run out by then.
+    /// Scheduled times up to and including `instant` keep the old schedule; later ones use the new
+    /// one. A pause stays, unless it has expired by then.
     package func edited(with newSpec: JobSpec, at instant: Instant) -> Job {
         var job = self
         let isSameClock =
@@ -21,15 +22,15 @@ extension Job {
         return job
     }
 
-    /// The job paused from `instant` on; nothing that was due up to it is lost.
+    /// Returns the job paused from `instant` on; nothing that was due up to then is lost.
     ///
-    /// Without an end, the pause lasts until somebody ends it. A job that is paused already runs
-    /// when both have ended.
+    /// Without an end, the pause lasts until the job is resumed. An already paused job runs again
+    /// when both pauses have ended.
     package func paused(reason: String, until end: Instant? = nil, at instant: Instant) -> Job {
         paused(by: [Pause.Part(reason: reason, until: end)], at: instant)
     }
 
-    /// The job with further pauses; one that it has already lasts until the later of both ends.
+    /// Returns the job with more pauses; a duplicate pause lasts until the later of its two ends.
     package func paused(by added: [Pause.Part], at instant: Instant) -> Job {
         var job = self
         job.advance(to: instant)
@@ -48,7 +49,7 @@ extension Job {
         return job
     }
 
-    /// The job with or without the pause of one owner; all other pauses stay.
+    /// Returns the job with one owner's pause added or removed; other pauses are unchanged.
     package func setting(_ part: Pause.Part, to isPaused: Bool, at instant: Instant) -> Job {
         guard isPaused else {
             return isHeld(by: part.owner) ? released(by: part.owner, at: instant) : self
@@ -68,8 +69,7 @@ extension Job {
         return job
     }
 
-    /// The job with a `pause` that is to begin after `instant`; it replaces one of the same
-    /// beginning and reason.
+    /// Returns the job with a future `pause`, which replaces any with the same start and reason.
     package func planning(_ pause: Pause, at instant: Instant) -> Job {
         var job = self
         job.advance(to: instant)
@@ -78,9 +78,9 @@ extension Job {
         return job
     }
 
-    /// The job without the pauses that have not begun by `instant`, or without those for `reason`.
+    /// Returns the job without the planned pauses that have not begun by `instant`.
     ///
-    /// `start`: Only those that begin then.
+    /// If `reason` or `start` is given, only the pauses that match are removed.
     package func withoutPlannedPauses(
         for reason: String?,
         from start: Instant? = nil,
@@ -94,9 +94,9 @@ extension Job {
         return job
     }
 
-    /// The job without its pause; what was due while it lasted stays skipped.
+    /// Returns the job resumed; times that were due during the pause stay skipped.
     ///
-    /// `reason`: Ends only the pause that has it; others keep the job paused. `nil`: ends all.
+    /// A `reason` ends only the matching pause, and others keep the job paused; `nil` ends all.
     package func resumed(from reason: String? = nil, at instant: Instant) -> Job {
         resumed(at: instant) { reason.map($0.hasReason) ?? true }
     }
@@ -115,7 +115,7 @@ extension Job {
         pause?.parts.filter { $0.until ?? .endOfTime > instant } ?? []
     }
 
-    /// Has planned pauses begin, and pauses end, as if somebody had been there at their times.
+    /// Begins and ends the pauses that are due by `instant`, each as of its own time.
     private mutating func advance(to instant: Instant) {
         let begun = plannedPauses.filter { $0.since <= instant }.map(\.begun)
         plannedPauses.removeAll { $0.since <= instant }
@@ -125,17 +125,17 @@ extension Job {
         endPauseIfOver(by: instant)
     }
 
-    /// A pause that ran out before `instant` ended at its own end, not at the edit that sees it.
+    /// Ends an expired pause as of its own end time, not that of the edit that notices it.
     private mutating func endPauseIfOver(by instant: Instant) {
         guard let end = pause?.until, end <= instant else { return }
         closeEra(until: end, isPaused: true)
         pause = nil
     }
 
-    /// Records that everything up to `instant` went by the present schedule.
+    /// Records that the current schedule applied up to `instant`.
     ///
-    /// An edit that claims to be older than the last one (two masters' clocks) adds nothing: what
-    /// is recorded stays true.
+    /// An edit dated before the previous one (clock skew between masters) adds nothing, so that
+    /// recorded history never changes.
     private mutating func closeEra(until instant: Instant, isPaused: Bool) {
         if let last = eras.last {
             guard last.until < instant else { return }

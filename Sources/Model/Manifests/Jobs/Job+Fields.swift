@@ -1,4 +1,4 @@
-// The fields of a job as the list stores it: its spec, its pause, its past and its neighbours.
+// The fields of a job as the job list stores it: its spec, pauses, eras and links to other jobs.
 
 package import Fields
 package import Vocabulary
@@ -56,7 +56,7 @@ extension Pause: Document {
         ),
     ])
 
-    /// A pause as a manifest asks for it: it begins when that is applied.
+    /// The format of a pause in a manifest, which begins when the manifest is applied.
     package static let asked = table.without([\.since, \.storedParts]).format
 }
 
@@ -105,7 +105,7 @@ extension Era: Document {
 }
 
 extension Format {
-    /// The past of a job or a calendar.
+    /// The format of the list of eras of a job or a calendar.
     static func eras<Era: Document>(count: Int) -> Self where Content == [Era] {
         list(of: .document, count: count, advice: "a list of at most \(count)")
     }
@@ -127,7 +127,7 @@ extension JobLinks: Document {
 }
 
 extension Format<JobLinks> {
-    /// Only masters write links, and a later release may keep more of them.
+    /// Decodes links leniently, since only masters write them and a later release may add fields.
     fileprivate static var links: Self {
         Self(
             JobLinks.format.shape,

@@ -5,13 +5,13 @@ internal import Documents
 internal import Fields
 package import Vocabulary
 
-/// Reads and writes jobs as documents: what people write, and what the list stores.
+/// Decodes and encodes jobs, both as users write them and as the job list stores them.
 package enum JobDocument {
-    /// Reads and checks a spec that somebody wrote.
+    /// Decodes and validates a user's spec.
     ///
-    /// Unknown fields are faults; so is a schedule that cannot be read or is never due. A
-    /// `CRON_TZ=` prefix of the schedule becomes `timeZone`. `value` is the mapping under `spec`;
-    /// `pointer` says where it stands in the document.
+    /// Unknown fields are errors, as is a schedule that is invalid or never due. A `CRON_TZ=`
+    /// prefix of the schedule becomes `timeZone`. `value` is the mapping under `spec`, and
+    /// `pointer` its location in the document.
     ///
     /// - Throws: All faults at once.
     package static func decodeSpec(
@@ -22,10 +22,9 @@ package enum JobDocument {
         try Reading.result(zones: zones, at: pointer) { JobSpec.format.read(value, $0) }
     }
 
-    /// Reads the pause that a manifest asks for, from `instant` on: `reason` and `until`, or
-    /// neither.
+    /// Decodes a manifest's pause, which begins at `instant`; `reason` and `until` are optional.
     ///
-    /// - Returns: `nil` if it has ended by then.
+    /// - Returns: `nil` if the pause has ended by then.
     /// - Throws: All faults at once.
     package static func decodePause(
         _ value: Value,
@@ -38,14 +37,15 @@ package enum JobDocument {
         return pause
     }
 
-    /// The spec as one would write it: nothing that is the default anyway.
+    /// Encodes `spec`, omitting the fields that have their default values.
     ///
     /// ``decodeSpec(_:zones:at:)`` reads it back to the same spec.
     package static func encodeSpec(_ spec: JobSpec) -> Value {
         spec.written
     }
 
-    /// A `stored` spec in a form that keeps its times when it is saved again, also as a new job.
+    /// Makes the anchor of a `stored` spec explicit, so that saving it again, even as a new job,
+    /// keeps its scheduled times.
     package static func keepingTimes(of stored: Value) -> Value {
         guard stored[ScheduleRules.name(of: \.bounds.first)] != nil,
             JobSpec(lenient: stored).lacksAnchor
@@ -60,28 +60,29 @@ package enum JobDocument {
         JSON.bytes(job.written)
     }
 
-    /// Reads what ``encodeBody(_:)`` wrote.
+    /// Decodes the output of ``encodeBody(_:)``.
     ///
-    /// A field that this release does not know is a fault as well: a node runs a job only if it
-    /// understands all of it. The schedule was checked when it was committed and is not read here.
+    /// A field unknown to this release is an error, because a node runs a job only if it supports
+    /// all of it. The schedule was validated when it was committed, and is not parsed here.
     ///
-    /// - Throws: All faults at once; bytes that are no JSON are one fault at `#`.
+    /// - Throws: All faults at once; invalid JSON is one fault at `#`.
     package static func decodeBody(_ bytes: [UInt8]) throws(DocumentFaults) -> Job {
         try Job(stored: bytes)
     }
 
-    /// What can be read of a stored job, and what cannot: what is wrong counts as left out.
+    /// Decodes as much of a stored job as possible; invalid fields are omitted and listed as
+    /// faults.
     ///
-    /// For those who have to deal with a job that ``decodeBody(_:)`` refuses, and never to run it.
+    /// Use it to handle a job that ``decodeBody(_:)`` rejects, but never to run that job.
     ///
-    /// - Returns: `nil` if it does not even say what it runs.
+    /// - Returns: `nil` if not even the task can be decoded.
     package static func salvage(_ bytes: [UInt8]) -> (job: Job, faults: [DocumentFault])? {
         guard let value = ifValid({ try Value(stored: bytes) }) else { return nil }
         let reading = Reading()
         return Job.format.read(value, Place("#", in: reading)).map { ($0, reading.faults) }
     }
 
-    /// `bytes` with the pause and the past of `job`; all else stays, read or not.
+    /// Returns `bytes` with the pauses and eras of `job`; other fields stay, even unreadable ones.
     package static func encodeBody(_ job: Job, over bytes: [UInt8]) -> [UInt8] {
         let fresh = job.written
         guard var members = ifValid({ try Value(stored: bytes) })?.object else {

@@ -51,7 +51,7 @@ extension JobParameter: Document {
         _ = parameter.values.read(value, members.place(of: \.standard))
     }
 
-    /// The format of the values that it takes.
+    /// The format that validates this parameter's values.
     fileprivate var values: Format<String> {
         Format.anyScalar.inspected { value, place in
             if let advice = value.scalarText.flatMap(advice) { place.wrong(value, write: advice) }
@@ -65,9 +65,9 @@ extension JobParameter: Document {
 }
 
 extension JobSpec {
-    /// Checks the `parameters` of a start by hand; answers them by ``InputName``.
+    /// Validates the `parameters` of a manual start; returns them keyed by ``InputName``.
     ///
-    /// - Throws: What is unknown, wrong or missing, each below `#/parameters`.
+    /// - Throws: A fault under `#/parameters` for each unknown, invalid or missing parameter.
     package func inputs(ofParameters given: Value?) throws(Problem) -> [String: String] {
         let format = Format.parameterValues(declared: flow.parameters)
         do throws(DocumentFaults) {
@@ -94,7 +94,7 @@ extension FlowSpec {
 }
 
 extension Format<[String: JobParameter]> {
-    /// Parameters by name; one of which nothing is said is a text.
+    /// Parameter declarations by name; one without settings is a string parameter.
     static var parameters: Self {
         let parameter = JobParameter.format
         let limit = Limits.jobParameters
@@ -117,7 +117,7 @@ extension Format<[String: JobParameter]> {
 }
 
 extension Format<[String: String]> {
-    /// Values by the names of the `declared` parameters; `nil`: any, since they were checked.
+    /// The values of the `declared` parameters; `nil` accepts any name, for already validated data.
     static func parameterValues(declared: [String: JobParameter]?) -> Self {
         let value = Shape.oneOf([Format<String>.anyScalar.shape, .null])
         return Self(.map(of: value, count: Limits.jobParameters)) { value, place in
@@ -163,7 +163,7 @@ extension Format<[String]> {
 }
 
 extension Place {
-    /// The members of `value`, a mapping of any names, in the order of these.
+    /// Returns the members of `value`, a mapping with arbitrary keys, sorted by key.
     fileprivate func freeMembers(of value: Value) -> [(key: String, value: Value)]? {
         if value.object == nil { wrong(value, write: "a mapping by the names of parameters") }
         return value.object?.sorted { $0.key < $1.key }

@@ -45,7 +45,7 @@ extension RetryPolicy: Document {
         self.limit = limit
     }
 
-    /// A first delay beyond the default limit asks for no shrinking.
+    /// The default for the longest delay, raised if needed so that it never shortens the first.
     private var standardBackoffLimit: Duration { max(Self.blank.backoffLimit, backoff) }
 }
 

@@ -1,4 +1,4 @@
-// What is wrong with the fields of a job and of what it names, but for its task.
+// The validation errors for a job's fields and the objects it names, other than its task.
 
 package import Vocabulary
 

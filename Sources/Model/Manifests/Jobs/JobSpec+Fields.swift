@@ -5,7 +5,7 @@ internal import Messages
 package import Vocabulary
 
 extension JobSpec: Document {
-    /// Its task stands in until one is read.
+    /// The default spec, with a placeholder task until the real one is decoded.
     package static let blank = Self(task: .shell(ShellTask(command: "")))
 
     static let rows: [ScopedField<Self>] = [
@@ -28,7 +28,7 @@ extension JobSpec: Document {
         .checked(checkFlow)
         .checked(checkTimers)
 
-    /// The traits of what decides when and where a job runs, and a tenant may say for all its jobs.
+    /// The traits of the timing and placement fields for which a tenant may set defaults.
     private static let planning: Set<Trait> = [.scheduling, .tenantDefault, .declarableByCode]
 
     private static let notes: [ScopedField<Self>] = [
@@ -330,7 +330,7 @@ extension JobSpec: Document {
         .obeyed(by: .all, tasks: [.shell, .container, .http, .sql, .worker]),
     ]
 
-    /// A route to a node that the selector leaves out would never run.
+    /// Rejects a route to a node that the selector excludes, since the job would never run.
     private static func checkRoute(_ spec: Self, _ members: Members<Self>) {
         guard case .node(let name) = spec.route, !spec.selector.nodes.isEmpty,
             !spec.selector.nodes.contains(name)

@@ -1,10 +1,10 @@
-// What a job's chain, pool and parameters ask of its other fields.
+// Checks of a job's chain, pool and parameters against its other fields.
 
 internal import Fields
 package import Vocabulary
 
 extension JobSpec {
-    /// Tells of fields that could never do anything, and of inputs that nothing gives.
+    /// Reports fields that could never have an effect, and inputs that nothing supplies.
     static func checkFlow(_ spec: Self, _ members: Members<Self>) {
         let flow = Members<FlowSpec>(members)
         if spec.flow.shards == .executors, members[TaskKind.executor.rawValue] == nil {
@@ -51,7 +51,7 @@ extension JobSpec {
             members.place[field].fault(Reasons.jobs.inputUndeclared(name, field))
         }
         let place = members.place[task.kind.rawValue]
-        // Earlier releases fail a run whose text has an unknown name beside an input.
+        // Earlier releases fail a run whose template has both an input and an unknown name.
         for (name, template) in environmentTemplates.sorted(by: { $0.key < $1.key })
         where template.namesInputOrTimer {
             let text = task.program?.environment[name] ?? ""
@@ -81,7 +81,8 @@ extension JobSpec {
         }
     }
 
-    /// What the input `name` may ask of a job in `after`, whose names may have dots too.
+    /// Returns the upstream results that the input `name` could mean, as job names may have dots
+    /// too.
     private func results(namedBy name: String) -> [Substring] {
         guard name.hasPrefix(InputName.resultPrefix) else { return [] }
         let rest = name.dropFirst(InputName.resultPrefix.count)
@@ -91,7 +92,7 @@ extension JobSpec {
             .map { rest[$0...].dropFirst() }
     }
 
-    /// Whether it asks for the results of all parts of a job, which release 0.2.0 does not gather.
+    /// Whether the job uses the results of all shards of another, which 0.2.0 does not collect.
     package var hasPartResults: Bool {
         !flow.after.isEmpty
             && inputNames.contains {

@@ -5,7 +5,7 @@ internal import Messages
 internal import Vocabulary
 
 extension Format<[String: SecretReference]> {
-    /// Places by names that the task's `environment` does not have.
+    /// Secret references by variable name; a name must not also be in the task's `environment`.
     static func secrets(besides environment: [String: String]) -> Self {
         let texts = Format<[String: String]>.map(
             of: .looseText(bytes: Limits.pathBytes).checked { text, place in
@@ -31,7 +31,7 @@ extension Format<[String: SecretReference]> {
 }
 
 extension JobSpec {
-    /// Tells of secrets that the task asks for in vain.
+    /// Reports secrets that the task uses but the job does not declare.
     static func checkSecrets(_ spec: Self, _ members: Members<Self>) {
         for name in spec.task.secrets.sorted()
         where spec.secrets[name] == nil && members[\.secrets]?[name] == nil {

@@ -1,11 +1,11 @@
-// What a job may say, and probably should not.
+// Warnings about job settings that are valid but probably unintended.
 
 internal import Documents
 internal import Fields
 package import Vocabulary
 
 extension JobSpec {
-    /// Where it lets others do more than its author may think, each with what to write instead.
+    /// Warnings about settings that may be less safe than their author expects, each with a fix.
     package var warnings: [Reason] {
         if case .ping(let task) = task, task.uuid == nil {
             return [Reasons.warnings.pingWithoutUUID()]
@@ -31,10 +31,11 @@ extension JobSpec {
         return all.filter { seen.insert($0).inserted }
     }
 
-    /// A payload may hold a whole template of the application's own.
+    /// The limit on warnings about names, as a payload may hold an application's own whole
+    /// template.
     private static let listedNames = 10
 
-    /// A command is never filled, since a value could add commands to it.
+    /// Warnings about placeholders in a command, which are never expanded, to prevent injection.
     private var warningsOfCommand: [Reason] {
         let words: [String] =
             switch task {
@@ -48,7 +49,8 @@ extension JobSpec {
         }
     }
 
-    /// Standard input and the defaults of parameters are no templates.
+    /// Warnings about placeholders in standard input and parameter defaults, which are not
+    /// templates.
     private var warningsOfPlainTexts: [Reason] {
         var texts = [("\(task.kind.rawValue).\(ShellTask.name(of: \.input))", task.process?.input)]
         for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key }) {
@@ -62,9 +64,9 @@ extension JobSpec {
         }
     }
 
-    /// A warning for each field that another one's value leaves without effect.
+    /// Returns a warning for each field that has no effect because of another field's value.
     ///
-    /// `defaults`: Those of its tenant, which get no warning.
+    /// Fields that the tenant's `defaults` set get no warning.
     func overriddenFields(besides defaults: [String: Value]) -> [Reason] {
         let (retrying, window) = (Self.name(of: \.retries), Self.name(of: \.catchUpWindow))
         var found: [Reason] = []
@@ -83,7 +85,7 @@ extension JobSpec {
         return found
     }
 
-    /// Whether `field` is a body that its header calls JSON.
+    /// Whether `field` is an HTTP body whose `Content-Type` header says JSON.
     private func declaresJSON(in field: String) -> Bool {
         guard case .http(let task) = task, field.hasSuffix(HTTPTask.name(of: \.body)) else {
             return false
@@ -93,7 +95,7 @@ extension JobSpec {
         }
     }
 
-    /// The same for the spec of a stored job, whose `uid` every reader sees.
+    /// Returns the warnings for a stored job, given its `uid`, which every reader can see.
     package func warnings(ofJob uid: UID) -> [Reason] {
         guard case .ping(let ping) = task, ping.uuid.flatMap(PingTask.digits(of:)) == uid.text
         else { return warnings }
@@ -127,7 +129,7 @@ extension JobSpec {
 }
 
 extension JobParameter {
-    /// Whether one of `samples` matches its pattern, or it has none.
+    /// Whether one of `samples` matches the parameter's pattern, or there is no pattern.
     fileprivate func patternAdmits(anyOf samples: [String]) -> Bool {
         var text = Self()
         text.pattern = pattern
@@ -136,7 +138,7 @@ extension JobParameter {
 }
 
 extension TaskTemplate {
-    /// Whether it is a JSON object or array when each of its places has a number.
+    /// Whether the template yields a JSON object or array when each placeholder is a number.
     fileprivate var isJSON: Bool {
         guard !names.isEmpty else { return false }
         let all = names + secrets.map { Self.secretPrefix + $0 }

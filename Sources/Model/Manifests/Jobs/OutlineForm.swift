@@ -1,15 +1,15 @@
-// A job's outline as bytes, cut out of its document without reading the rest.
+// Extraction of a job's outline from its stored bytes, without parsing the rest.
 
 internal import Documents
 internal import Fields
 package import Vocabulary
 
-/// Cuts outlines out of stored jobs, and reads them.
+/// Extracts outlines from stored jobs, and decodes them.
 ///
-/// Equal jobs have equal bytes, so nearly always equal outlines do too; where they do not, two are
-/// kept for one.
+/// Equal jobs have equal bytes, so equal outlines nearly always do too. If they do not, the same
+/// outline is merely kept twice.
 package enum OutlineForm {
-    /// The fields of one mapping, by whether schedulers go by them.
+    /// The field names of one mapping, each with whether it affects scheduling.
     private struct Names {
         private let scheduling: [String: Bool]
 
@@ -21,7 +21,7 @@ package enum OutlineForm {
             )
         }
 
-        /// `nil`: this release knows no such field.
+        /// Whether the field belongs in the outline; `nil` if it is unknown to this release.
         func isKept(_ name: String) -> Bool? { scheduling[name] }
     }
 
@@ -33,10 +33,12 @@ package enum OutlineForm {
     private static let anyCommand = JSON.bytes(":")
     private static let tenantName = "tenant"
 
-    /// The outline in `body`, a job of `tenant`; `nil` if it is none, or has fields that this
-    /// release does not know: of such a job not even a part is understood.
+    /// Extracts the outline from `body`, a job of `tenant`.
     ///
-    /// - Complexity: O(bytes), without making a value of any.
+    /// It returns `nil` if `body` is not a job or has fields unknown to this release, since no part
+    /// of such a job can be relied on.
+    ///
+    /// - Complexity: O(bytes), without building a parsed document.
     package static func bytes(of body: ArraySlice<UInt8>, in tenant: String) -> [UInt8]? {
         var scanner = FieldScanner(body)
         var outline = Array("{".utf8)
@@ -94,7 +96,7 @@ package enum OutlineForm {
             if isKept { append(key, body[value], to: &spec) }
             return true
         }
-        // A spec without a task would be none.
+        // A spec without a task would be invalid.
         if worker.isEmpty {
             append(kind.rawValue, standIn[...], to: &spec)
         } else {
@@ -118,7 +120,7 @@ package enum OutlineForm {
         object += value
     }
 
-    /// Reads what ``bytes(of:in:)`` has cut out.
+    /// Decodes an outline that ``bytes(of:in:)`` has extracted.
     ///
     /// - Throws: All faults at once.
     package static func read(_ bytes: [UInt8]) throws(DocumentFaults) -> JobOutline {
@@ -129,7 +131,7 @@ package enum OutlineForm {
     }
 }
 
-/// Steps through JSON that was written by a program: what it does not follow, it gives up on.
+/// Scans compact, machine-written JSON, and fails on anything else.
 struct FieldScanner {
     private let bytes: ArraySlice<UInt8>
     private var place: Int
@@ -141,9 +143,9 @@ struct FieldScanner {
 
     var isAtEnd: Bool { place == bytes.endIndex }
 
-    /// Hands over each field's key, with the scanner before its value; `take` goes behind it.
+    /// Calls `take` with each key and the scanner at its value, which `take` must consume.
     ///
-    /// - Returns: Whether there was an object, and `take` wanted all of it.
+    /// - Returns: Whether there was an object, and `take` accepted every field.
     mutating func forEachField(_ take: (String, inout FieldScanner) -> Bool) -> Bool {
         guard step("{") else { return false }
         if step("}") { return true }
@@ -154,7 +156,7 @@ struct FieldScanner {
         }
     }
 
-    /// Where the next value is; goes behind it.
+    /// Advances past the next value, and returns its byte range.
     mutating func value() -> Range<Int>? {
         let start = place
         var depth = 0
@@ -172,7 +174,7 @@ struct FieldScanner {
             case UInt8(ascii: ",") where depth == 0:
                 return start < place ? start..<place : nil
             case UInt8(ascii: " "), UInt8(ascii: "\n"), UInt8(ascii: "\t"), UInt8(ascii: "\r"):
-                // Nothing of ours has blanks.
+                // Rota's canonical JSON has no white space.
                 return nil
             case _:
                 place += 1

@@ -1,28 +1,28 @@
-// The `uuid` of a ping job: whoever knows it can ping, so readers are not shown it.
+// Redaction of a ping job's `uuid`, which is hidden from readers because it authorizes pings.
 
 internal import Documents
 package import Vocabulary
 
-/// Puts a mark in the place of `ping.uuid`, and the UUID back in the place of the mark.
+/// Replaces `ping.uuid` with a placeholder, and restores the UUID from that placeholder.
 package enum PingUUID {
-    /// What readers see; in an edit it stands for the UUID that the job has.
+    /// The placeholder that readers see; in an edit it means the job's current UUID.
     package static let mark = "hidden"
 
-    /// The UUID in a job's spec, or the mark.
+    /// Returns the UUID in a job's spec, or the placeholder.
     package static func text(in spec: Value?) -> String? { spec?["ping"]?["uuid"]?.string }
 
-    /// A job's `spec` with the mark in the place of its UUID, if it has one.
+    /// Returns a job's `spec` with its UUID, if any, replaced by the placeholder.
     package static func hidden(inSpec spec: Value) -> Value {
         text(in: spec) == nil ? spec : setting(mark, in: spec)
     }
 
-    /// The same for a document with a `spec`: a view, a version or a stored body.
+    /// Hides the UUID in a document that has a `spec`: a view, a version or a stored body.
     package static func hidden(in document: Value) -> Value {
         guard let spec = document["spec"], text(in: spec) != nil else { return document }
         return document.with(["spec": setting(mark, in: spec)])
     }
 
-    /// The same for a record that is to be shown, and never to be stored or run.
+    /// Hides the UUID in a record; the result is for display, and must never be stored or run.
     package static func hidden(in record: ObjectRecord) -> ObjectRecord {
         guard record.key.kind == .job, mentionsUUID(record.body),
             let body = JSON.parseIfValid(record.body, limit: Limits.storedBodyBytes)
@@ -32,7 +32,7 @@ package enum PingUUID {
         return shown
     }
 
-    /// `spec` with the UUID of the job that it replaces, if it has the mark and that job has one.
+    /// Replaces the placeholder in `spec` with the UUID of the `present` job, if that has one.
     package static func restored(in spec: Value, from present: ObjectRecord?) -> Value {
         guard text(in: spec) == mark, let present,
             let uuid = text(in: ObjectDocument.spec(of: present))
@@ -40,7 +40,7 @@ package enum PingUUID {
         return setting(uuid, in: spec)
     }
 
-    /// `spec` with some UUID in the place of the mark, for checking all else of it.
+    /// Replaces the placeholder with a dummy UUID, so that the rest of `spec` can be validated.
     static func withStandIn(_ spec: Value) -> Value {
         text(in: spec) == mark ? setting("00000000-0000-4000-8000-000000000000", in: spec) : spec
     }
@@ -49,7 +49,7 @@ package enum PingUUID {
         spec.with(["ping": (spec["ping"] ?? [:]).with(["uuid": .string(uuid)])])
     }
 
-    /// Spares a feed the parsing of nearly every job.
+    /// Whether `body` contains `uuid`; this check saves a feed from parsing nearly every job.
     private static func mentionsUUID(_ body: [UInt8]) -> Bool {
         body.indices.contains {
             body[$0] == UInt8(ascii: "u") && body[$0...].starts(with: "uuid".utf8)

@@ -1,4 +1,4 @@
-// Policies and sizes as one writes them: `allow(3)`, `all(100)`, `retry(1)`, `1MB`.
+// The string forms of policies, such as `allow(3)`, `all(100)` and `retry(1)`.
 
 internal import Fields
 package import Vocabulary
@@ -24,7 +24,7 @@ private struct CallText {
 }
 
 extension OverlapPolicy {
-    /// As one writes it.
+    /// The policy as it is written in a manifest.
     package var text: String {
         switch self {
         case .forbid: "forbid"
@@ -50,7 +50,7 @@ extension OverlapPolicy {
 }
 
 extension MisfirePolicy {
-    /// As one writes it.
+    /// The policy as it is written in a manifest.
     package var text: String {
         switch self {
         case .latest: "latest"
@@ -168,7 +168,7 @@ extension Format<RoutePolicy> {
 }
 
 extension Shape {
-    /// Words, in which `(N)` stands for a number in parentheses.
+    /// Returns a shape that accepts `forms`, in which `(N)` stands for a number in parentheses.
     fileprivate static func calls(_ forms: [String]) -> Self {
         let choices = forms.map { $0.replacing("(N)", with: #"\([0-9]+\)"#) }
         return .phrase(forms: forms, pattern: "^(\(choices.joined(separator: "|")))$")

@@ -1,10 +1,10 @@
-// Whether a job's schedule and time zone say something that will ever be due.
+// Checks that a job's schedule and time zone are valid, and that the job will ever be due.
 
 internal import CronEval
 internal import Fields
 internal import Vocabulary
 
-/// Checks a schedule's text, at the place where it stands.
+/// Validates a schedule, and reports errors at its location in the document.
 struct ScheduleCheck {
     let zones: ZoneCatalog
     let place: Place
@@ -48,7 +48,8 @@ struct ScheduleCheck {
         return (String(zone), String(body))
     }
 
-    /// Whether a schedule can be read in `zone`; any schedule, lest its own faults show here.
+    /// Whether `zone` is valid; uses a fixed schedule so that the job's own errors do not show
+    /// here.
     private func isZone(_ zone: String) -> Bool {
         do throws(ScheduleError) {
             _ = try Schedule(parsing: "0 0 1 1 *", zone: zone, in: zones)
@@ -68,7 +69,7 @@ struct ScheduleCheck {
         guard !bounds.isOpen else { return }
         let place = members.place(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
         guard let text = spec.schedule else { return }
-        // Where `H` and a calendar's shift put its instants is not known here.
+        // The times that `H` and a calendar's shift produce are not known here.
         let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
         let schedule = texts.compactMap { text in
             ifValid { try Schedule(parsing: text, zone: spec.timeZone, in: zones) }
@@ -83,7 +84,7 @@ struct ScheduleCheck {
         }
     }
 
-    /// A rule that could never do anything is a misunderstanding, and says so.
+    /// Reports rules that could never have an effect, since they indicate a misunderstanding.
     private static func check(
         _ rules: ScheduleRules,
         of body: String,
@@ -103,17 +104,17 @@ struct ScheduleCheck {
         )
     }
 
-    /// Tells if `text` cannot be read in `zone`, or is never due.
+    /// Reports an error if `text` cannot be parsed in `zone`, or is never due.
     func check(_ text: String, zone: String) {
         do throws(ScheduleError) {
-            // What `H` spreads by does not matter here: any seed shows the same faults.
+            // The seed for `H` does not matter here: any seed gives the same errors.
             let schedule = try Schedule(parsing: text, zone: zone, in: zones, seed: "0")
             guard schedule.neverFires else { return }
             place.fault(
                 Reasons.jobs.neverDue(Value.string(text).inMessage)
             )
         } catch {
-            // A schedule is ASCII, so its bytes are its characters.
+            // A schedule is ASCII, so byte offsets equal character offsets.
             let start = max(0, error.column - 1)
             place.fault(
                 error.reason,
