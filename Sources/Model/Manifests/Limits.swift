@@ -1,9 +1,9 @@
-// The bounds of everything a job may say.
+// The limits on the fields of a job.
 
 internal import LockLease
 internal import Vocabulary
 
-/// Bounds on what people write; beyond them a document is refused with a sentence.
+/// Limits on user input; a document that exceeds one is rejected with an explanation.
 package enum Limits {
     package static let documentDescriptionBytes = JobSpec.Limits.descriptionBytes
     package static let ownerBytes = JobSpec.Limits.ownerBytes
@@ -30,37 +30,37 @@ package enum Limits {
     package static let parameterBytes = 65_536
     package static let printedRows = 0...1_000_000
     package static let secrets = 64
-    /// The parameters that one job declares.
+    /// The maximum number of parameters that one job declares.
     package static let jobParameters = 32
     package static let reasonBytes = 1_024
     package static let tags = 64
     package static let tagBytes = 256
     package static let nodes = 1_000
     package static let manifestEntries = 10_000
-    /// How many days of sums can be asked for: as many as stores keep.
+    /// The number of days of run totals that can be queried, which is as many as stores keep.
     package static let daysOfTotals = RunTotals.keptDays
-    /// A stored body: command, input, request body and the rest, with room for escapes.
+    /// The size limit of a stored body, with room for command, input, request body and escapes.
     package static let storedBodyBytes = 16 << 20
-    /// The bodies that one commit writes and replaces, together.
+    /// The limit on the total size of the bodies that one commit writes and replaces.
     package static let commitBytes = 16 << 20
-    /// The bodies of all jobs that `after` ties to those of an edit.
+    /// The limit on the total size of all jobs that `after` connects to the edited ones.
     package static let graphBytes = 16 << 20
-    /// The bodies of the jobs that are read at once for protocols without pages.
+    /// The limit on the total size of the jobs read at once for protocols without pagination.
     package static let unpagedJobsBytes = 32 << 20
-    /// A crontab that a master reads: its lines, and what its jobs come to.
+    /// The limits on an imported crontab: its number of lines, and the total size of its jobs.
     ///
-    /// Half a commit, since a second import replaces as much as it writes.
+    /// The size is half a commit, since a second import replaces as much as it writes.
     package static let crontabLines = 50_000
     package static let crontabBytes = commitBytes / 2
-    /// What a caller gives for a message.
+    /// The limits on the parameters and text of a message that a caller sends.
     package static let messageParameters = 50
     package static let messageParameterBytes = 4_096
     package static let messageTextBytes = 65_536
-    /// What an application's code declares in one request.
+    /// The limits on the jobs that an application's code declares in one request.
     package static let declaredJobs = 500
     package static let declaredBytes = 256 << 10
 
-    /// Days and periods of one calendar, together.
+    /// The maximum total number of days and periods in one calendar.
     package static let calendarEntries = 5_000
     package static let calendarEntryBytes = 128
 
@@ -92,7 +92,7 @@ package enum Limits {
     package static let backoff = Duration.milliseconds(1)...Duration.seconds(7 * 86_400)
     package static let startDeadline = Duration.seconds(1)...Duration.seconds(366 * 86_400)
     package static let catchUpWindow = Duration.zero...Duration.seconds(366 * 86_400)
-    /// For other jobs, and for a person's answer.
+    /// The allowed time to wait for upstream jobs, or for an approval.
     package static let flowWait = Duration.seconds(1)...Duration.seconds(30 * 86_400)
     package static let cooldown = Duration.seconds(1)...Duration.seconds(366 * 86_400)
     package static let keptAge = Duration.seconds(60)...Duration.seconds(10 * 366 * 86_400)

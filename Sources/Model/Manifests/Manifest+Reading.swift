@@ -1,4 +1,4 @@
-// The one place that reads and writes what stands around a spec.
+// Decoding and encoding of a manifest's envelope: the fields around its spec.
 
 internal import Fields
 package import Vocabulary
@@ -7,14 +7,14 @@ extension Manifest {
     /// The names that a manifest of some kind may have.
     package static let knownNames = Key.allCases.map(\.rawValue) + ObjectDocument.readOnlyFields
 
-    /// Reads the `item` at `pointer`, but for its spec.
+    /// Decodes the `item` at `pointer`, except for its spec.
     ///
     /// - Parameters:
-    ///   - item: A mapping; what the cluster writes into one is passed over.
-    ///   - tenant: Whom it is applied to.
+    ///   - item: A mapping; read-only fields that the cluster writes are ignored.
+    ///   - tenant: The tenant that the manifest is applied to.
     ///   - moment: When it is applied: a pause begins then, unless it has ended.
-    ///   - pointer: Where it stands in the request.
-    /// - Throws: The first thing that is wrong with it.
+    ///   - pointer: The manifest's location in the request.
+    /// - Throws: The first error in the manifest.
     package init(
         _ item: Value,
         for tenant: String,
@@ -41,7 +41,7 @@ extension Manifest {
         formerName = try envelope.formerName()
     }
 
-    /// The tenant that `item` says it is for, if it does.
+    /// Returns the tenant that `item` names, if any.
     static func tenant(namedIn item: Value) -> String? {
         let item = removingEmptyTenantName(from: item)
         return keysOfTenant(in: Subject(of: item)).compactMap { item[$0]?.string }.first
@@ -63,7 +63,7 @@ extension Manifest {
         subject == .tenant ? [.tenant, .name] : [.tenant]
     }
 
-    /// As one would write it, for any tenant.
+    /// The manifest as a document, without the `tenant` field.
     package var written: Value {
         let members = Key.allCases.compactMap { key in value(of: key).map { (key.rawValue, $0) } }
         return .object(Dictionary(uniqueKeysWithValues: members))
@@ -85,7 +85,7 @@ extension Manifest {
 }
 
 extension Manifest.Subject {
-    /// What `item` says it is about; `nil` if there is no such kind.
+    /// Reads the `kind` of `item`; returns `nil` if there is no such kind.
     package init?(of item: Value) {
         self.init(word: item[Manifest.Key.kind]?.string ?? Self.standard.word)
     }
@@ -96,7 +96,7 @@ extension Value {
     package subscript(key: Manifest.Key) -> Value? { self[key.rawValue] }
 }
 
-/// The fields of one manifest, and the words for what is wrong with them.
+/// Reads the top-level fields of one manifest, and builds the errors for invalid ones.
 private struct Envelope {
     private static let names = Dictionary(
         uniqueKeysWithValues: Manifest.Subject.allCases.map { ($0, $0.fields.map(\.name)) }

@@ -6,7 +6,7 @@ package import Vocabulary
 extension Manifest {
     /// The schema of one document of a file: a manifest, a list of them, or such a list as `items`.
     ///
-    /// It is of draft 7, the latest that editors take in full.
+    /// It uses draft 7, the latest that editors fully support.
     package static var schema: Value {
         let one: Value = ["$ref": "#/definitions/manifest"]
         return [
@@ -15,7 +15,7 @@ extension Manifest {
             "title": "Rota manifests",
             "type": ["object", "array", "null"],
             "items": one,
-            // This holds for what is no mapping, too, of which `then` asks nothing.
+            // Non-mappings also match this condition, but `then` does not constrain them.
             "if": ["required": ["items"], "properties": .object([Key.kind.rawValue: false])],
             "then": ["properties": ["items": ["type": "array", "items": one]]],
             "else": one,
@@ -27,7 +27,7 @@ extension Manifest {
 }
 
 extension Manifest.Subject {
-    /// What the `spec` of its manifests may be.
+    /// The shape of the `spec` in manifests of this kind.
     package var spec: Shape {
         switch self {
         case .tenant: TenantSpec.format.shape

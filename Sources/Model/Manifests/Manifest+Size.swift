@@ -1,6 +1,6 @@
-// How much one apply carries.
+// The size limit of one apply.
 
 extension Manifest {
-    /// The most that the manifests of one apply may come to as JSON: they are one request's body.
+    /// The maximum total JSON size of the manifests of one apply, which form one request body.
     package static let applyBytes = 4 << 20
 }

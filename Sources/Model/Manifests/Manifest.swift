@@ -1,9 +1,9 @@
-// What stands around a spec in a manifest.
+// A manifest: a spec and the envelope fields around it.
 
 package import Fields
 package import Vocabulary
 
-/// One document of those that `rota apply` takes.
+/// One input document of `rota apply`.
 package struct Manifest: Equatable, Sendable {
     /// What a manifest is about, as its `kind` says.
     package enum Subject: CaseIterable, Hashable, Sendable {
@@ -11,9 +11,9 @@ package struct Manifest: Equatable, Sendable {
         case tenant
         case object(ManifestKind)
 
-        /// Each behind all that it may depend on.
+        /// All subjects in dependency order: each comes after those that it may depend on.
         package static let allCases = [Self.tenant] + ManifestKind.allCases.map(Self.object)
-        /// That of a manifest without a `kind`.
+        /// The default subject, for a manifest without a `kind`.
         package static let standard = Self.object(.job)
 
         package init?(word: String) {
@@ -21,7 +21,7 @@ package struct Manifest: Equatable, Sendable {
             self = subject
         }
 
-        /// As `kind` has it.
+        /// The value of the `kind` field.
         package var word: String {
             switch self {
             case .tenant: "tenant"
@@ -35,7 +35,7 @@ package struct Manifest: Equatable, Sendable {
         case create
         case update
         case unchanged
-        /// No manifest names it.
+        /// The object is pruned, because no manifest names it.
         case delete
     }
 
@@ -46,25 +46,25 @@ package struct Manifest: Equatable, Sendable {
         case renamedFrom = "renamed_from"
     }
 
-    /// What a manifest may be; `kind` is required in every variant but that of a job.
+    /// The schema of a manifest; `kind` is required in every variant except a job's.
     package static let shape = Shape.variants(
         key: Key.kind.rawValue,
         Subject.allCases.map { Shape.Variant(word: $0.word, fields: $0.fields) }
     )
 
     package let subject: Subject
-    /// Only that of a tenant may have none.
+    /// The name; only a tenant's manifest may omit it.
     package let name: String?
-    /// As it was written; its kind checks it.
+    /// The raw spec, which is validated later according to its kind.
     package let spec: Value
     /// The version that a change is based on.
     package var version: Version?
-    /// The pause that a job is to have; a job is left as it is where this is `nil`.
+    /// The pause to give a job; `nil` leaves its pause unchanged.
     package var pause: Pause?
     package var takesTenantDefaults = true
-    /// The set that its object is to be in; `nil`: as the apply's ``Marking`` says.
+    /// The apply set for the object; `nil` defers to the apply's ``Marking``.
     package var applySet: String?
-    /// The job that is to get this name, if no job has it yet.
+    /// The name of the job to rename, if no job has this manifest's name yet.
     package var formerName: String?
 
     package init(_ subject: Subject, name: String?, spec: Value) {
@@ -73,12 +73,12 @@ package struct Manifest: Equatable, Sendable {
         self.spec = spec
     }
 
-    /// As in `job/etl`; a tenant's is `tenant`, since manifests are applied to one.
+    /// The kind and name, as in `job/etl`; just `tenant` for a tenant, since an apply has only one.
     package var title: String {
         subject == .tenant ? subject.word : "\(subject.word)/\(name ?? "")"
     }
 
-    /// Its spec with those of the tenant's defaults that it takes.
+    /// Returns the spec with the applicable tenant defaults filled in.
     package func spec(under settings: TenantSpec, replacing present: ObjectRecord?) -> Value {
         guard subject == .object(.job), takesTenantDefaults else { return spec }
         return settings.completing(spec, replacing: present)

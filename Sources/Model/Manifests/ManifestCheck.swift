@@ -1,46 +1,47 @@
-// What can be known of manifests without a cluster.
+// Offline validation of manifests, without a cluster.
 
 package import CronEval
 internal import Fields
 internal import Messages
 package import Vocabulary
 
-/// Checks manifests by the code that a master uses, each by itself and against the others.
+/// Validates manifests with the code that a master uses, individually and against each other.
 ///
-/// What they name and do not bring is no fault unless its kind is pruned: the cluster may have it.
+/// A reference to an object without a manifest is an error only if its kind is pruned, since the
+/// cluster may have the object.
 package struct ManifestCheck {
     /// Something that a master would refuse.
     package struct Fault: Equatable, Sendable {
-        /// Which manifest; `nil`: all of them together.
+        /// The index of the manifest; `nil` if the fault concerns all of them together.
         package let index: Int?
-        /// Where in it, as in `#/spec/timeout`.
+        /// The location in the manifest, as in `#/spec/timeout`.
         package let pointer: String
         package let detail: String
     }
 
-    /// In the order of the manifests.
+    /// The faults found, in the order of the manifests.
     package private(set) var faults: [Fault] = []
-    /// The titles of what they name and do not bring, in order.
+    /// The sorted titles of the objects that are referenced but have no manifest.
     package private(set) var outside: [String] = []
-    /// The titles of those that have a mark in the place of a secret which only a cluster has.
+    /// The titles of the manifests with a placeholder for a secret that only a cluster has.
     package private(set) var withHiddenSecrets: [String] = []
 
     private let zones: ZoneCatalog
-    /// The kinds of which nothing stays that has no manifest.
+    /// The kinds whose objects are deleted unless they have a manifest.
     private let pruned: Set<ManifestKind>
     private let marking: Marking
-    /// Where each stands, by title, whether its spec is right or not.
+    /// The index of each manifest by title, whether or not its spec is valid.
     private var places: [String: Int] = [:]
-    /// The specs that are right, by title.
+    /// The valid specs, by title.
     private var specs: [String: Value] = [:]
     private var settings = TenantSpec.blank
     private var calendars: [String: DayCalendar] = [:]
     private var jobs: [String: JobSpec] = [:]
 
-    /// Checks `items` as one apply would take them.
+    /// Validates `items` as one apply would.
     ///
-    /// `tenant`: Whom they are for; `nil`: whom the first of them names. `pruned`: The kinds whose
-    /// objects are deleted where no manifest names them.
+    /// If `tenant` is `nil`, the first tenant that an item names is used. `pruned` holds the kinds
+    /// whose objects are deleted unless a manifest names them.
     package init(
         _ items: [Value],
         for tenant: String?,
@@ -142,7 +143,8 @@ package struct ManifestCheck {
         }
     }
 
-    /// What is of a pruned kind and has no manifest is either deleted or not there.
+    /// Records references that have no manifest; for a pruned kind they would dangle, and are
+    /// faults.
     private mutating func noteOutside(_ references: [Reference], of manifest: Manifest) {
         var seen: Set<String> = []
         for reference in references where places[reference.title] == nil {
@@ -174,7 +176,7 @@ package struct ManifestCheck {
         guard faults.isEmpty else { throw Problem(DocumentFaults(faults)) }
     }
 
-    /// Tells of each circle, and of what else is wrong with chains that are here in full.
+    /// Reports every cycle, and other errors in chains that lie entirely within the manifests.
     private mutating func checkGraph() {
         for _ in 0..<Problem.faultLimit {
             do throws(JobGraph.ValidationError) {
@@ -187,10 +189,10 @@ package struct ManifestCheck {
         }
     }
 
-    /// The jobs as a graph of their own.
+    /// The jobs as a self-contained graph.
     ///
-    /// Where a chain begins elsewhere nothing is known of its first job, so each of its jobs counts
-    /// as one with a schedule: only a circle is wrong among those.
+    /// If a chain begins outside the manifests, its first job is unknown. Each of its jobs is then
+    /// treated as having its own schedule, so that only cycles are reported.
     private var members: [String: JobGraph.Member] {
         var followers: [String: [String]] = [:]
         for (name, spec) in jobs {

@@ -1,10 +1,10 @@
-// A job's `schedule`: one text, or several, each with its own parameters.
+// A job's `schedule` field: one schedule, or several, each with its own parameters.
 
 internal import CronEval
 internal import Fields
 internal import Vocabulary
 
-/// What `schedule` says.
+/// The decoded value of a job's `schedule` field.
 struct ScheduleList: Sendable {
     /// `{cron: …, parameters: {…}}`; an entry of the list may also be its text alone.
     struct Entry: Sendable {
@@ -14,18 +14,18 @@ struct ScheduleList: Sendable {
 
     static let counts = 1...16
 
-    /// As ``Schedule`` reads them all.
+    /// All schedules, joined into the form that ``Schedule`` parses.
     let text: String
-    /// What each entry sets; empty for one text.
+    /// The parameter values of each entry; empty if the field is a single string.
     var parameters: [[String: String]] = []
 
-    /// One text, or a list of texts and of mappings such as `entry`.
+    /// Returns the shape of one string, or of a list of strings and `entry` mappings.
     static func shape(entry: Shape) -> Shape {
         let list = Shape.list(of: .oneOf([.text(bytes: .max), entry]), count: counts.upperBound)
         return .oneOf([.text(bytes: Limits.scheduleBytes), list])
     }
 
-    /// Reads what the entries set, once the job's parameters are known.
+    /// Decodes the parameter values of each entry, once the job's parameters are known.
     static func readParameters(_ spec: inout JobSpec, _ members: Members<JobSpec>) {
         guard let items = members[JobSpec.scheduleField]?.array else {
             let texts = spec.schedule.map(Schedule.alternatives) ?? []
@@ -80,7 +80,7 @@ extension ScheduleList.Entry: Document {
 }
 
 extension Format<ScheduleList> {
-    /// Reads only the texts; ``ScheduleList/readParameters(_:_:)`` reads the rest.
+    /// Decodes only the schedule strings; ``ScheduleList/readParameters(_:_:)`` decodes the rest.
     static var schedules: Self {
         let text = Format<String>.text(bytes: Limits.scheduleBytes)
         let entry = ScheduleList.Entry.format
@@ -114,10 +114,10 @@ extension Format<ScheduleList> {
 }
 
 extension JobSpec {
-    /// The name of ``schedules``, which every stored job is asked for.
+    /// The field name of ``schedules``, cached because it is looked up for every stored job.
     package static let scheduleField = name(of: \.schedules)
 
-    /// Its schedule together with what each of them sets.
+    /// The job's schedules, with the parameter values that each one sets.
     var schedules: ScheduleList? {
         get { schedule.map { ScheduleList(text: $0, parameters: flow.scheduleParameters) } }
         set {

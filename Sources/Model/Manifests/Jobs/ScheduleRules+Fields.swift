@@ -1,4 +1,4 @@
-// The fields that a schedule is read under, in a spec and in its eras.
+// The fields that modify how a schedule is evaluated, in a spec and in its eras.
 
 package import Fields
 package import Vocabulary

@@ -123,14 +123,14 @@ extension Format<[HookPart: String]> {
 }
 
 extension JobSpec {
-    /// A webhook's deliveries are timers.
+    /// Completes the timer settings; a webhook enables timers, because its deliveries are timers.
     static func completeTimers(_ spec: inout Self, _ members: Members<Self>) {
         if spec.hook != nil, spec.timers == nil { spec.timers = TimerSpec() }
         spec.forbidsOverlapOfTimers =
             spec.timers != nil && spec.overlap == .forbid && members.has(\.overlap)
     }
 
-    /// Tells of templates that only timers can fill.
+    /// Reports timer placeholders that cannot be expanded, and errors in the webhook.
     static func checkTimers(_ spec: Self, _ members: Members<Self>) {
         guard !members.place.reading.isStored else { return }
         let place = members.place[spec.task.kind.rawValue]

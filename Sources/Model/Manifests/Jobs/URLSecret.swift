@@ -1,6 +1,6 @@
-// How a job names the password that was in a foreign client's URL.
+// The names by which a job refers to a password taken from a third-party client's URL.
 
-/// The secret that belongs to such a job, and comes and goes with it.
+/// The secret that holds a job's URL password, and is created and deleted with the job.
 package enum URLSecret {
     package static let variable = "URL_PASSWORD"
     package static let template = "{{secret.\(variable)}}"
