@@ -5,21 +5,21 @@ internal import Glibc
 
 /// One socket, closed when the last reference goes; unwatch it before that.
 package final class Socket: Sendable {
-    /// What came of reading.
+    /// The result of a read.
     package enum Reading: Equatable, Sendable {
         case bytes([UInt8])
-        /// Nothing yet.
+        /// No data is available yet.
         case nothing
         /// The other side has closed.
         case end
         case failed(Int32)
     }
 
-    /// What came of receiving a datagram.
+    /// The result of receiving a datagram.
     package enum Receipt: Equatable, Sendable {
         case datagram([UInt8], from: SocketAddress)
         case nothing
-        /// Such as an earlier datagram's refusal; the socket works on.
+        /// An `errno`, such as from a refused earlier datagram; the socket remains usable.
         case failed(Int32)
     }
 
@@ -36,7 +36,7 @@ package final class Socket: Sendable {
     /// A socket for datagrams to and from `address`; port 0 takes any free one.
     package static func datagrams(at address: SocketAddress) throws(SystemError) -> Socket {
         let socket = try make(SOCK_DGRAM, for: address)
-        // A burst from many peers fits; the kernel grants what it allows.
+        // Ask for enough buffer for a burst from many peers; the kernel may grant less.
         socket.set(SOL_SOCKET, SO_RCVBUF, 4 << 20)
         try socket.bind(to: address)
         return socket
@@ -69,7 +69,7 @@ package final class Socket: Sendable {
         unsafe address { unsafe getsockname($0, $1, $2) }
     }
 
-    /// Whom this socket is connected with.
+    /// The address of the connected peer.
     package var remoteAddress: SocketAddress? {
         unsafe address { unsafe getpeername($0, $1, $2) }
     }
@@ -87,7 +87,7 @@ package final class Socket: Sendable {
         }
     }
 
-    /// 0 if the connection stands, else why not.
+    /// The `errno` of a failed connection, or 0 if it succeeded.
     package var connectionError: Int32 {
         var code: Int32 = 0
         var length = socklen_t(MemoryLayout<Int32>.size)
@@ -113,7 +113,7 @@ package final class Socket: Sendable {
         }
     }
 
-    /// Sends one datagram; 0, or why the kernel did not take it.
+    /// Sends one datagram, and returns 0 or the `errno`.
     package func send(_ bytes: [UInt8], to address: SocketAddress) -> Int32 {
         let count = unsafe address.withKernelForm { form, length in
             unsafe sendto(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL), form, length)
@@ -130,7 +130,7 @@ package final class Socket: Sendable {
         return socket
     }
 
-    /// At most `limit` bytes of what has arrived.
+    /// Reads up to `limit` of the bytes that have arrived.
     package func read(atMost limit: Int) -> Reading {
         unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: limit) { buffer in
             let count = unsafe Glibc.recv(descriptor, buffer.baseAddress, limit, 0)
@@ -140,7 +140,8 @@ package final class Socket: Sendable {
         }
     }
 
-    /// How many of `bytes` the kernel took, 0 if none fit now; `nil` if the connection broke.
+    /// Returns how many of `bytes` were written, 0 if the buffer is full, or `nil` if the
+    /// connection broke.
     package func write(_ bytes: ArraySlice<UInt8>) -> Int? {
         let count = unsafe bytes.withUnsafeBytes {
             unsafe Glibc.send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL))

@@ -1,13 +1,13 @@
-// Internet addresses as the kernel knows them: numbers, not names.
+// Numeric IP socket addresses.
 
 internal import Glibc
 
 /// An IPv4 or IPv6 address with a port, written `192.0.2.1:7946` or `[2001:db8::1]:7946`.
 ///
-/// An IPv4 host seen by a socket for both kinds, `::ffff:192.0.2.1`, is the IPv4 host.
+/// An IPv4-mapped address from a dual-stack socket, such as `::ffff:192.0.2.1`, is treated as IPv4.
 /// - SeeAlso: RFC 4291, section 2.5.5.2; ipv6(7).
 package struct SocketAddress: Hashable, Sendable {
-    /// The host's 16 bytes, the highest first; an IPv4 address is in the last four.
+    /// The first 8 of the address's 16 bytes; an IPv4 address is in the last four bytes of `low`.
     private let high: UInt64
     private let low: UInt64
     private let isShort: Bool
@@ -38,17 +38,17 @@ package struct SocketAddress: Hashable, Sendable {
         Self(high: high, low: low, isShort: isShort, port: port)
     }
 
-    /// Whether only this machine can reach it.
+    /// Whether this is a loopback address, which only this machine can reach.
     package var isLoopback: Bool {
         isShort ? low >> 24 == 127 : high == 0 && low == 1
     }
 
-    /// Whether it means something on one link only, 169.254.0.0/16 or fe80::/10.
+    /// Whether this is a link-local address, in 169.254.0.0/16 or fe80::/10.
     package var isLinkLocal: Bool {
         isShort ? low >> 16 == 0xA9FE : high >> 54 == 0x3FA
     }
 
-    /// Whether it stands for every address of this machine, so that nobody can dial it.
+    /// Whether this is the wildcard address, which can be bound but not dialled by peers.
     package var isWildcard: Bool {
         high == 0 && low == 0
     }
@@ -87,7 +87,7 @@ package struct SocketAddress: Hashable, Sendable {
         return found
     }
 
-    /// Calls `body` with the kernel's form.
+    /// Calls `body` with the address as a `sockaddr` and its length.
     func withKernelForm<Result>(
         _ body: (UnsafePointer<sockaddr>, socklen_t) -> Result
     ) -> Result {
@@ -116,7 +116,7 @@ package struct SocketAddress: Hashable, Sendable {
         }
     }
 
-    /// What the kernel wrote, or `nil` if it is neither IPv4 nor IPv6.
+    /// Reads a `sockaddr`, or returns `nil` if it is neither IPv4 nor IPv6.
     @unsafe
     init?(reading raw: UnsafeRawPointer) {
         switch unsafe Int32(raw.loadUnaligned(as: sa_family_t.self)) {
@@ -145,7 +145,7 @@ package struct SocketAddress: Hashable, Sendable {
 }
 
 extension SocketAddress: CustomStringConvertible {
-    /// The host's 4 or 16 bytes, the highest first.
+    /// The address's 4 or 16 bytes in network byte order.
     private var bytes: [UInt8] {
         let all = [high, low].flatMap { half in
             (0..<8).map { UInt8(truncatingIfNeeded: half >> UInt64(56 - 8 * $0)) }
@@ -162,7 +162,7 @@ extension SocketAddress: CustomStringConvertible {
         return isShort ? "\(name):\(port)" : "[\(name)]:\(port)"
     }
 
-    /// An address in numbers; `nil` for a name.
+    /// Parses a numeric address with a port, or returns `nil` for a host name.
     package init?(_ text: String) {
         guard let (name, port) = Self.split(text) else { return nil }
         for (family, length) in [(AF_INET, 4), (AF_INET6, 16)] {

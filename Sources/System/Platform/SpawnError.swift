@@ -9,9 +9,9 @@ package enum SpawnError: Error, Equatable, Sendable {
     case notExecutable(String)
     case noSuchDirectory(String)
     case directoryRefused(String)
-    /// The kernel's limit on arguments and environment together, or on one of them.
+    /// The arguments and environment exceed the kernel's limit, in total or for one string.
     case tooLarge(bytes: Int)
-    /// A zero byte in text that the kernel ends at the first one, or a name that is none.
+    /// A string contains a NUL byte, or an environment variable's name is invalid.
     case unspeakable(String)
     case outOfProcesses
     case outOfDescriptors
@@ -19,7 +19,7 @@ package enum SpawnError: Error, Equatable, Sendable {
     case nicenessRefused(Int, SystemError)
     case limitRefused(SystemError)
     case cgroupRefused(String, SystemError)
-    /// The caller's own rules forbid it; the sentence is theirs.
+    /// The caller's own policy forbids the command; the caller supplies the message.
     case forbidden(String)
     case system(SystemError)
 }
@@ -66,7 +66,7 @@ extension SpawnError: CustomStringConvertible {
 }
 
 extension SpawnError {
-    /// The meaning of what stopped `command` on its way.
+    /// Interprets the step and `errno` at which spawning `command` failed.
     init(_ result: clinux_spawn_result, command: ChildCommand) {
         let code = result.error
         func failure(_ work: String) -> SystemError { SystemError(code: code, while: work) }

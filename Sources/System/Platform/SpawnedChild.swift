@@ -3,10 +3,10 @@
 internal import CLinux
 internal import Glibc
 
-/// A child that has just been started, as numbers that the caller owns.
+/// A newly started child's pid and descriptors, which the caller owns.
 struct SpawnedChild {
     let processID: Int32
-    /// Readable once the child has exited.
+    /// A descriptor that becomes readable when the child exits.
     let pidfd: Int32
     /// The reading ends of its standard output and error, non-blocking.
     let output: Int32
@@ -23,7 +23,7 @@ struct SpawnedChild {
         let errors = try owned.makePipe()
         let cgroup = try owned.openFolder(of: command.cgroup)
         if command.identity != nil {
-            // `echo >/dev/stderr` opens the pipe anew, which only its maker may otherwise.
+            // `echo >/dev/stderr` reopens the pipe, which by default only its creator may do.
             for pipe in [output, errors] { fchmod(pipe.writing, 0o622) }
         }
         let descriptors = (input, output.writing, errors.writing)
@@ -80,7 +80,7 @@ struct SpawnedChild {
 
     private typealias CString = UnsafeMutablePointer<CChar>
 
-    /// Calls `body` with the texts of `command` as C knows them.
+    /// Calls `body` with the program, arguments, environment and directory as C strings.
     private static func withCommand(
         _ command: ChildCommand,
         _ body: (CString, UnsafePointer<CString?>, UnsafePointer<CString?>, CString?) -> Int32
@@ -127,7 +127,7 @@ private struct OwnedDescriptors: ~Copyable {
         return (ends[0], ends[1])
     }
 
-    /// What `cgroup` is named by when a process is started in it; -1 if there is none.
+    /// Opens the descriptor needed to start a process in `cgroup`, or returns -1 if there is none.
     mutating func openFolder(of cgroup: CgroupFolder?) throws(SpawnError) -> Int32 {
         guard let cgroup else { return -1 }
         let descriptor = unsafe clinux_open(cgroup.path, O_RDONLY | O_DIRECTORY, 0)
@@ -136,8 +136,9 @@ private struct OwnedDescriptors: ~Copyable {
         return descriptor
     }
 
-    /// A file in memory rather than a pipe: nobody has to feed it, and a child that does not read
-    /// its input disturbs nobody.
+    /// Opens the child's standard input: `/dev/null`, or an in-memory file with `bytes`.
+    ///
+    /// Unlike a pipe, a file needs no writer, so a child that ignores its input blocks nothing.
     mutating func makeInput(_ bytes: [UInt8]?) throws(SpawnError) -> Int32 {
         guard let bytes else {
             let descriptor = unsafe clinux_open("/dev/null", O_RDONLY, 0)
@@ -161,7 +162,7 @@ private struct OwnedDescriptors: ~Copyable {
         return descriptor
     }
 
-    /// `descriptor`, which the caller closes from here on.
+    /// Transfers ownership of `descriptor` to the caller, and returns it.
     mutating func keep(_ descriptor: Int32) -> Int32 {
         descriptors.removeAll { $0 == descriptor }
         return descriptor

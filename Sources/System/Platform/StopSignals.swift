@@ -1,21 +1,21 @@
-// TERM and INT as values.
+// Delivers SIGTERM and SIGINT as an asynchronous stream.
 
 internal import CLinux
 internal import Glibc
 
 /// Turns the signals that end a daemon into a stream.
 ///
-/// By handlers rather than by `signalfd(2)`: the concurrency runtime has started threads before
-/// `main`, and a signal that is blocked here would still end the process there.
+/// It uses handlers rather than `signalfd(2)`, because the concurrency runtime starts threads
+/// before `main`, and a signal blocked on this thread would still kill the process on those.
 package final class StopSignals: Sendable {
-    /// One element for each time the daemon was told to end.
+    /// A stream with one element for each request to stop.
     package let requests: AsyncStream<Void>
     private let loop = EventLoop(name: "rota-signals")
 
     /// Catches TERM and INT, and ignores PIPE, for the rest of the process's life.
     ///
-    /// `withHangUp`: Whether it catches HUP too, which a terminal sends when it is closed. A HUP
-    /// that is ignored stays so, as `nohup` wants it.
+    /// With `withHangUp` it also catches HUP, which a closing terminal sends, unless HUP is already
+    /// ignored, as under `nohup`.
     package init(withHangUp: Bool = false) {
         let counter = eventfd(0, Int32(EFD_CLOEXEC | EFD_NONBLOCK))
         precondition(counter >= 0, "eventfd failed: errno \(errno)")

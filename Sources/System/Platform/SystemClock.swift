@@ -16,7 +16,8 @@ package enum SystemClock {
         Instant(unixMilliseconds: read(CLOCK_REALTIME).milliseconds)
     }
 
-    /// How long it is until the wall clock shows `instant`, to the nanosecond; below zero: past.
+    /// The time until the wall clock reaches `instant`, to the nanosecond; negative if it has
+    /// passed.
     package static func time(until instant: Instant) -> Duration {
         .milliseconds(instant.unixMilliseconds) - read(CLOCK_REALTIME)
     }

@@ -1,8 +1,8 @@
-// A failed system call, as a sentence.
+// The error for a failed system call.
 
 internal import Glibc
 
-/// What the kernel refused, and for which file.
+/// The `errno` of a failed system call, and the operation that was attempted.
 package struct SystemError: Error, Equatable, Sendable {
     package let code: Int32
     /// What was being done, with the path or address in it: `open /var/lib/rota/node.db`.

@@ -11,14 +11,15 @@ package enum Terminal {
         case errors = 2
     }
 
-    /// A terminal cuts a typed line to so many bytes, with its end: see termios(3).
+    /// The length in bytes at which a terminal truncates a typed line, newline included;
+    /// termios(3).
     package static let lineBytes = 4_096
 
     package static func isTerminal(_ stream: Stream) -> Bool {
         isatty(stream.rawValue) == 1
     }
 
-    /// Columns of the terminal behind standard output, or `nil` if it is none.
+    /// The width of standard output in columns, or `nil` if it is not a terminal.
     package static var width: Int? {
         var size = winsize()
         let code = unsafe ioctl(STDOUT_FILENO, UInt(TIOCGWINSZ), &size)
@@ -52,9 +53,9 @@ package enum Terminal {
         }
     }
 
-    /// A line from the terminal, which does not show it, and all that was pasted behind it.
+    /// Reads a line from the terminal without echo, plus anything pasted after it.
     ///
-    /// The rest is read so that the shell does not get it.
+    /// The rest is read so that it does not reach the shell.
     package static func readHidden() throws(SystemError) -> [UInt8] {
         var usual = termios()
         guard unsafe tcgetattr(STDIN_FILENO, &usual) == 0 else {
@@ -79,7 +80,7 @@ package enum Terminal {
         }
         _ = unsafe tcsetattr(STDIN_FILENO, TCSANOW, &hidden)
         var bytes = try read(limit: lineBytes)
-        // Without this, a last line that has no end could not be seen.
+        // Leave canonical mode, or a last line without a newline could not be read.
         hidden.c_lflag &= ~tcflag_t(ICANON)
         _ = unsafe tcsetattr(STDIN_FILENO, TCSANOW, &hidden)
         var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
@@ -96,7 +97,7 @@ package enum Terminal {
         _ = signal(SIGINT) { _ in _exit(130) }
     }
 
-    /// Ends the process without running what libraries have left to be done at its exit.
+    /// Exits without running the exit handlers that libraries have registered.
     package static func exitAtOnce(_ code: Int32) -> Never {
         _exit(code)
     }
@@ -106,7 +107,7 @@ package enum Terminal {
         Glibc.exit(code)
     }
 
-    /// The environment variables of this process; of a doubled name the first counts.
+    /// The environment variables of this process; for a duplicate name, the first value wins.
     package static var environment: [String: String] {
         var found: [String: String] = [:]
         var next = unsafe environ
@@ -120,9 +121,9 @@ package enum Terminal {
         return found
     }
 
-    /// Runs `line` by `/bin/sh` on this terminal and waits for its end.
+    /// Runs `line` with `/bin/sh` on this terminal, and waits for it to exit.
     ///
-    /// `arguments` are its `$1` and so on. Answers the exit code, or 128 and the signal's number.
+    /// `arguments` become `$1` and so on. Returns the exit code, or 128 plus the signal number.
     package static func run(
         _ line: String,
         arguments: [String]
@@ -142,7 +143,7 @@ package enum Terminal {
             ? clinux_exit_code(status) : 128 + clinux_signal(status)
     }
 
-    /// Runs `line` by `/bin/sh`, and answers the first MiB that it prints on standard output.
+    /// Runs `line` with `/bin/sh`, and returns the first MiB of its standard output.
     package static func output(of line: String) throws(SystemError) -> [UInt8] {
         guard let pipe = unsafe popen(line, "re") else { throw .last(while: "start \(line)") }
         defer { unsafe pclose(pipe) }

@@ -1,4 +1,4 @@
-// Where a thread of one's own waits until it may go on.
+// A gate that blocks dedicated threads until it is opened.
 
 internal import Glibc
 
@@ -28,7 +28,7 @@ package final class ThreadGate: Sendable {
         unsafe state.isOpen.deallocate()
     }
 
-    /// Lets everybody go on who waits or comes.
+    /// Releases all waiting threads, and lets later ones pass.
     package func open() { set(true) }
 
     package func close() { set(false) }

@@ -1,12 +1,12 @@
-// A file with who could have written it.
+// Reading a file together with its owner and mode, which show who could have written it.
 
 internal import CLinux
 internal import Glibc
 
-/// What a file said, and whose it was at that moment.
+/// A file's contents, with its owner and mode at the time of reading.
 package struct TrustedFile: Equatable, Sendable {
     package let bytes: [UInt8]
-    /// A user id.
+    /// The user id of the file's owner.
     package let owner: UInt32
     /// Permission bits, as in `0o644`.
     package let mode: UInt32
@@ -25,15 +25,16 @@ package struct TrustedFile: Equatable, Sendable {
 
     /// Reads the regular file at `path`; `nil` if there is none.
     ///
-    /// Owner, mode and bytes are those of one file, whatever is put in its place meanwhile.
+    /// Owner, mode and contents come from the same file, even if it is replaced meanwhile.
     ///
     /// - Throws: ``SystemError`` if it cannot be read or is longer than `limit` bytes.
     package static func read(_ path: String, limit: Int) throws(SystemError) -> Self? {
         let irregular = SystemError(code: EINVAL, while: "read \(path), which is no regular file")
         var facts = stat()
-        // Opening alone can do something to a device.
+        // Check first, since merely opening a device can have side effects.
         if unsafe stat(path, &facts) == 0, facts.st_mode & S_IFMT != S_IFREG { throw irregular }
-        // A pipe or terminal that is put there meanwhile must not hold us up, or become ours.
+        // A pipe or terminal swapped in meanwhile must not block us or become our controlling
+        // terminal.
         let descriptor = unsafe clinux_open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY, 0)
         guard descriptor >= 0 else {
             if errno == ENOENT { return nil }

@@ -7,7 +7,8 @@ internal import Vocabulary
 package enum ZoneInfoFiles {
     private static let hostsFolder = "/usr/share/zoneinfo"
 
-    /// The host's, which its updates keep current; a folder of Rota's has one for hosts without.
+    /// The host's zone folder, which its updates keep current, or Rota's bundled copy if it has
+    /// none.
     private static var folder: String {
         guard let own = OwnProgram.folder, !FileStore.exists(hostsFolder + "/Europe/Berlin") else {
             return hostsFolder
@@ -17,8 +18,8 @@ package enum ZoneInfoFiles {
 
     /// The TZif bytes of the zone called `name`, or `nil` if the database has none.
     ///
-    /// A name that could leave the folder is no zone's name. Old names such as `US/Pacific`, which
-    /// Debian 13 has in a package of their own, are found by the links of `tzdata.zi`.
+    /// Names that could escape the folder are rejected. Legacy names such as `US/Pacific`, which
+    /// Debian 13 packages separately, are resolved through the links in `tzdata.zi`.
     package static func bytes(named name: String) -> [UInt8]? {
         guard !name.isEmpty, name.utf8.count <= 64, !name.hasPrefix("/"),
             !name.split(separator: "/", omittingEmptySubsequences: false).contains(where: {
@@ -33,7 +34,7 @@ package enum ZoneInfoFiles {
         return bytes.flatMap { $0.starts(with: "TZif".utf8) ? $0 : nil }
     }
 
-    /// What an old name stands for: a line such as `L America/Los_Angeles US/Pacific`; zic(8).
+    /// Resolves a legacy zone name from a line such as `L America/Los_Angeles US/Pacific`; zic(8).
     private static func target(of name: String) -> String? {
         guard
             let bytes = ifSuccessful({ try FileStore.read("\(folder)/tzdata.zi", limit: 4 << 20) })

@@ -1,16 +1,15 @@
-// Statements in one round trip.
+// Pipelining several statements in one round trip.
 
 internal import CPostgres
 
 extension Connection {
-    /// Sends `steps` at once, and waits for what each of them answers.
+    /// Sends `steps` together, and returns the result of each.
     ///
-    /// The server does them in order and stops at the first that fails; outside of a transaction
-    /// all of them are one. Statements are prepared as they are first met, within the same round
-    /// trip.
+    /// The server runs them in order and stops at the first failure. Outside a transaction they
+    /// form an implicit one. Statements are prepared on first use, within the same round trip.
     ///
-    /// - Throws: ``PostgresError/Kind/refused`` with the first failure; a transaction that was open
-    ///   is to be rolled back then.
+    /// - Throws: ``PostgresError/Kind/refused`` with the first failure, after which the caller must
+    ///   roll back any open transaction.
     package func run(_ steps: [Step], until deadline: Deadline) throws(PostgresError) -> [Rows] {
         if let pooling, !isInTransaction {
             return try run(steps, through: pooling, until: deadline)
@@ -20,7 +19,7 @@ extension Connection {
         return answers
     }
 
-    /// Sends exactly `steps`; `answers` gets those from before the first failure.
+    /// Sends exactly `steps`, and appends the results before the first failure to `answers`.
     func pipeline(
         _ steps: [Step],
         into answers: inout [Rows],
@@ -71,7 +70,7 @@ extension Connection {
 
     private struct Expected {
         let work: Work
-        /// The text that this one prepares; `nil`: it answers rows.
+        /// The SQL that this request prepares, or `nil` if it returns rows.
         let prepares: String?
     }
 
@@ -87,7 +86,7 @@ extension Connection {
             } else {
                 preparedCount += 1
                 name = "rota_\(preparedCount)"
-                // Forgotten again if the server does not get to it.
+                // The entry is removed again if the server does not prepare the statement.
                 prepared[step.sql] = name
                 let sql = step.sql + (pooling?.comment ?? "")
                 let code = unsafe PQsendPrepare(open, name, sql, Int32(types.count), types)
@@ -156,7 +155,7 @@ extension Connection {
         }
     }
 
-    /// The server's refusal; throws it if it was the connection's end as well.
+    /// Returns the server's error, or throws it if it also ended the connection.
     private func refusal(
         _ result: OpaquePointer,
         _ work: Work
@@ -180,7 +179,7 @@ extension Connection {
     }
 }
 
-/// The values of one statement, end to end.
+/// The encoded parameters of one statement, in a single buffer.
 private struct Values {
     private var bytes: [UInt8] = []
     private var lengths: [Int32] = []

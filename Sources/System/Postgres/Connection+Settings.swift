@@ -4,11 +4,13 @@ internal import CPostgres
 
 /// How statements are sent when each transaction may get another server process.
 struct Pooling {
-    /// Follows each BEGIN: it makes the settings, and fails if the server is another by now.
+    /// The statement after each BEGIN that applies the settings, and fails if the server has
+    /// changed.
     let preamble: Step
     /// Whether the pooler prepares our statements on whichever process it chooses.
     let tracksStatements: Bool
-    /// Such a pooler shares a plan among equal texts, so this keeps two schemas apart.
+    /// An SQL comment naming the schema, since such a pooler shares plans between identical
+    /// statements.
     let comment: String
 }
 
@@ -19,14 +21,14 @@ extension Connection {
             (SELECT oid FROM pg_database WHERE datname=current_database()))
         """
 
-    /// Whether a pooler is in between, so that nothing may outlast a transaction.
+    /// Whether the connection goes through a pooler, so that no state may outlast a transaction.
     package var isPooled: Bool { pooling != nil }
 
-    /// Has all later statements run in `schema`, with `settings`, whose values are SQL.
+    /// Makes all later statements run in `schema` with `settings`, whose values are SQL.
     ///
-    /// A pooler invents the process id that it tells its clients, since it has to route their
-    /// cancellations. If the id is the real one, the process ends with this connection, and the
-    /// settings are made once. Otherwise they are made for each transaction.
+    /// A pooler gives its clients a fake process id, since it has to route their cancellations. If
+    /// the id is real, the server process ends with this connection, and the settings are applied
+    /// once. Otherwise they are applied in each transaction.
     package func configure(
         schema: String,
         settings: [String: String],
@@ -63,7 +65,7 @@ extension Connection {
         )
     }
 
-    /// A pooler that tracks prepared statements gives them names of its own.
+    /// Whether the pooler tracks prepared statements, which shows in its renaming them.
     private func poolerTracksStatements(until deadline: Deadline) throws(PostgresError) -> Bool {
         let sql = "SELECT name FROM pg_prepared_statements WHERE statement=$1"
         let names = try run([.once("BEGIN"), Step(sql, [.text(sql)])], until: deadline)[1].map {
@@ -78,7 +80,7 @@ extension Connection {
         return !isUntracked
     }
 
-    /// Runs `steps` in a new transaction, which ends with them unless they begin it themselves.
+    /// Runs `steps` in a new transaction, and commits it unless `steps` start with their own BEGIN.
     func run(
         _ steps: [Step],
         through pooling: Pooling,

@@ -11,33 +11,32 @@ internal import Glibc
 /// <https://www.postgresql.org/docs/15/libpq-threading.html>
 @safe
 package final class Connection {
-    /// What tells one moment from another while waiting; suspended time counts.
+    /// A point in time to wait until, on a clock that counts suspended time.
     package typealias Deadline = ContinuousClock.Instant
 
-    /// What an address is given at least, however many others wait for their turn.
+    /// The minimum time to try each address, however many remain.
     private static let leastShare = Duration.milliseconds(500)
 
     private var handle: OpaquePointer?
     private let buffer: NoticeBuffer
-    /// The host that answered, for people.
+    /// The connected host, for messages.
     package let place: String
-    /// Names of the statements that the server keeps for us, by their text.
+    /// The names of the server's prepared statements, keyed by their SQL.
     var prepared: [String: String] = [:]
     var preparedCount = 0
-    /// What a pooler in between requires; `nil`: the server process belongs to this connection.
+    /// How to send statements through a pooler, or `nil` for a direct connection.
     var pooling: Pooling?
 
-    /// Connects to the first host of `address`, from `first` on, that takes us.
+    /// Connects to the first host of `address` that accepts the connection.
     ///
-    /// libpq would try hosts, and the addresses of each, one after the other by itself, but has no
-    /// word for "this one has had its time" when it is driven from outside, and blocks when it is
-    /// not.
+    /// libpq can try each host and address by itself, but its asynchronous API has no per-host
+    /// timeout, and its other API blocks.
     ///
     /// - Parameters:
-    ///   - address: Where to, and as whom.
-    ///   - hostLimit: The most time for one host, where `address` says nothing of it.
-    ///   - deadline: The end of all attempts.
-    /// - Throws: Why the host that said most about it does not take us.
+    ///   - address: The hosts and credentials.
+    ///   - hostLimit: The timeout per host, unless `address` sets one.
+    ///   - deadline: The deadline for all attempts.
+    /// - Throws: The hosts' failures, with the code of the most informative one.
     package init(
         to address: ServerAddress,
         within hostLimit: Duration,
@@ -53,7 +52,7 @@ package final class Connection {
                 candidates = places + candidates
                 continue
             }
-            // Each of those that are left gets its share of the time.
+            // Divide the remaining time among the remaining candidates.
             let share = now.duration(to: deadline) / (candidates.count + 1)
             let limit = now.advanced(by: min(hostLimit, max(share, Self.leastShare)))
             do throws(PostgresError) {
@@ -90,23 +89,23 @@ package final class Connection {
 
     package var isOpen: Bool { unsafe handle != nil }
 
-    /// Whether a transaction was begun and not ended, be it a failed one.
+    /// Whether a transaction is open, including a failed one.
     package var isInTransaction: Bool {
         unsafe handle.map { unsafe PQtransactionStatus($0) != PQTRANS_IDLE } ?? false
     }
 
-    /// The socket, for whoever wants to know when there is something to read; -1 once closed.
+    /// The socket's descriptor for polling, or -1 once closed.
     package var descriptor: Int32 { unsafe handle.map { unsafe PQsocket($0) } ?? -1 }
 
-    /// What the server has said beside its answers since the last time it was asked for.
+    /// Returns and clears the notices that the server has sent since the last call.
     package func takeNotices() -> [Notice] { buffer.removeAll() }
 
     /// The server's version, as in 150004 for 15.4.
     package var serverVersion: Int { unsafe handle.map { unsafe Int(PQserverVersion($0)) } ?? 0 }
 
-    /// Takes in what has arrived while nothing was asked, and notices if the server has hung up.
+    /// Reads what arrived while idle, and closes the connection if the server has hung up.
     ///
-    /// It never waits. Returns whether there was any notification.
+    /// It never blocks. Returns whether there was any notification.
     func drain() -> Bool {
         guard let open = unsafe handle else { return false }
         var entry = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
@@ -130,7 +129,7 @@ package final class Connection {
         return unsafe handle
     }
 
-    /// Closes the connection and answers why, in the server's last words if it had any.
+    /// Closes the connection, and returns an error with the server's fatal message if it sent one.
     func lose(_ work: Work) -> PostgresError {
         let words = unsafe handle.map { unsafe String(cString: PQerrorMessage($0)) } ?? ""
         let last = buffer.notices.last(where: \.isFatal)
@@ -143,7 +142,7 @@ package final class Connection {
         )
     }
 
-    /// Sends what is waiting and takes in what is there; waits until there is something.
+    /// Flushes pending output, waits for the socket, and reads the available input.
     func exchange(_ work: Work, until deadline: Deadline) throws(PostgresError) {
         let open = unsafe try open(for: work)
         var events = Int16(POLLIN)
@@ -159,7 +158,7 @@ package final class Connection {
         guard unsafe PQconsumeInput(open) == 1 else { throw lose(work) }
     }
 
-    /// Waits for `events` on `socket`; answers whether any came before the deadline.
+    /// Waits for `events` on `socket`, and returns whether any occurred before the deadline.
     static func wait(on socket: Int32, for events: Int16, until deadline: Deadline) -> Bool {
         while true {
             let left = ContinuousClock.now.duration(to: deadline)
@@ -169,7 +168,7 @@ package final class Connection {
             var entry = pollfd(fd: socket, events: events, revents: 0)
             let count = unsafe poll(&entry, 1, Int32(clamping: milliseconds))
             if count > 0 { return true }
-            // What poll itself refuses, the next read will name.
+            // If poll itself fails, the next read reports the error.
             if count < 0, errno != EINTR { return true }
         }
     }
@@ -188,7 +187,7 @@ extension Connection {
         settings["host"] = host.name
         settings["hostaddr"] = host.address
         settings["port"] = host.port
-        // Ours count, not libpq's: see ``init(to:within:until:)``.
+        // We enforce timeouts ourselves: see ``init(to:within:until:)``.
         settings["connect_timeout"] = nil
         let started = unsafe withTexts(Array(settings.keys)) { keywords in
             unsafe withTexts(Array(settings.values)) { values in
@@ -201,7 +200,7 @@ extension Connection {
         }
         do throws(PostgresError) {
             unsafe buffer.listen(to: opened)
-            // Only so does a refusal while connecting show its code.
+            // Connection errors include their SQLSTATE only in verbose mode.
             _ = unsafe PQsetErrorVerbosity(opened, PQERRORS_VERBOSE)
             try unsafe finish(opened, work, until: deadline)
             _ = unsafe PQsetErrorVerbosity(opened, PQERRORS_DEFAULT)
@@ -232,7 +231,7 @@ extension Connection {
         }
     }
 
-    /// Finds the code in words such as `FATAL:  28P01: password authentication failed`.
+    /// Parses the SQLSTATE from a message such as `FATAL:  28P01: password authentication failed`.
     private static func refusal(_ words: String, _ work: Work) -> PostgresError {
         var code: SQLState?
         for line in words.split(separator: "\n") {
@@ -242,7 +241,7 @@ extension Connection {
             guard mark.count == 5, rest.dropFirst(5).hasPrefix(": ") else { continue }
             code = SQLState(String(mark))
         }
-        // PgBouncer has one code for all its refusals, and only English words.
+        // PgBouncer uses one code for all its refusals, but its messages are always in English.
         if code == SQLState("08P01") {
             if words.contains("authentication failed") { code = .invalidPassword }
             if words.contains(/no such database|database ".*" does not exist/) {
@@ -252,7 +251,7 @@ extension Connection {
         return PostgresError(kind: .lost, code: code, message: words.onOneLine, work: work)
     }
 
-    /// One error for the failures of all hosts; a code says more than silence.
+    /// Combines the failures of all hosts into one error, preferring one that has an SQLSTATE.
     private static func summary(of failures: [PostgresError], work: String) -> PostgresError {
         let telling = failures.first { $0.code != nil } ?? failures.first
         guard failures.count > 1 else {

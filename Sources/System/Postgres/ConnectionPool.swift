@@ -33,7 +33,7 @@ package final class ConnectionPool: Sendable {
 
     private struct State {
         var queue = PoolQueue<Waiter>()
-        /// The oldest first: those are lent, so that the others become superfluous.
+        /// The idle connections, oldest first; lending the oldest lets the others time out.
         var idle: [Entry] = []
         var openCount = 0
         var generation = 0
@@ -59,14 +59,14 @@ package final class ConnectionPool: Sendable {
         self.idleTimeout = idleTimeout
     }
 
-    /// Whether it has no connection, neither idle nor lent.
+    /// Whether the pool has no connection, idle or lent.
     package var isEmpty: Bool { state.withLock { $0.openCount == 0 } }
 
     // MARK: Lending
 
-    /// Blocks until a connection is free or `open` has made one; `nil`: the deadline has passed.
+    /// Blocks until a connection is free or `open` has created one; returns `nil` at the deadline.
     ///
-    /// - Throws: What `open` throws, if the pool has no other connection to wait for.
+    /// - Throws: The error from `open`, if the pool has no other connection to wait for.
     package func borrow<Failure>(
         _ priority: PoolPriority,
         until deadline: Connection.Deadline,
@@ -92,7 +92,7 @@ package final class ConnectionPool: Sendable {
         return nil
     }
 
-    /// Takes back what was borrowed; a transaction that is still open ends with its connection.
+    /// Returns a connection to the pool, closing it if its transaction is still open.
     package func giveBack(_ entry: Entry) {
         change { state in
             state.queue.leave(entry.priority)
@@ -128,7 +128,7 @@ package final class ConnectionPool: Sendable {
             || !change { $0.queue.withdraw(waiter) }
     }
 
-    /// Makes a change, and then admits those for whom there is room.
+    /// Runs `body` under the lock, and then admits as many waiters as there is room for.
     private func change<Result: Sendable>(_ body: (inout State) -> Result) -> Result {
         state.withLock { state in
             let result = body(&state)
@@ -197,7 +197,7 @@ package final class ConnectionPool: Sendable {
     /// Whether one of the connections has a listener.
     package var isListening: Bool { state.withLock { $0.isListening } }
 
-    /// Tells `listener` of the notifications on a borrowed connection, whoever borrows it later.
+    /// Attaches `listener` to a borrowed connection's notifications, also during later borrows.
     package func attach(_ listener: any NotificationListener, to entry: Entry) {
         entry.listener = listener
         state.withLock { $0.isListening = true }
@@ -214,9 +214,10 @@ package final class ConnectionPool: Sendable {
 
 /// Waits for notifications; it is called under the pool's lock, and so must not call the pool.
 package protocol NotificationListener: Sendable {
-    /// Has ``ConnectionPool/readNotifications()`` called whenever `socket` can be read.
+    /// Arranges for ``ConnectionPool/readNotifications()`` to be called whenever `socket` is
+    /// readable.
     func watch(_ socket: Int32)
     func unwatch(_ socket: Int32)
-    /// A notification has come, or may have been missed because its connection is closed.
+    /// Reports that a notification arrived, or may have been missed because its connection closed.
     func notify()
 }

@@ -1,13 +1,14 @@
-// The addresses of a host that is known by its name.
+// Resolving a host name to its addresses.
 
 internal import CPostgres
 internal import Glibc
 
 extension ServerAddress.Host {
-    /// The same host once for each of its addresses; `nil` if there is nothing to look up.
+    /// Returns a copy of the host for each of its addresses, or `nil` if there is nothing to look
+    /// up.
     ///
-    /// Its name stays, for certificates and for password files. What cannot be looked up in time is
-    /// answered as it is: libpq then says what is wrong with it.
+    /// The name is kept for certificates and password files. A host that cannot be resolved in time
+    /// is returned without an address, so that libpq reports the error.
     func resolved(within limit: Duration) -> [Self]? {
         guard address == nil, !isLookedUp, let name, !name.isEmpty, !name.hasPrefix("/") else {
             return nil

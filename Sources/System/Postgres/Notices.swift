@@ -1,14 +1,14 @@
-// What a server says beside its answers.
+// The notices that a server sends outside query results.
 
 internal import CPostgres
 
-/// A warning or a remark of the server's.
+/// A warning or notice from the server.
 package struct Notice: Equatable, Sendable {
-    /// `WARNING`, `NOTICE` …, or `FATAL` in the last words of a server that ends a connection.
+    /// The severity, such as `WARNING` or `NOTICE`, or `FATAL` when the server ends the connection.
     package let severity: String
     package let code: SQLState
     package let message: String
-    /// Which function of the server's said it; the same in every language.
+    /// The server function that raised the notice, which does not depend on the locale.
     package let source: String
 
     var isFatal: Bool { severity == "FATAL" || severity == "PANIC" }
@@ -25,12 +25,12 @@ final class NoticeBuffer {
     }
 
     fileprivate func receive(_ notice: Notice) {
-        // The newest tell most.
+        // Drop the oldest, since the newest are the most useful.
         if notices.count == Self.limit { notices.removeFirst() }
         notices.append(notice)
     }
 
-    /// Has `connection` hand its notices to this object, which must outlive it.
+    /// Makes `connection` deliver its notices to this object, which must outlive it.
     func listen(to connection: OpaquePointer) {
         let context = unsafe Unmanaged.passUnretained(self).toOpaque()
         _ = unsafe PQsetNoticeReceiver(

@@ -1,12 +1,12 @@
 // Values for a statement, in the wire's binary form.
 
-/// A value of one type that a statement takes; `nil` is NULL.
+/// A typed statement parameter, in which `nil` is NULL.
 ///
-/// An array travels as one value, however long it is, so a statement over `unnest` writes many rows
-/// with a text that is always the same and so is prepared once.
+/// An array of any length is one parameter, so a statement over `unnest` can write many rows with
+/// constant SQL that is prepared only once.
 package enum Parameter: Sendable {
     case integer(Int64?)
-    /// U+0000, which PostgreSQL has no place for, becomes U+FFFD.
+    /// A string, in which U+0000, which PostgreSQL cannot store, is replaced by U+FFFD.
     case text(String?)
     case bytes([UInt8]?)
     case flag(Bool?)
@@ -14,14 +14,14 @@ package enum Parameter: Sendable {
     case texts([String?])
     case blobs([[UInt8]?])
     case flags([Bool])
-    /// Rows of a table's own type, whose number is asked of the server.
+    /// An array of a composite type, whose OID is looked up on the server.
     case rows([[Parameter]], of: RowType)
 
     package static func integer(_ number: Int) -> Self { .integer(Int64(number)) }
 }
 
 extension Parameter {
-    /// The type's number, which PostgreSQL has never changed (`pg_type.dat`).
+    /// The type's OID, which PostgreSQL has never changed for built-in types (`pg_type.dat`).
     var type: UInt32 {
         switch self {
         case .integer: ServerType.integer
@@ -36,7 +36,7 @@ extension Parameter {
         }
     }
 
-    /// Adds the value to `bytes`; answers whether there is one.
+    /// Appends the value to `bytes`, or returns `false` for NULL.
     func encode(into bytes: inout [UInt8]) -> Bool {
         switch self {
         case .integer(let number): bytes.append(number)
@@ -57,7 +57,7 @@ extension Parameter {
     }
 }
 
-/// The numbers of a table's row type and of arrays of it.
+/// The OIDs of a row type and of its array type.
 package struct RowType: Equatable, Sendable {
     package let row: UInt32
     package let array: UInt32
@@ -68,7 +68,7 @@ package struct RowType: Equatable, Sendable {
     }
 }
 
-/// Numbers of types.
+/// The OIDs of built-in types.
 enum ServerType {
     static let flag: UInt32 = 16
     static let bytes: UInt32 = 17
@@ -108,7 +108,7 @@ extension [UInt8] {
         return true
     }
 
-    /// One dimension, its type, and each element behind its length; see `array_recv` in PostgreSQL.
+    /// Appends a one-dimensional array of length-prefixed elements; see `array_recv` in PostgreSQL.
     fileprivate mutating func append<Value>(
         array values: [Value],
         of type: UInt32,
@@ -124,7 +124,7 @@ extension [UInt8] {
         return true
     }
 
-    /// See `record_recv` in PostgreSQL.
+    /// Appends a composite value; see `record_recv` in PostgreSQL.
     fileprivate mutating func append(row values: [Parameter]) -> Bool {
         append(bigEndian: UInt32(values.count))
         for value in values {
@@ -134,7 +134,7 @@ extension [UInt8] {
         return true
     }
 
-    /// A value behind its length, or what stands for NULL.
+    /// Appends a length-prefixed value, or the length -1 for NULL.
     private mutating func appendCounted(_ encode: (inout Self) -> Bool) {
         let place = count
         append(bigEndian: UInt32.max)

@@ -1,11 +1,11 @@
-// Who gets the next connection of a pool.
+// The queue of callers waiting for a pooled connection.
 
 /// How a caller ranks when connections are scarce.
 package enum PoolPriority: Sendable {
-    /// Goes before all who wait, and beyond the limit if it has waited for a second.
+    /// Goes ahead of all waiters, and may exceed the limit after waiting for a second.
     case urgent
     case normal
-    /// May wait for locks or take long, so that these together leave one connection to the others.
+    /// For calls that may block or take long, which together leave one connection free for others.
     case background
 }
 

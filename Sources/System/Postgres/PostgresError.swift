@@ -1,22 +1,23 @@
-// What a PostgreSQL server or the way to it refused, as a value.
+// Errors from a PostgreSQL server or the connection to it.
 
 /// Why a call to a PostgreSQL server failed.
 package struct PostgresError: Error, Equatable, Sendable {
     package enum Kind: Equatable, Sendable {
-        /// The server refused a statement; the connection is as good as before.
+        /// The server rejected a statement; the connection is still usable.
         case refused
-        /// There is no connection, or it was lost; what was under way may have been done.
+        /// The connection is missing or was lost; work in progress may have been applied.
         case lost
-        /// The deadline passed; the connection was closed, and what was under way may be done yet.
+        /// The deadline passed and the connection was closed; work in progress may still be
+        /// applied.
         case late
-        /// The words that say where the server is make no sense; nothing was tried.
+        /// The connection string is invalid; nothing was attempted.
         case misconfigured
     }
 
     package let kind: Kind
-    /// The server's five characters, where it said any.
+    /// The SQLSTATE, if the server sent one.
     package let code: SQLState?
-    /// The server's or libpq's own words, on one line.
+    /// The server's or libpq's message, on one line.
     package let message: String
     /// What was being done: a statement without its values, or a connection's address.
     package let work: String
@@ -33,7 +34,7 @@ package struct PostgresError: Error, Equatable, Sendable {
     }
 }
 
-/// What is being done; put into words only once it has failed.
+/// The operation in progress, which is formatted only if it fails.
 enum Work: CustomStringConvertible {
     case statement(String)
     case connecting(ServerAddress.Host)
@@ -47,7 +48,7 @@ enum Work: CustomStringConvertible {
         }
     }
 
-    /// Enough of a statement to know it by.
+    /// The first 60 characters of a statement on one line, to identify it in messages.
     private static func start(of sql: String) -> String {
         let line = sql.split { $0 == " " || $0 == "\n" }.joined(separator: " ")
         return line.count > 60 ? line.prefix(60) + "…" : line
@@ -103,7 +104,7 @@ package struct SQLState: Hashable, Sendable {
 }
 
 extension String {
-    /// libpq's words on one line, without the places in the server's source that they name.
+    /// A libpq message on one line, without its references to the server's source code.
     var onOneLine: String {
         split(separator: "\n")
             .map {

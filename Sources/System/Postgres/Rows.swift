@@ -2,7 +2,7 @@
 
 internal import CPostgres
 
-/// What one statement answered, freed when the object is destroyed.
+/// The result of one statement, freed when the object is destroyed.
 @safe
 package final class Rows {
     private let handle: OpaquePointer
@@ -19,12 +19,12 @@ package final class Rows {
         unsafe PQclear(handle)
     }
 
-    /// How many rows a statement without answer has changed.
+    /// The number of rows that the statement changed.
     package var changed: Int {
         unsafe Int(String(cString: PQcmdTuples(handle))) ?? 0
     }
 
-    /// Every row, through `row`.
+    /// Transforms every row with `row`.
     package func map<Result, Failure>(
         _ row: (Row) throws(Failure) -> Result
     ) throws(Failure) -> [Result] {
@@ -37,9 +37,9 @@ package final class Rows {
     /// The first row, if there is any.
     package var first: Row? { count > 0 ? Row(self, at: 0) : nil }
 
-    /// The bytes of one value, if it is there and of one of two types.
+    /// Passes a value's bytes to `read`, if it is not NULL and its type is `type` or `other`.
     ///
-    /// The buffer is good only as long as this object.
+    /// The buffer is valid only as long as this object.
     fileprivate func value<Result>(
         _ row: Int,
         _ column: Int,
@@ -93,7 +93,7 @@ package struct Row {
         self.index = index
     }
 
-    /// From `bigint` or `integer`.
+    /// Reads a `bigint` or `integer` column.
     package func integer(_ column: Int) -> Int64? { rows.integer(index, column) }
     package func text(_ column: Int) -> String? { rows.text(index, column) }
     package func bytes(_ column: Int) -> [UInt8]? { rows.bytes(index, column) }

@@ -1,8 +1,8 @@
 // Which server, database and schema a `postgres://` setting names.
 
-/// A `postgres://` setting, read: libpq's own URL, with `schema=` and `connections=`.
+/// A parsed `postgres://` setting: a libpq URL, extended with `schema=` and `connections=`.
 ///
-/// Several of our stores may share a database, each in a schema of its own.
+/// Several stores may share a database, each in its own schema.
 package struct SchemaAddress: Sendable {
     package let address: ServerAddress
     package let schema: String
@@ -12,14 +12,14 @@ package struct SchemaAddress: Sendable {
     package var reread: (@Sendable () -> String?)?
     private let application: String
 
-    /// Reads `text`.
+    /// Parses `text`.
     ///
     /// - Parameters:
-    ///   - text: What people wrote.
-    ///   - usual: The schema unless `text` names one.
-    ///   - application: What the server's list of connections calls us.
-    /// - Throws: ``PostgresError/Kind/misconfigured`` with what to write instead, and nothing of
-    ///   `text` in it that may be secret.
+    ///   - text: The URL as configured.
+    ///   - usual: The default schema.
+    ///   - application: The `application_name` that the server shows for our connections.
+    /// - Throws: ``PostgresError/Kind/misconfigured`` with a suggested fix, and without any part of
+    ///   `text` that may be secret.
     package init(
         _ text: String,
         schema usual: String,
@@ -72,10 +72,10 @@ package struct SchemaAddress: Sendable {
             ? current : address
     }
 
-    /// What libpq does unless the URL says otherwise.
+    /// The libpq options that apply unless the URL overrides them.
     ///
-    /// The first decides that a host is left alone while it is a standby; the others notice within
-    /// seconds that a server has gone without a word.
+    /// The first skips standbys. The others detect within seconds that a server has silently gone
+    /// away.
     private static let defaults = [
         "target_session_attrs": "read-write",
         "keepalives": "1",
