@@ -1,10 +1,10 @@
-// Where a server is and as whom to connect, from what people write.
+// Parsing a connection string into hosts and credentials.
 
 internal import CPostgres
 
-/// A connection string, read: one or several hosts, and what goes for all of them.
+/// A parsed connection string: one or more hosts, and the options that they share.
 ///
-/// Anything that libpq takes may be in it. Its description has no password.
+/// It may contain anything that libpq accepts. Its description omits the password.
 /// <https://www.postgresql.org/docs/15/libpq-connect.html#LIBPQ-CONNSTRING>
 package struct ServerAddress: Equatable, Sendable {
     /// One host of the list.
@@ -12,20 +12,20 @@ package struct ServerAddress: Equatable, Sendable {
         var name: String?
         var address: String?
         var port: String?
-        /// Its name has led to no address.
+        /// Whether the name was already looked up without finding an address.
         var isLookedUp = false
     }
 
     let hosts: [Host]
-    /// Everything but the hosts, by libpq's own names.
+    /// All options except the hosts, keyed by their libpq names.
     private(set) var settings: [String: String]
 
-    /// Reads `text`, a URL or `key=value` words.
+    /// Parses `text`, a URL or `key=value` pairs.
     ///
     /// - Parameters:
-    ///   - text: What people wrote.
-    ///   - defaults: Used where `text` does not say otherwise.
-    /// - Throws: ``PostgresError/Kind/misconfigured``, with nothing of `text` in it.
+    ///   - text: The connection string as configured.
+    ///   - defaults: The options to use unless `text` overrides them.
+    /// - Throws: ``PostgresError/Kind/misconfigured``, which does not quote `text`.
     package init(_ text: String, defaults: [String: String] = [:]) throws(PostgresError) {
         var given = try Self.parse(text)
         let names = Self.list(given.removeValue(forKey: "host"))
@@ -53,7 +53,7 @@ package struct ServerAddress: Equatable, Sendable {
     package var user: String? { settings["user"] }
     package var database: String? { settings["dbname"] ?? settings["user"] }
 
-    /// How long to try one host, where the text says so; nothing for 0, which means for ever.
+    /// The per-host `connect_timeout`; `nil` if it is unset or 0, which libpq treats as unlimited.
     var hostLimit: Duration? {
         settings["connect_timeout"].flatMap { Int64($0) }.flatMap { $0 > 0 ? .seconds($0) : nil }
     }
@@ -72,7 +72,8 @@ package struct ServerAddress: Equatable, Sendable {
             unsafe PQconninfoFree(found)
         }
         guard var option = unsafe found else {
-            // libpq quotes the text as it is, so its words are kept only where they do not.
+            // libpq may quote the string with its password, so keep its message only if it does
+            // not.
             let words = unsafe complaint.map { unsafe String(cString: $0) } ?? "out of memory"
             let isSafe = !["://", "percent-encoded", "@", text].contains { words.contains($0) }
             throw PostgresError(

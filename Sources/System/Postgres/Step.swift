@@ -13,7 +13,7 @@ package struct Step: Sendable {
         self.parameters = parameters
     }
 
-    /// A statement whose text is seldom the same twice.
+    /// Creates an unprepared statement, for SQL that rarely repeats.
     package static func once(_ sql: String, _ parameters: [Parameter] = []) -> Self {
         var step = Self(sql, parameters)
         step.isPrepared = false
@@ -27,7 +27,7 @@ package struct Step: Sendable {
 
     /// Begins a transaction that may write; it has to be the first step of its round trip.
     package static let begin = beginning("READ COMMITTED READ WRITE")
-    /// The same for a transaction that reads one snapshot.
+    /// Begins a read-only snapshot transaction; it has to be the first step of its round trip.
     package static let beginReading = beginning("REPEATABLE READ READ ONLY")
     package static let commit = Self("COMMIT")
     package static let rollback = once("ROLLBACK")

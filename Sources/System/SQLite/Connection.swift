@@ -12,13 +12,14 @@ package final class Connection {
     private let logPages: UnsafeMutablePointer<Int32>
     private var cache: [String: Statement] = [:]
 
-    /// Counting what is allocated takes a lock of the whole process for each allocation.
+    /// Turns off memory statistics, which take a process-wide lock for each allocation.
+    ///
     /// <https://www.sqlite.org/c3ref/c_config_covering_index_scan.html#sqliteconfigmemstatus>
     private static let keepsNoStatistics = csqlite_keep_no_statistics() == SQLITE_OK
 
-    /// Opens or creates `path`; `:memory:` is a database of its own.
+    /// Opens or creates `path`, or a private in-memory database for `:memory:`.
     ///
-    /// What it creates only its owner may read.
+    /// A newly created file is readable only by its owner.
     package init(path: String, isReadOnly: Bool = false) throws(SQLiteError) {
         _ = Self.keepsNoStatistics
         var opened: OpaquePointer?
@@ -43,7 +44,7 @@ package final class Connection {
 
     /// The statement for `sql`, compiled once per connection.
     ///
-    /// Whoever keeps it saves looking it up by its text.
+    /// Keep the result to avoid looking it up by its text again.
     package func prepare(_ sql: String) throws(SQLiteError) -> Statement {
         if let kept = cache[sql] { return kept }
         var compiled: OpaquePointer?

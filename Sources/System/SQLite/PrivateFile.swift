@@ -1,21 +1,21 @@
-// Databases are nobody's business but their owner's.
+// Restricts database files to their owner.
 
 internal import Glibc
 
-/// Who may read a database's files.
+/// Sets owner-only permissions on a database's files.
 package enum PrivateFile {
-    /// Makes an empty file that only its owner may read; one that is there stays as it is.
+    /// Creates an empty file that only its owner can read, unless the file exists.
     ///
-    /// SQLite gives a new database, and with it the files beside it, the mode that the umask
-    /// leaves.
+    /// Otherwise SQLite would create the database and its companion files with the mode that the
+    /// umask allows.
     package static func make(_ path: String) {
-        // Never one that is there: closing it would drop the locks that SQLite has on it.
+        // Never open an existing file: closing it would drop SQLite's locks on it.
         // <https://www.sqlite.org/howtocorrupt.html>, section 2.2
         let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor >= 0 { close(descriptor) }
     }
 
-    /// Takes the database at `path`, and the files beside it, from everybody but its owner.
+    /// Restricts the database at `path` and its `-wal` and `-shm` files to their owner.
     package static func take(_ path: String) {
         for name in [path, path + "-wal", path + "-shm"] {
             var facts = stat()

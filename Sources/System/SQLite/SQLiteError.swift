@@ -4,7 +4,7 @@
 package struct SQLiteError: Error, Equatable, Sendable {
     /// The extended result code. <https://www.sqlite.org/rescode.html>
     package let code: Int32
-    /// SQLite's own words, from `sqlite3_errmsg`.
+    /// SQLite's message, from `sqlite3_errmsg`.
     package let message: String
     /// The SQL being prepared or run, without its bound values; empty when opening a file.
     package let sql: String
@@ -15,7 +15,7 @@ package struct SQLiteError: Error, Equatable, Sendable {
         self.sql = sql
     }
 
-    /// The code without its extension.
+    /// The primary result code, which is the low byte of the extended one.
     package var primaryCode: Int32 { code & 0xFF }
 }
 
@@ -36,7 +36,7 @@ extension SQLiteError: CustomStringConvertible {
         return "SQLite error \(code) while \(work): \(message)"
     }
 
-    /// Enough of the SQL to know it by; it may be a script of many lines.
+    /// The first 60 characters of the SQL on one line, since it may be a long script.
     private var start: String {
         let line = sql.split(whereSeparator: \.isWhitespace).joined(separator: " ")
         return line.count > 60 ? line.prefix(60) + "…" : line

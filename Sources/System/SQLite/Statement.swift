@@ -34,14 +34,15 @@ package final class Statement {
         unsafe sqlite3_clear_bindings(handle)
     }
 
-    /// Runs it with the values that `values` binds.
+    /// Runs the statement with the parameters that `values` binds.
     package func run(_ values: (inout Binder) -> Void) throws(SQLiteError) {
         defer { reset() }
         try bind(values)
         while try step() {}
     }
 
-    /// Runs it with the values that `values` binds; answers its first row, if any.
+    /// Runs the statement with the parameters that `values` binds, and returns its first row, if
+    /// any.
     package func first<Result>(
         _ values: (inout Binder) -> Void,
         row: (borrowing Row) -> Result
@@ -81,7 +82,7 @@ package final class Statement {
                     )
                 }
             case .blob(let bytes):
-                // A nil pointer would bind NULL, so an empty blob is said as such.
+                // A nil pointer would bind NULL, so bind an empty blob explicitly.
                 if bytes.isEmpty {
                     unsafe sqlite3_bind_zeroblob(handle, index, 0)
                 } else {
@@ -97,7 +98,7 @@ package final class Statement {
         guard code == SQLITE_OK else { throw failure(code) }
     }
 
-    /// Binds `bytes` as text that is known to be UTF-8, or as a blob, without a value in between.
+    /// Binds `bytes` as known-valid UTF-8 or as a blob, without building an ``SQLValue``.
     fileprivate func bind(
         _ bytes: ArraySlice<UInt8>,
         asText isText: Bool,
@@ -135,7 +136,7 @@ package final class Statement {
         }
     }
 
-    /// The row it stands on, valid until the next ``step()``.
+    /// The current row, valid until the next ``step()``.
     package var row: Row { Row(self) }
 
     fileprivate func isNull(at index: Int32) -> Bool {
@@ -183,7 +184,7 @@ package final class Statement {
 package struct Binder: ~Copyable {
     private let statement: Statement
     private var next: Int32 = 1
-    /// The first that could not be bound.
+    /// The error from the first parameter that could not be bound.
     fileprivate var failure: SQLiteError?
 
     fileprivate init(_ statement: Statement) {
@@ -194,7 +195,7 @@ package struct Binder: ~Copyable {
     package mutating func put(_ number: Int) { put(.integer(Int64(number))) }
     package mutating func put(_ text: String) { put(.text(text)) }
 
-    /// Text that the caller knows to be UTF-8.
+    /// Binds `bytes` as text; the caller guarantees that they are valid UTF-8.
     package mutating func put(text bytes: ArraySlice<UInt8>) { put(bytes, asText: true) }
     package mutating func put(blob bytes: ArraySlice<UInt8>) { put(bytes, asText: false) }
 
@@ -217,7 +218,7 @@ package struct Binder: ~Copyable {
     }
 }
 
-/// The row a statement stands on; columns count from 0.
+/// A statement's current row; columns count from 0.
 package struct Row: ~Copyable {
     private let statement: Statement
 
@@ -228,7 +229,7 @@ package struct Row: ~Copyable {
     package func isNull(_ index: Int32) -> Bool { statement.isNull(at: index) }
     package func integer(_ index: Int32) -> Int64 { statement.integer(at: index) }
     package func real(_ index: Int32) -> Double { statement.real(at: index) }
-    /// Empty for SQL `NULL`.
+    /// Reads a text column, with the empty string for SQL `NULL`.
     package func text(_ index: Int32) -> String { statement.text(at: index) ?? "" }
     package func blob(_ index: Int32) -> [UInt8] { statement.blob(at: index) }
 

@@ -1,8 +1,8 @@
-// The text a program signs in with, made so that scanners can recognise a leaked one.
+// Access tokens for programs, in a format that lets scanners recognise leaked ones.
 
 package import Vocabulary
 
-/// `rota_`, 32 random characters, and a checksum of 6: 190 bits that nobody can guess.
+/// A token with 190 random bits: `rota_`, 32 random characters, and a 6-character checksum.
 ///
 /// Only ``digest`` is stored; the text is shown once.
 package struct AccessToken: Equatable, Sendable {
@@ -23,7 +23,7 @@ package struct AccessToken: Equatable, Sendable {
         return AccessToken(checked: head + checksum(of: head))
     }
 
-    /// - Returns: `nil` if `text` has not the form of a token or was mistyped.
+    /// - Returns: `nil` if `text` is malformed or its checksum does not match.
     package init?(_ text: String) {
         let length = Self.prefix.utf8.count + Self.secretLength + Self.checksumLength
         guard text.utf8.count == length, text.hasPrefix(Self.prefix),
@@ -38,7 +38,7 @@ package struct AccessToken: Equatable, Sendable {
         self.text = text
     }
 
-    /// What is stored and looked up; the text cannot be found from it.
+    /// The one-way hash by which the token is stored and looked up.
     package var digest: Digest { Hashing.digest([UInt8](text.utf8)) }
 
     private static func checksum(of head: String) -> String {

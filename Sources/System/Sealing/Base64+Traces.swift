@@ -1,10 +1,10 @@
 // How a secret looks inside base64, as in the header of Basic authentication.
 
 extension Base64 {
-    /// Texts of which the base64 of anything that holds `secret` contains one.
+    /// Returns three strings, one of which occurs in the base64 of any data that contains `secret`.
     ///
-    /// Three bytes make four digits, so what stands before the secret shifts it in three ways.
-    /// Digits that it shares with its neighbours are left out: they hold four bits of it at most.
+    /// Three bytes make four digits, so the preceding data can align the secret in three ways.
+    /// Digits shared with neighbouring bytes are left out; they hold at most four of its bits.
     package static func traces(of secret: [UInt8]) -> [String] {
         (0..<3).map { shift in
             let digits = text([UInt8](repeating: 0, count: shift) + secret)

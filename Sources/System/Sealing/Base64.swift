@@ -1,4 +1,4 @@
-// Base64 by libsodium, whose time does not depend on what it reads.
+// Base64 using libsodium's constant-time implementation.
 
 internal import CSodium
 
@@ -44,7 +44,7 @@ package enum Base64 {
         return Array(bytes[..<length])
     }
 
-    /// The form for addresses and cookies, without padding: RFC 4648 section 5.
+    /// Encodes `bytes` as unpadded base64url, for URLs and cookies; RFC 4648 section 5.
     package static func urlText(_ bytes: [UInt8]) -> String {
         String(text(bytes).prefix { $0 != "=" }.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 })
     }

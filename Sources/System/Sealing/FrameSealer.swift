@@ -1,29 +1,29 @@
-// Sealing one direction of a connection: frames in order, none left out, none twice.
+// Encrypts one direction of a connection, so that frames cannot be reordered, dropped or replayed.
 
 internal import CSodium
 
-/// Whether a frame ends what is being said.
+/// Whether a frame is the last of its message.
 package enum FrameEnd: Equatable, Sendable {
     case more
     case message
 }
 
-/// Seals the frames of one direction, XChaCha20-Poly1305 in libsodium's secret stream.
+/// Encrypts the frames of one direction with libsodium's XChaCha20-Poly1305 secret stream.
 ///
-/// Every frame is bound to all before it, and so is the end of each message: a frame that is
-/// dropped, repeated, moved or cut off makes the next one fail to open.
+/// Every frame and end-of-message marker is bound to all earlier frames. Dropping, repeating,
+/// reordering or truncating a frame makes the next decryption fail.
 ///
 /// - SeeAlso: <https://doc.libsodium.org/secret-key_cryptography/secretstream>
 package struct FrameSealer {
-    /// What the opener must be given before the first frame; random, in the clear.
+    /// The length of the random, unencrypted header that the receiver needs before the first frame.
     package static let headerLength = 24
-    /// What sealing adds to a frame.
+    /// The number of bytes that encryption adds to a frame.
     package static let overhead = 17
 
     package let header: [UInt8]
     private var state = crypto_secretstream_xchacha20poly1305_state()
 
-    /// `key`: Of this direction of this connection alone.
+    /// Starts a stream; `key` must be used only for this direction of this connection.
     package init(key: SecretKey) {
         Sodium.prepare()
         var header = [UInt8](repeating: 0, count: Self.headerLength)
@@ -31,7 +31,7 @@ package struct FrameSealer {
         self.header = header
     }
 
-    /// 17 bytes more than `plain`, which may be empty.
+    /// Encrypts `plain`, which may be empty, into a frame that is 17 bytes longer.
     package mutating func seal(_ plain: ArraySlice<UInt8>, _ end: FrameEnd) -> [UInt8] {
         let tag =
             switch end {
@@ -55,13 +55,13 @@ package struct FrameSealer {
     }
 }
 
-/// Opens what a ``FrameSealer`` of the same key has sealed.
+/// Decrypts the frames from a ``FrameSealer`` with the same key.
 package struct FrameOpener {
     private var state = crypto_secretstream_xchacha20poly1305_state()
-    /// The library would go on where it was before a frame that it refused.
+    /// Whether a frame was rejected; libsodium by itself would carry on as if it had not arrived.
     private var isBroken = false
 
-    /// - Returns: `nil` if `header` is none.
+    /// - Returns: `nil` if `header` is invalid.
     package init?(key: SecretKey, header: [UInt8]) {
         guard header.count == FrameSealer.headerLength else { return nil }
         Sodium.prepare()
@@ -73,9 +73,9 @@ package struct FrameOpener {
         guard code == 0 else { return nil }
     }
 
-    /// The next frame, or `nil` if these bytes are not it; any bytes may come in.
+    /// Decrypts untrusted bytes, or returns `nil` if they are not the next frame.
     ///
-    /// After a `nil` nothing opens any more.
+    /// After one failure, every later call fails too.
     package mutating func open(_ sealed: [UInt8]) -> (plain: [UInt8], end: FrameEnd)? {
         guard !isBroken else { return nil }
         isBroken = true

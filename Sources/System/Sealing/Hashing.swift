@@ -1,16 +1,16 @@
-// Digests, derived keys and message codes.
+// Digests, derived keys and message authentication codes.
 
 internal import CSodium
 package import Vocabulary
 
-/// BLAKE2b, and HMAC for talking to others.
+/// BLAKE2b for Rota's own use, and HMAC and SHA-256 for other systems.
 package enum Hashing {
     /// BLAKE2b-128 of `bytes`.
     ///
     /// - SeeAlso: RFC 7693.
     package static func digest(_ bytes: [UInt8]) -> Digest { digest(bytes[...]) }
 
-    /// The same of a part of an array; allocates nothing.
+    /// BLAKE2b-128 of a slice, computed without allocating.
     package static func digest(_ bytes: ArraySlice<UInt8>) -> Digest {
         Sodium.prepare()
         var halves = (UInt64(0), UInt64(0))
@@ -31,12 +31,13 @@ package enum Hashing {
         return unsafe sodium_memcmp(lhs, rhs, lhs.count) == 0
     }
 
-    /// A key of its own for each `purpose`; who learns it learns neither `key` nor its siblings.
+    /// Derives a separate key for each `purpose`, which reveals neither `key` nor other derived
+    /// keys.
     package static func derive(_ key: SecretKey, purpose: String) -> SecretKey {
         SecretKey(exactly: blake2b([UInt8](purpose.utf8), length: 32, key: key.bytes))
     }
 
-    /// 32 bytes that nobody can tell without both `bytes` and `key`.
+    /// A 32-byte keyed hash, which cannot be computed without both `bytes` and `key`.
     package static func mix(_ bytes: [UInt8], with key: SecretKey) -> [UInt8] {
         blake2b(bytes, length: 32, key: key.bytes)
     }

@@ -1,14 +1,14 @@
-// One machine's own pair of keys, so that something can be sealed to it alone.
+// A machine's key pair, so that data can be encrypted for that machine alone.
 
 internal import CSodium
 
-/// The public half: who has it can seal letters that only the secret half opens.
+/// A machine's public key, which encrypts messages that only its private key can decrypt.
 package struct PublicIdentity: Hashable, Sendable {
     package static let length = 32
 
     let bytes: [UInt8]
 
-    /// Reads what ``base64`` writes; `nil` if it is not that.
+    /// Parses the output of ``base64``, or returns `nil` for anything else.
     package init?(base64 text: String) {
         guard let bytes = Base64.bytes(text), bytes.count == Self.length else { return nil }
         self.bytes = bytes
@@ -20,9 +20,10 @@ package struct PublicIdentity: Hashable, Sendable {
 
     package var base64: String { Base64.text(bytes) }
 
-    /// Seals `plain` so that only the holder of the secret half reads it; nobody learns by whom.
+    /// Encrypts `plain` anonymously for the holder of the private key.
     ///
-    /// - Returns: 48 bytes more than `plain`; `nil` if these bytes are no proper point.
+    /// - Returns: A ciphertext 48 bytes longer than `plain`, or `nil` if this key is not a valid
+    ///   curve point.
     /// - SeeAlso: <https://doc.libsodium.org/public-key_cryptography/sealed_boxes>
     package func seal(_ plain: [UInt8]) -> [UInt8]? {
         Sodium.prepare()
@@ -32,9 +33,9 @@ package struct PublicIdentity: Hashable, Sendable {
     }
 }
 
-/// Both halves, of one machine; the secret one never prints itself.
+/// A machine's key pair, which is redacted when printed.
 package struct Identity: Sendable {
-    /// What sealing adds to a letter.
+    /// The number of bytes that encryption adds to a message.
     package static let overhead = 48
 
     private let secret: SecretKey
@@ -42,7 +43,7 @@ package struct Identity: Sendable {
 
     package static func random() -> Identity { Identity(secret: .random()) }
 
-    /// `secret`: As ``secretBase64`` wrote it down.
+    /// Rebuilds the key pair from its private key, as saved by ``secretBase64``.
     package init(secret: SecretKey) {
         Sodium.prepare()
         var own = [UInt8](repeating: 0, count: PublicIdentity.length)
@@ -51,10 +52,10 @@ package struct Identity: Sendable {
         publicHalf = PublicIdentity(exactly: own)
     }
 
-    /// Write it only where the machine keeps its secrets.
+    /// The private key in base64; write it only to where the machine stores its secrets.
     package var secretBase64: String { secret.base64 }
 
-    /// What was sealed to this identity; `nil` if `sealed` is anything else.
+    /// Decrypts `sealed`, or returns `nil` if it is not a valid message for this identity.
     package func open(_ sealed: [UInt8]) -> [UInt8]? {
         guard sealed.count >= Self.overhead else { return nil }
         Sodium.prepare()

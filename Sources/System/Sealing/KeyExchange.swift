@@ -1,4 +1,4 @@
-// Agreeing on a secret that is gone when both sides have forgotten it.
+// Ephemeral key exchange, which provides forward secrecy.
 
 internal import CSodium
 
@@ -9,10 +9,10 @@ package struct EphemeralKey: Sendable {
     package static let length = 32
 
     private let secret: [UInt8]
-    /// What the other side is told.
+    /// The public key to send to the peer.
     package let publicBytes: [UInt8]
 
-    /// A new one, by the kernel's chance.
+    /// Generates a key from the kernel's random number generator.
     package init() {
         secret = SecureRandom.bytes(Self.length)
         var own = [UInt8](repeating: 0, count: Self.length)
@@ -20,9 +20,9 @@ package struct EphemeralKey: Sendable {
         publicBytes = own
     }
 
-    /// 32 secret bytes that only the two sides have; to be hashed before use.
+    /// Computes the 32-byte shared secret, which must be hashed before use.
     ///
-    /// - Returns: `nil` if `theirs` is no proper point, whose secret anybody could know.
+    /// - Returns: `nil` if `theirs` is an invalid point, which would make the secret predictable.
     package func shared(with theirs: [UInt8]) -> [UInt8]? {
         guard theirs.count == Self.length else { return nil }
         var shared = [UInt8](repeating: 0, count: Self.length)

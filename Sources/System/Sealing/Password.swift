@@ -1,14 +1,14 @@
-// Passwords as they are kept.
+// Password hashing.
 
 internal import CSodium
 
-/// Argon2id with 64 MiB and two passes, libsodium's measure for signing in.
+/// Argon2id with 64 MiB and two passes, libsodium's parameters for interactive logins.
 ///
 /// Both calls block for about a tenth of a second.
 ///
 /// - SeeAlso: RFC 9106.
 package enum Password {
-    /// A text with salt, costs and hash; `nil` if there is not enough memory.
+    /// Returns a string with the salt, cost parameters and hash, or `nil` if memory runs out.
     package static func hash(_ password: String) -> String? {
         Sodium.prepare()
         var text = [CChar](repeating: 0, count: crypto_pwhash_argon2id_strbytes())
@@ -27,7 +27,7 @@ package enum Password {
         )
     }
 
-    /// Whether `hash` was made of `password`; without a hash it takes as long, and says no.
+    /// Whether `password` matches `hash`; a `nil` hash takes just as long and returns `false`.
     package static func matches(_ password: String, _ hash: String?) -> Bool {
         guard let hash else {
             _ = Self.hash(password)

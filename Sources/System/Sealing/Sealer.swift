@@ -1,23 +1,23 @@
-// Sealing: nobody without the key can read a message, or change it unnoticed.
+// Authenticated encryption: without the key, a message cannot be read or changed undetected.
 
 internal import CSodium
 
-/// XChaCha20-Poly1305 as the IETF draft has it.
+/// XChaCha20-Poly1305 as specified in the IETF draft.
 ///
 /// - SeeAlso: draft-irtf-cfrg-xchacha-03.
 package enum Sealer {
     package static let nonceLength = 24
-    /// What sealing adds to the length of a message.
+    /// The number of bytes that encryption adds to a message.
     package static let tagLength = 16
 
     /// Encrypts and authenticates `plain`, and authenticates `additional`.
     ///
     /// - Parameters:
-    ///   - plain: Of any length, also none.
+    ///   - plain: The plaintext, of any length including zero.
     ///   - nonce: 24 bytes, never used twice with one key; random ones are safe.
-    ///   - additional: What travels in the clear and must not be changed, such as a header.
-    ///   - key: What opens it again.
-    /// - Returns: 16 bytes more than `plain`.
+    ///   - additional: Unencrypted data that must not be changed, such as a header.
+    ///   - key: The key for both encryption and decryption.
+    /// - Returns: A ciphertext 16 bytes longer than `plain`.
     package static func seal(
         _ plain: [UInt8],
         nonce: [UInt8],
@@ -42,7 +42,7 @@ package enum Sealer {
         return sealed
     }
 
-    /// `header` and behind it what ``seal(_:nonce:additional:key:)`` answers, in one piece.
+    /// Returns `header` followed by the result of ``seal(_:nonce:additional:key:)``, in one array.
     package static func seal(
         _ plain: [UInt8],
         behind header: [UInt8],
@@ -72,9 +72,10 @@ package enum Sealer {
         }
     }
 
-    /// What was sealed, or `nil` if any of the four arguments is not what ``seal`` was given.
+    /// Decrypts `sealed`, or returns `nil` if any of the four arguments does not match the call to
+    /// ``seal``.
     ///
-    /// Any bytes may come in, of any length.
+    /// The input may be untrusted and of any length.
     package static func open(
         _ sealed: [UInt8],
         nonce: [UInt8],
@@ -84,7 +85,7 @@ package enum Sealer {
         open(sealed[...], nonce: nonce, additional: additional, key: key)
     }
 
-    /// The same for a part of a longer message.
+    /// Decrypts a slice of a longer message, or returns `nil` if it fails authentication.
     package static func open(
         _ sealed: ArraySlice<UInt8>,
         nonce: [UInt8],

@@ -1,6 +1,6 @@
-// What is wrong with a key that somebody wrote down; the key itself is never repeated.
+// Errors from parsing a secret key, which never include the key itself.
 
-/// A text that is no secret key.
+/// The reason that a string is not a valid secret key.
 package enum SealingError: Error, Equatable, Sendable {
     case notBase64
     case wrongLength(bytes: Int)

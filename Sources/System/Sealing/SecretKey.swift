@@ -1,4 +1,4 @@
-// A key for sealing and deriving: 32 bytes that never print themselves.
+// A 32-byte key for encryption and key derivation, which is redacted when printed.
 
 internal import Vocabulary
 
@@ -23,7 +23,7 @@ package struct SecretKey: Sendable {
         SecretKey(exactly: SecureRandom.bytes(length))
     }
 
-    /// Reads what ``base64`` writes; white space around it, as in a file, does not matter.
+    /// Parses the output of ``base64``, ignoring surrounding whitespace such as a file may have.
     package init(base64 text: String) throws(SealingError) {
         let isSpace: (Character) -> Bool = { $0.isWhitespace }
         let start = text.drop(while: isSpace)
@@ -35,12 +35,12 @@ package struct SecretKey: Sendable {
         self = key
     }
 
-    /// 44 characters of base64 with padding.
+    /// The key as 44 characters of padded base64.
     ///
-    /// Write them only where the key is kept.
+    /// Write it only to where the key is stored.
     package var base64: String { Base64.text(bytes) }
 
-    /// 16 hexadecimal digits by which people compare keys; the key cannot be found from them.
+    /// A one-way fingerprint of 16 hexadecimal digits, which lets people compare keys.
     package var fingerprint: String {
         let code = Hashing.digest(Hashing.derive(self, purpose: "fingerprint").bytes)
         return String(code.description.prefix(16))
@@ -48,7 +48,7 @@ package struct SecretKey: Sendable {
 }
 
 extension SecretKey: Equatable {
-    /// In constant time.
+    /// Compares two keys in constant time.
     package static func == (lhs: Self, rhs: Self) -> Bool {
         Hashing.areEqual(lhs.bytes, rhs.bytes)
     }

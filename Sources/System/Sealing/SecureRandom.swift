@@ -1,4 +1,4 @@
-// Chance that nobody can guess, from the kernel.
+// Cryptographically secure random numbers from the kernel.
 
 internal import CSodium
 
@@ -12,7 +12,7 @@ package enum SecureRandom {
         return bytes
     }
 
-    /// A seed for a generator that is then replayable.
+    /// A random seed for a deterministic generator.
     package static func seed() -> UInt64 {
         bytes(8).reduce(0) { $0 << 8 | UInt64($1) }
     }

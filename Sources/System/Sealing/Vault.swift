@@ -1,6 +1,6 @@
-// Secrets that stand in the list, and that only members can read.
+// Encryption of secrets stored in the job list, which only members can read.
 
-/// Seals with the newest of a cluster's keys, and opens with any.
+/// Encrypts with the cluster's newest key, and decrypts with any of its keys.
 package struct Vault: Sendable {
     private let keys: [SecretKey]
 
@@ -8,7 +8,7 @@ package struct Vault: Sendable {
         keys = ([used] + others).map { Hashing.derive($0, purpose: "rota vault") }
     }
 
-    /// `plain` as text that opens only for the same `place`.
+    /// Encrypts `plain` into a base64 string that decrypts only with the same `place`.
     package func seal(_ plain: [UInt8], for place: String) -> String {
         let nonce = SecureRandom.bytes(Sealer.nonceLength)
         return Base64.text(
@@ -16,7 +16,7 @@ package struct Vault: Sendable {
         )
     }
 
-    /// `nil`: sealed by another cluster or for another place, or changed since.
+    /// Decrypts `text`, or returns `nil` if it is from another cluster or `place`, or was altered.
     package func open(_ text: String, for place: String) -> [UInt8]? {
         guard let bytes = Base64.bytes(text), bytes.count > Sealer.nonceLength else { return nil }
         let nonce = Array(bytes.prefix(Sealer.nonceLength))
@@ -30,7 +30,7 @@ package struct Vault: Sendable {
         }.first
     }
 
-    /// A word for an address, which only members can make of `subject`.
+    /// A URL-safe token for `subject` that only members can compute.
     package func token(for subject: String) -> String { Self.token(subject, keys[0]) }
 
     package func isToken(_ text: String, for subject: String) -> Bool {

@@ -1,11 +1,11 @@
-// A table as a file for Excel, by libxlsxwriter.
+// Exports a table as an Excel file, using libxlsxwriter.
 
 internal import CXLSXWriter
 internal import Glibc
 
 /// Writes Office Open XML workbooks.
 package enum Spreadsheet {
-    /// Why there is no file, in the library's words.
+    /// The reason that the workbook could not be written, usually the library's message.
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
     }
@@ -16,7 +16,8 @@ package enum Spreadsheet {
     ///
     /// - Throws: For a cell of more than 32,767 characters, or without room for temporary files.
     package static func bytes(of rows: [[String]]) throws(Failure) -> [UInt8] {
-        // Release 1.1.4 writes only to a path; this file has no name that others could open.
+        // libxlsxwriter 1.1.4 writes only to a path, so use an unnamed file that others cannot
+        // open.
         guard let file = unsafe tmpfile() else {
             throw Failure(description: "no temporary file can be made")
         }
