@@ -1,4 +1,4 @@
-// The runs that this node has ended, on their way to a collector.
+// Export of the runs that this node has ended to a trace collector.
 
 internal import Documents
 internal import HTTPClient
@@ -7,7 +7,7 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// Sends spans in batches; nobody waits for it, and what does not fit into its queue is dropped.
+/// Sends spans in batches in the background, and drops those that do not fit into its queue.
 final class SpanExporter: Sendable {
     typealias Read = @Sendable (RunID) async throws -> RunRecord?
     typealias Send = @Sendable ([UInt8]) async throws -> HTTPAnswer
@@ -20,12 +20,12 @@ final class SpanExporter: Sendable {
 
     private enum Item {
         case span(RunSpan)
-        /// Its record is still to be read.
+        /// A run whose record has not been read yet.
         case unread(RunID)
     }
 
     private struct State {
-        /// Only the one sender takes from its front.
+        /// The pending items; only the single sending task removes them, from the front.
         var queue: [Item] = []
         var counts = Counts()
         var trouble: String?
@@ -58,7 +58,7 @@ final class SpanExporter: Sendable {
     }
 
     var counts: Counts { state.withLock { $0.counts } }
-    /// Why the last batch has not arrived.
+    /// The reason why the last batch was not delivered, if it failed.
     var trouble: String? { state.withLock { $0.trouble } }
 
     func add(_ spans: [RunSpan]) { enqueue(spans.map(Item.span)) }
@@ -67,7 +67,7 @@ final class SpanExporter: Sendable {
     /// Sends until the surrounding task is cancelled.
     func run(under monitor: ActivityMonitor) async {
         await errand.run { [self] in
-            // What ends at about the same time goes in one request.
+            // Wait briefly, so that runs that end together share one request.
             var pause = Duration.milliseconds(200)
             var isSent = false
             while !isSent, await Task.pause(for: pause) {
@@ -77,14 +77,14 @@ final class SpanExporter: Sendable {
         }
     }
 
-    /// Gives what waits a second to leave, unless the collector is known to be away.
+    /// Waits up to a second for the queue to empty, unless the collector is known to be failing.
     func waitForLast() async {
         for _ in 0..<50 where counts.waiting > 0 && trouble == nil {
             await Task.pause(for: .milliseconds(20))
         }
     }
 
-    /// Sends what waits; answers `false` if some is left for later.
+    /// Sends the queued spans, and returns `false` if some must be retried later.
     func flush() async -> Bool {
         repeat {
             do {
@@ -115,7 +115,8 @@ final class SpanExporter: Sendable {
         errand.options(())
     }
 
-    /// `count`: How many items it stands for; a record may be gone.
+    /// Returns the next spans and the number of queue items they cover, including runs without a
+    /// record.
     private func nextBatch() async throws -> (spans: [RunSpan], count: Int) {
         let items = state.withLock { Array($0.queue.prefix(Self.batchLimit)) }
         var spans: [RunSpan] = []
@@ -124,7 +125,8 @@ final class SpanExporter: Sendable {
             case .span(let span): spans.append(span)
             case .unread(let run):
                 guard let span = try await span(of: run) else { continue }
-                // A collector that is away does not cost the store a read at each try.
+                // Cache the span, so that retries against an unavailable collector do not reread
+                // the store.
                 state.withLock { $0.queue[index] = .span(span) }
                 spans.append(span)
             }
@@ -132,7 +134,8 @@ final class SpanExporter: Sendable {
         return (spans, items.count)
     }
 
-    /// `nil` if its record is gone or damaged, or if another node has taken it over and sent it.
+    /// Reads a run's span; `nil` if its record is gone or corrupt, or another node took it over and
+    /// sent it.
     private func span(of id: RunID) async throws -> RunSpan? {
         do {
             guard let run = try await read(id),
@@ -142,7 +145,8 @@ final class SpanExporter: Sendable {
         } catch StoreError.corrupt { return nil }
     }
 
-    /// Answers how many the collector has taken; `nil` if it wants them later.
+    /// Sends `spans`, and returns how many the collector accepted, or `nil` if they should be
+    /// retried.
     private func deliver(_ spans: [RunSpan]) async throws -> Int? {
         guard !spans.isEmpty else { return 0 }
         let answer = try await send(JSON.bytes(SpanDocument.value(of: spans)))
@@ -157,7 +161,7 @@ final class SpanExporter: Sendable {
         return max(0, spans.count - rejected)
     }
 
-    /// Logs only what differs from the last time.
+    /// Records the current error, and logs it only if it has changed.
     private func note(_ trouble: String?) {
         guard state.withLock({ exchange(&$0.trouble, with: trouble) }) != trouble else { return }
         if let trouble {
@@ -173,7 +177,7 @@ extension FinishOutcome {
     func closesSpan(after completion: Completion) -> Bool {
         switch self {
         case .recorded: true
-        // An approval is ended by the master that takes the answer, and masters send no spans.
+        // The master that receives an approval's decision ends its run, and masters send no spans.
         case .stale(let state): !state.isOpen && state != .lost && completion.state != .lost
         case .noSuchRun: false
         }

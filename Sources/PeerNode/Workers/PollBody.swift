@@ -1,11 +1,11 @@
-// The answer to a poll.
+// The response to a worker's poll.
 
 internal import Documents
 internal import HTTPService
 internal import Synchronization
 internal import Vocabulary
 
-/// One document, sent as a stream: only so the server notices a worker that dies while it waits.
+/// A single document, streamed because only then does the server notice if a waiting worker dies.
 final class PollBody: HTTPBodyStream {
     private let offers: Mutex<AsyncStream<[Value]>?>
     private let hangUp: @Sendable () -> Void

@@ -1,4 +1,4 @@
-// What workers call at a node.
+// The node endpoints that workers call.
 
 internal import API
 internal import Documents
@@ -14,10 +14,10 @@ internal import Synchronization
 internal import Vocabulary
 internal import Workers
 
-/// The routes of `docs/reference/worker-protocol.md`, and what members ask one another for them.
+/// The routes of `docs/reference/worker-protocol.md`, and the internal routes that support them.
 final class WorkRoutes: Sendable {
     private let node: NodeParts
-    /// Which nodes have the runs that were passed on lately.
+    /// A cache of the owning node of each run whose report was recently forwarded.
     private let homes = Mutex<[RunID: NodeName]>([:])
 
     init(node: NodeParts) { self.node = node }
@@ -84,7 +84,7 @@ final class WorkRoutes: Sendable {
         return .json(answer.value)
     }
 
-    /// `nil`: the run is not open.
+    /// Returns the node that owns a run, or `nil` if the run is not open.
     private func home(of id: RunID, in tenant: String) async throws(StoreError) -> NodeName? {
         if let home = homes.withLock({ $0[id] }) { return home }
         guard let run = try await node.store.anyRun(id), run.state.isOpen, run.name.tenant == tenant
@@ -104,7 +104,7 @@ final class WorkRoutes: Sendable {
         var part = report
         part.items = items
         if home == node.name { return await node.broker.hear(part, isDirect: false).0.value }
-        // Briefly: the leases of the report's other runs are running.
+        // Use a short timeout, because the leases of the report's other runs are running down.
         if let member = node.members.first(where: { $0.name == home }),
             let answer = await ifSuccessful({
                 try await node.client.send(
@@ -118,7 +118,7 @@ final class WorkRoutes: Sendable {
         {
             return ifValid { try JSON.parse(answer.body) }
         }
-        // The store knows whether they were taken over.
+        // Drop the cached owners, so that the store is asked whether the runs were taken over.
         homes.withLock { for item in items { $0[item.run] = nil } }
         return nil
     }
@@ -151,7 +151,7 @@ final class WorkRoutes: Sendable {
         )
     }
 
-    /// An executor's callback, from the member that has heard it.
+    /// Handles an executor's callback, forwarded by the member that received it.
     private func end(_ call: Call) async throws(Problem) -> HTTPResponse {
         let body = try call.document()
         let outcome = CallbackOutcome(

@@ -7,7 +7,7 @@ internal import Runner
 internal import Vocabulary
 internal import Workers
 
-/// Stands between workers, the dispatcher and the runner; it shares their loop.
+/// Mediates between workers, the dispatcher and the runner, on the same loop as the latter two.
 actor WorkerBroker {
     private let loop: EventLoop
     private let runner: RunnerLink
@@ -37,19 +37,21 @@ actor WorkerBroker {
 
     func tellSlots(to dispatcher: Dispatcher) { self.dispatcher = dispatcher }
 
-    /// From now on the workers of other tenants are sent to other nodes.
+    /// Sets the served tenants; the workers of other tenants are redirected to other nodes.
     func serve(_ tenants: ServedTenants, as node: NodeName) {
         machine.serve(tenants, as: node)
         if !machine.isIdle { stepSoon() }
     }
 
-    /// While the node starts nothing, workers would wait here in vain.
+    /// Sets whether workers are accepted, since they would wait in vain at a node that starts
+    /// nothing.
     func setOpen(_ isOpen: Bool, as node: NodeName) {
         machine.setOpen(isOpen, as: node)
         if !isOpen, !machine.isIdle { stepSoon() }
     }
 
-    /// Opens a poll; nothing is offered in a tenant before its drains are known.
+    /// Opens a poll, first loading the tenant's drains if needed, as nothing is offered without
+    /// them.
     func open(_ poll: WorkPoll) async throws(Problem) -> PollBody {
         if machine.drained[poll.worker.app.tenant] == nil {
             try await readDrains(of: poll.worker.app.tenant)
@@ -71,7 +73,7 @@ actor WorkerBroker {
         }
     }
 
-    /// Offers `order` if it is a worker's.
+    /// Offers `order` to workers if it has a worker task.
     func offer(_ order: RunOrder) {
         guard let need = WorkerNeed(of: order.spec.task, in: order.name.tenant) else { return }
         if let offer = order.offer {
@@ -82,12 +84,13 @@ actor WorkerBroker {
 
     func ended(_ run: RunID) { machine.remove(run) }
 
-    /// Refuses the report of a worker who is to go to another node.
+    /// Refuses the report of a worker that should use another node.
     func admit(_ report: WorkReport) throws(Problem) {
         if let refusal = machine.refusal(of: report) { throw refusal }
     }
 
-    /// Answers for the runs of `report` that are here, and hands back the others.
+    /// Handles the items of `report` for local runs, and returns the response and the remaining
+    /// items.
     func hear(_ report: WorkReport, isDirect: Bool) async -> (WorkAnswer, others: [WorkReport.Item])
     {
         if isDirect {
@@ -112,13 +115,13 @@ actor WorkerBroker {
         return (answer, others)
     }
 
-    /// The workers of `tenant`; from now on its latest drains hold here.
+    /// Refreshes the drains of `tenant`, and returns its workers.
     func view(of tenant: String) async -> [Value] {
         if machine.drained[tenant] != nil { await bestEffort({ try await readDrains(of: tenant) }) }
         return machine.view(of: tenant, at: SystemClock.monotonic, SystemClock.wall)
     }
 
-    /// Answers the open polls, so that none is cut.
+    /// Completes the open polls, so that none is cut off.
     func close() { for poll in polls.values { poll.finish() } }
 
     private func readDrains(of tenant: String) async throws(Problem) {
@@ -126,7 +129,7 @@ actor WorkerBroker {
         if machine.drained.updateValue(drained, forKey: tenant) != drained { stepSoon() }
     }
 
-    /// In the next turn of the loop, so that the runs of one claim go out in one answer.
+    /// Schedules a step for the next loop iteration, so that one claim's runs share one response.
     private func stepSoon() {
         guard !exchange(&isStepPlanned, with: true) else { return }
         loop.call { self.assumeIsolated { $0.step() } }
@@ -154,13 +157,13 @@ actor WorkerBroker {
         }
     }
 
-    /// A node without workers has no ticks.
+    /// Performs periodic expiry; ticks stop while the node has no workers.
     private func tick(_ count: Int) {
         machine.expire(at: SystemClock.monotonic)
         step()
         guard !machine.isIdle else { return (ticks, machine.drained) = (nil, [:]) }
         tickLater(count)
-        // In case a master could not tell this node of a drain.
+        // Reread the drains, in case a master could not notify this node of one.
         guard count.isMultiple(of: 20), !exchange(&isReadingDrains, with: true) else { return }
         Task {
             for tenant in machine.drained.keys {

@@ -1,4 +1,4 @@
-// The master.
+// The entry point of `rota-master`.
 
 internal import Glibc
 internal import Master

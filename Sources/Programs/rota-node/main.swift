@@ -1,4 +1,4 @@
-// The node.
+// The entry point of `rota-node`.
 
 internal import Glibc
 internal import PeerNode

@@ -93,7 +93,8 @@ extension EtcdSettings {
         return endpoints
     }
 
-    /// One word or path of them: two stores must not lie inside of each other.
+    /// Validates a key prefix: one word or a path of words; two stores must not be nested in each
+    /// other.
     private static func prefix(_ text: Substring) throws(StoreError) -> String {
         let words = text.split(separator: "/", omittingEmptySubsequences: false)
         let isSound = words.allSatisfy { word in
@@ -122,7 +123,7 @@ extension EtcdSettings {
         return value
     }
 
-    /// The pieces of the setting, before any of them is believed.
+    /// The components of the URL, before validation.
     private struct URLParts {
         let scheme: Substring
         let user: Substring?
@@ -170,7 +171,7 @@ extension EtcdSettings {
 }
 
 extension Substring {
-    /// With `%XX` read as bytes; `nil` if that gives no text.
+    /// The string with `%XX` escapes decoded; `nil` if one is malformed or the result is not UTF-8.
     fileprivate var removingPercents: String? {
         var bytes: [UInt8] = []
         var rest = utf8[...]

@@ -1,12 +1,12 @@
-// etcd has no clock for us; the `Date` of its answers at least tells who is far ahead.
+// A bound on the local clock from the `Date` header of responses, since etcd exposes no clock.
 
 internal import LockLease
 internal import Vocabulary
 
-/// An upper bound of the gateway's wall clock, from the last answer.
+/// An upper bound of the gateway's wall clock, derived from the last response.
 ///
-/// The header has whole seconds, cut off, and was written after the request was sent. So the
-/// gateway's clock reads less than that second's end plus the time since the sending.
+/// The header is truncated to whole seconds and was written after the request was sent. So the
+/// gateway's clock is before the end of that second plus the time since the request was sent.
 struct ClockWitness: Equatable, Sendable {
     private var secondEnd: Instant?
     private var sentAt = MonotonicInstant(sinceBoot: .zero)

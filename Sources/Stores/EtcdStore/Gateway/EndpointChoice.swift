@@ -1,18 +1,18 @@
-// Which member to ask: the one that answered last, until it fails.
+// Selection of the etcd member to use: the one that last responded, until it fails.
 
 internal import LockLease
 internal import Vocabulary
 
-/// The members of one cluster, with what is known of each; a value without clock or chance.
+/// The members of one etcd cluster and their health; it uses no clock or random numbers.
 ///
-/// Sticky: a member is left only when it fails. One that failed rests for a random time, longer
-/// with each failure in a row, and is asked again before that only if all rest.
+/// A member is used until it fails. It then backs off for a random time that grows with each
+/// consecutive failure, and is retried earlier only if all members are backing off.
 struct EndpointChoice: Equatable, Sendable {
     private struct Endpoint: Equatable, Sendable {
         let name: String
         var failures = 0
         var restsUntil: MonotonicInstant?
-        /// Whether it has answered as a member of our cluster since it last failed.
+        /// Whether the endpoint has responded with the expected cluster ID since it last failed.
         var isKnown = false
     }
 
@@ -21,10 +21,10 @@ struct EndpointChoice: Equatable, Sendable {
 
     private var endpoints: [Endpoint]
     private var current: Int
-    /// The cluster's id, from the first answer on.
+    /// The cluster ID, which is set by the first response.
     private(set) var cluster: UInt64?
 
-    /// `first` tells which to begin with, so that nodes spread over the members.
+    /// Starts with the endpoint at index `first`, so that nodes spread over the members.
     init(_ names: [String], first: Int) {
         precondition(!names.isEmpty, "a store has an endpoint")
         endpoints = names.map { Endpoint(name: $0) }
@@ -33,7 +33,7 @@ struct EndpointChoice: Equatable, Sendable {
 
     var count: Int { endpoints.count }
 
-    /// Whom to ask now, and whether it has shown to be of our cluster.
+    /// Returns the endpoint to use now, and whether it is verified to be in the expected cluster.
     mutating func next(at now: MonotonicInstant) -> (name: String, isKnown: Bool) {
         if isResting(current, at: now) {
             let order = (0..<count).map { (current + $0) % count }
@@ -44,7 +44,7 @@ struct EndpointChoice: Equatable, Sendable {
         return (endpoints[current].name, endpoints[current].isKnown)
     }
 
-    /// The member failed; `share`, from 0 to 1, is drawn by the caller (full jitter).
+    /// Records a member's failure; `share` is a random number from 0 to 1, for full jitter.
     mutating func fail(_ name: String, at now: MonotonicInstant, share: Double) {
         guard let index = endpoints.firstIndex(where: { $0.name == name }) else { return }
         let bound = min(
@@ -58,7 +58,8 @@ struct EndpointChoice: Equatable, Sendable {
         if current == index { current = (index + 1) % count }
     }
 
-    /// The member answered; `false` if it is of another cluster than the ones before.
+    /// Records a member's response; returns `false` if its cluster differs from that of earlier
+    /// ones.
     mutating func succeed(_ name: String, cluster answered: UInt64) -> Bool {
         if let cluster, cluster != answered { return false }
         cluster = answered

@@ -1,15 +1,15 @@
-// What etcd tells by itself: that a key has changed, and what keys have held.
+// etcd watches, for detecting changes and for reading the history of keys.
 
 internal import HTTPClient
 internal import LockLease
 internal import Synchronization
 internal import Vocabulary
 
-/// What keys have held between two revisions.
+/// The values that keys have had between two revisions.
 enum KeyHistory: Equatable, Sendable {
-    /// In order; those of one revision are never torn apart.
+    /// The entries in order; those of one revision are never split up.
     case states([KeyEntry])
-    /// A part of it is gone: all before this revision.
+    /// The history before this revision has been compacted.
     case compacted(Int64)
     case broken(String)
 }
@@ -17,7 +17,7 @@ enum KeyHistory: Equatable, Sendable {
 extension EtcdGateway {
     /// Waits until a key under `prefix` changes after `revision`, at most for `limit`.
     ///
-    /// A hint: errors end the wait as well. Answers whether etcd has told of a change.
+    /// Returns whether etcd reported a change. This is only a hint, since errors also end the wait.
     func watch(
         _ prefix: EtcdKey,
         after revision: Int64,
@@ -29,7 +29,7 @@ extension EtcdGateway {
         return await wait(for: call)
     }
 
-    /// The call that has etcd tell of every change under `prefix`; `nil`: it signs nobody in.
+    /// Builds the request to watch all keys under `prefix`; returns `nil` if authentication fails.
     private func watching(
         _ prefix: EtcdKey,
         from revision: Int64,
@@ -64,7 +64,8 @@ extension EtcdGateway {
         return call
     }
 
-    /// Ends at the first line that tells of an event or an end; the first of all only greets.
+    /// Waits for the first line with an event or a cancellation; the stream's first line has
+    /// neither.
     private func wait(for call: HTTPCall) async -> Bool {
         let (signal, continuation) = AsyncStream<Bool>.makeStream()
         return await withTaskGroup(of: Void.self) { group in
@@ -89,11 +90,13 @@ extension EtcdGateway {
         }
     }
 
-    /// How long etcd may take to tell a piece of its history.
+    /// The timeout for reading one portion of the history.
     private static let historyLimit = Duration.seconds(10)
 
-    /// What the keys under `prefix` have held within `revisions`, of which the last has changed one
-    /// of them; ends early with the revision in which the states are `limit` or more.
+    /// Returns the history of the keys under `prefix` within `revisions`.
+    ///
+    /// The last revision must have changed one of those keys. Reading stops early after the
+    /// revision that brings the number of entries to `limit` or more.
     func history(
         under prefix: EtcdKey,
         revisions: ClosedRange<Int64>,
@@ -133,13 +136,13 @@ extension EtcdGateway {
     }
 }
 
-/// Cuts a stream into the lines that etcd ends each answer with.
+/// Splits a stream into lines, each of which is one etcd response.
 private struct AnswerLines {
     private var rest: [UInt8] = []
 
     mutating func add(_ bytes: [UInt8]) -> [[UInt8]] {
         rest += bytes
-        // An answer may come in hundreds of pieces; only its last one ends a line.
+        // A response may arrive in hundreds of chunks, and only the last one ends a line.
         guard bytes.contains(0x0A) else { return [] }
         var lines = rest.split(separator: 0x0A, omittingEmptySubsequences: false)
         rest = Array(lines.removeLast())

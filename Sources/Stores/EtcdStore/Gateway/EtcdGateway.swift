@@ -1,4 +1,4 @@
-// Calls to etcd: which member, how long, under which token, and what an answer is worth.
+// Requests to etcd: endpoint selection, timeouts, authentication and response validation.
 
 internal import HTTPClient
 internal import LockLease
@@ -9,22 +9,22 @@ internal import Vocabulary
 
 /// A client of etcd's v3 JSON gateway.
 ///
-/// One connection pool and one thread of libcurl's; renewals have a gateway of their own. Every
-/// answer must come from the same cluster, and from one that is not behind what it answered before.
+/// Each has one connection pool and one libcurl thread; renewals use a separate gateway. Every
+/// response must come from the same cluster, and must not be behind an earlier response.
 final class EtcdGateway: Sendable {
-    /// What is known from earlier answers.
+    /// The state derived from earlier responses.
     private struct State {
         var endpoints: EndpointChoice
         var witness = ClockWitness()
         var token: String?
-        /// The last sign-in that was refused; etcd spends a slow hash on each repetition.
+        /// The last refused sign-in, cached because each repetition costs etcd a slow hash.
         var refusal: (request: [UInt8], error: GatewayError, until: ContinuousClock.Instant)?
-        /// The newest revision that an answer has named.
+        /// The highest revision seen in any response.
         var revision: Int64 = 0
         var random = SeededGenerator(seed: SecureRandom.seed())
     }
 
-    /// What a call may have done when its answer is lost.
+    /// The effect that a request may have had if its response is lost.
     enum Effect {
         case none
         case writes
@@ -35,7 +35,8 @@ final class EtcdGateway: Sendable {
     private let callLimit: Duration
     private let state: Mutex<State>
 
-    /// A gateway whose calls take at most `callLimit` from sending to the whole answer.
+    /// Creates a gateway whose requests time out if the full response takes longer than
+    /// `callLimit`.
     init(_ settings: EtcdSettings, callLimit: Duration) {
         self.settings = settings
         self.callLimit = callLimit
@@ -44,21 +45,21 @@ final class EtcdGateway: Sendable {
         state = Mutex(State(endpoints: EndpointChoice(settings.endpoints, first: seed)))
     }
 
-    /// This machine's clock, but no further ahead than the gateway's answers allow.
+    /// This machine's clock, capped at the bound that the gateway's responses imply.
     var clock: Instant {
         if let clock = settings.clock { return clock() }
         let (wall, now) = (SystemClock.wall, SystemClock.monotonic)
         return state.withLock { $0.witness.bounded(wall, at: now) }
     }
 
-    /// Forgets how far the store has been, as somebody decides about that who looks at it now.
+    /// Resets the highest revision seen, for callers that check the store's history themselves.
     func forgetHistory() {
         state.withLock { $0.revision = 0 }
     }
 
     // MARK: Calls
 
-    /// Carries out `transaction`, and answers what it did.
+    /// Executes `transaction`, and returns its result.
     func transact(_ transaction: EtcdTransaction) async throws(GatewayError) -> TransactionAnswer {
         var writer = GatewayWriter(capacity: 4_096)
         writer.write(transaction)
@@ -81,7 +82,8 @@ final class EtcdGateway: Sendable {
         }
     }
 
-    /// Sends `body` to one member after the other until one answers, or until it may be done.
+    /// Sends `body` to each member in turn, until one responds or the request may have been
+    /// applied.
     func call<Answer: Sendable>(
         _ path: String,
         _ body: [UInt8],
@@ -98,8 +100,8 @@ final class EtcdGateway: Sendable {
                 return try await ask(endpoint, path, body, read)
             } catch {
                 failure = effect == .none ? error.ofRead : error
-                // Some builds of etcd break off where others say that a token is old: after a
-                // restart they know none.
+                // A restart invalidates all tokens, and some etcd builds then drop the connection
+                // instead of reporting an invalid token.
                 if case .lost(let why) = error, settings.user != nil {
                     let hadToken = state.withLock { state in
                         defer { state.token = nil }
@@ -113,7 +115,7 @@ final class EtcdGateway: Sendable {
                 fail(endpoint)
                 attempt += 1
             case .lost:
-                // A repetition goes elsewhere; whether there is one is not ours to decide.
+                // Send any retry to another member, but let the caller decide whether to retry.
                 fail(endpoint)
                 throw failure
             case .unauthenticated where !hasToken && settings.user != nil:
@@ -138,10 +140,10 @@ final class EtcdGateway: Sendable {
         }
     }
 
-    /// Has a member show that it is of our cluster, and not behind, before anything is written
-    /// there.
+    /// Verifies that a member is in the expected cluster and not behind, before anything is written
+    /// to it.
     ///
-    /// A linearizable read: its answer's revision is the newest that anybody was acknowledged.
+    /// It uses a linearizable read, whose revision is the newest acknowledged to any client.
     private func meet(_ endpoint: String) async throws(GatewayError) {
         var writer = GatewayWriter()
         let key = EtcdKey(settings.prefix + "/m/store")
@@ -183,7 +185,7 @@ final class EtcdGateway: Sendable {
         return result
     }
 
-    /// Takes note of an answer, unless it is another cluster's or of an older state than ours.
+    /// Records a response's header, and throws if it is from another cluster or an older revision.
     private func admit(
         _ header: AnswerHeader,
         from endpoint: String,
@@ -200,8 +202,7 @@ final class EtcdGateway: Sendable {
                 """
             )
         }
-        // Answers may overtake each other, so one is compared with what was known when it was
-        // asked.
+        // Responses may be reordered, so compare with the revision known when the request was sent.
         guard let revision = header.revision else { return }
         guard revision >= before else {
             throw .lost(
@@ -241,7 +242,7 @@ final class EtcdGateway: Sendable {
 
     // MARK: Signing in
 
-    /// The token of the user that the settings name; `nil` without one.
+    /// Returns the auth token of the configured user, or `nil` if no user is configured.
     func token(from endpoint: String) async throws(GatewayError) -> String? {
         guard settings.user != nil else { return nil }
         if let token = state.withLock({ $0.token }) { return token }

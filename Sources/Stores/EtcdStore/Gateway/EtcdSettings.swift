@@ -1,4 +1,4 @@
-// Where etcd is and how long it may take.
+// The addresses, credentials and limits for etcd.
 
 internal import HTTPClient
 internal import LockLease
@@ -9,44 +9,45 @@ package import Vocabulary
 package struct EtcdSettings: Sendable {
     /// `host:port` of the cluster's members, at least one.
     package var endpoints: [String]
-    /// What all keys begin with, without the slash behind it.
+    /// The prefix of all keys, without its trailing slash.
     package var prefix: String
     package var isEncrypted = false
     /// The authorities that the members' certificates must be signed by, a PEM file; `nil`: the
     /// system's.
     package var authorityFile: String?
-    /// Our own certificate, where etcd asks for one, and its key; PEM files.
+    /// The PEM files of the client certificate and its key, if etcd requires one.
     package var certificateFile: String?
     package var keyFile: String?
     package var user: String?
     package var password: String?
     /// Reads the URL again, if it comes from a file.
     var reread: (@Sendable () -> String?)?
-    /// The store's clock; `nil`: this machine's, but no further ahead than etcd's answers allow.
+    /// Overrides the store's clock; `nil` uses this machine's, capped by the time in etcd's
+    /// responses.
     package var clock: (@Sendable () -> Instant)?
-    /// How far ahead of the store's clock a claimed instant may lie.
+    /// How far ahead of the store's clock a claimed scheduled time may be.
     package var tolerance = Duration.milliseconds(500)
-    /// How long the outcome of a request is remembered for a repetition.
+    /// How long a request's outcome is kept to deduplicate retries.
     package var requestMemory = Duration.seconds(900)
-    /// From sending a request to its whole answer; a renewal's is half of it.
+    /// The timeout from sending a request to its full response; renewals use half of it.
     ///
-    /// Less than the 0.6 of a session's term for which its node trusts it, or a member that hangs
-    /// costs sessions.
+    /// It must be less than the 0.6 of a term for which a node trusts its session, or a hung etcd
+    /// member would cost sessions.
     package var callLimit = Duration.seconds(4)
     package var connectLimit = Duration.seconds(2)
-    /// How often a call is decided anew because others were faster, before it is `unavailable`.
+    /// The maximum number of attempts of a call under contention, before it fails as `unavailable`.
     package var attemptLimit = 40
-    /// How long a call may be the first in a queue before its process is taken for dead.
+    /// How long a call may stay first in a reservation queue before its process is presumed dead.
     package var reservationPatience = Duration.seconds(1)
-    /// The largest number of rows a single call answers.
+    /// The maximum number of rows that a single call returns.
     package var rowLimit = 10_000
     /// How many entries are read at a time.
     package var pageSize = 500
-    /// What etcd's `--quota-backend-bytes` is; a warning comes at half of it.
+    /// The value of etcd's `--quota-backend-bytes`; a warning is raised at half of it.
     package var quotaBytes: Int64 = 2 << 30
     /// How long etcd keeps old states of keys; older ones are compacted.
     ///
-    /// `nil`: its operators see to that, since it concerns everybody who uses the cluster.
+    /// `nil` leaves compaction to etcd's operators, since it affects every user of the cluster.
     package var historyKept: Duration? = .seconds(300)
 
     package init(endpoints: [String], prefix: String) {
@@ -56,9 +57,9 @@ package struct EtcdSettings: Sendable {
 }
 
 extension EtcdSettings {
-    /// The user and the password that the setting has now.
+    /// Returns the user and the password from the setting's current value.
     ///
-    /// Those of a URL that names another store are not sent to this one.
+    /// If the URL now names another store, its credentials are not sent to this one.
     func currentCredentials() -> (user: String?, password: String?) {
         guard let text = reread?(), let current = ifValid({ try Self(url: text) }),
             current.prefix == prefix, current.endpoints.contains(where: endpoints.contains)

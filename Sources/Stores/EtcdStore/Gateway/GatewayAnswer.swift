@@ -1,26 +1,27 @@
-// What etcd answers, read from the gateway's JSON.
+// etcd's responses, parsed from the gateway's JSON.
 
 internal import LockLease
 
-/// What every answer of etcd's begins with.
+/// The header of every etcd response.
 struct AnswerHeader: Equatable, Sendable {
     var cluster: UInt64 = 0
-    /// The newest revision of the whole key space; `nil` where that is one member's opinion.
+    /// The newest revision of the whole key space; `nil` if it would be only one member's local
+    /// view.
     var revision: Int64? = 0
 }
 
-/// One key as it stands.
+/// One key with its value and metadata.
 struct KeyEntry: Equatable, Sendable {
     var key = EtcdKey([])
     var value: [UInt8] = []
     var created: Int64 = 0
     var modified: Int64 = 0
-    /// How often it was written since it was made.
+    /// The number of writes since the key was created.
     var version: Int64 = 0
     var lease: Int64 = 0
 }
 
-/// What a range held.
+/// The result of a range read.
 struct RangeAnswer: Equatable, Sendable {
     var entries: [KeyEntry] = []
     /// Whether `limit` cut something off.
@@ -29,7 +30,7 @@ struct RangeAnswer: Equatable, Sendable {
     var count: Int64 = 0
 }
 
-/// What one step of a transaction did.
+/// The result of one operation in a transaction.
 enum OperationAnswer: Equatable, Sendable {
     case put
     case deleted(Int64)
@@ -37,14 +38,14 @@ enum OperationAnswer: Equatable, Sendable {
     case nested(isSuccess: Bool, [OperationAnswer])
 }
 
-/// What a transaction did.
+/// The result of a transaction.
 struct TransactionAnswer: Equatable, Sendable {
     var header = AnswerHeader()
     var isSuccess = false
-    /// One answer per step of the branch taken, in order.
+    /// One result per operation of the branch taken, in order.
     var answers: [OperationAnswer] = []
 
-    /// What the reads of the branch taken found, in order.
+    /// The results of the reads in the branch taken, in order.
     var ranges: [RangeAnswer] {
         answers.compactMap { answer in
             guard case .range(let range) = answer else { return nil }
@@ -53,10 +54,10 @@ struct TransactionAnswer: Equatable, Sendable {
     }
 }
 
-/// One answer of a watch.
+/// One response in a watch stream.
 struct WatchAnswer: Equatable, Sendable {
     var entries: [KeyEntry] = []
-    /// Whether the wanted history is gone.
+    /// The compaction revision if the requested history is gone; otherwise 0.
     var compactedAt: Int64 = 0
 }
 
@@ -79,7 +80,7 @@ extension GatewayScanner {
         var answer = TransactionAnswer()
         try object { scanner, name throws(GatewayFault) in
             switch name {
-            // Those of nested answers are empty; the outer one counts.
+            // The headers of nested responses are empty; only the outer one counts.
             case "header": answer.header = try scanner.header()
             case "succeeded": answer.isSuccess = try scanner.flag()
             case "responses":

@@ -1,22 +1,22 @@
-// What can go wrong between us and etcd, told apart by what may have happened there.
+// The errors of etcd requests, classified by whether the request may have been applied.
 
 internal import HTTPClient
 internal import LockLease
 internal import Vocabulary
 
-/// Why a request to etcd has no answer that counts.
+/// The reason why a request to etcd has no usable response.
 enum GatewayError: Error, Equatable {
-    /// Certainly not done.
+    /// The request was definitely not applied.
     case notDone(String)
-    /// Perhaps done.
+    /// The request may have been applied.
     case lost(String)
     case full(String)
     case corrupt(String)
-    /// Beyond what etcd takes in one request.
+    /// The request exceeds etcd's size limit.
     case tooLarge(String)
-    /// The answer is larger than ours may be; a smaller page will do.
+    /// The response exceeds this client's size limit; a smaller page will succeed.
     case answerTooLarge(String)
-    /// Something is set up wrongly: another cluster, a wrong password, a file that is missing.
+    /// A configuration error, such as another cluster, a wrong password or a missing file.
     case refused(String)
     /// The revision to read at is gone.
     case compacted
@@ -24,10 +24,10 @@ enum GatewayError: Error, Equatable {
     case noSuchKey
     case noSuchLease
     case leaseExists
-    /// The token is old; a new one may do.
+    /// The auth token is no longer valid; a new one may succeed.
     case unauthenticated(String)
 
-    /// The same for a request that changes nothing: whatever happened, it was not done.
+    /// This error for a read-only request, where a lost response counts as not applied.
     var ofRead: Self {
         guard case .lost(let why) = self else { return self }
         return .notDone(why)
@@ -35,7 +35,7 @@ enum GatewayError: Error, Equatable {
 }
 
 extension GatewayError {
-    /// A request that was not answered.
+    /// Classifies a request that got no response.
     init(_ error: HTTPClientError) {
         let why = "\(error)"
         let isEncrypted = error.url.hasPrefix("https:")
@@ -60,10 +60,10 @@ extension GatewayError {
         }
     }
 
-    /// An answer with an error in it.
+    /// Classifies an error response.
     ///
-    /// etcd's errors are texts with a gRPC code beside them (`etcdserver/api/v3rpc/rpctypes`);
-    /// several share a code, so the text decides.
+    /// etcd's errors are messages with a gRPC code (`etcdserver/api/v3rpc/rpctypes`); several share
+    /// a code, so the message decides.
     init(status: Int, body: [UInt8], from endpoint: String) {
         var scanner = GatewayScanner(body)
         var message = ""
@@ -78,7 +78,7 @@ extension GatewayError {
             : Self.said(message, by: endpoint)
     }
 
-    /// An answer without JSON: from etcd's HTTP server, from a proxy, or from another program.
+    /// Classifies a response without JSON, from etcd's HTTP server, a proxy or another program.
     private static func plain(status: Int, body: [UInt8], from endpoint: String) -> Self {
         var why = "\(endpoint) answered HTTP \(status)"
         if status == 404 {
@@ -130,7 +130,7 @@ extension GatewayError {
                 """
             )
         }
-        // Turned away before anything was proposed.
+        // etcd rejects these requests before proposing anything.
         if says("too many requests") { return .notDone(said) }
         if says("duplicate key", "too many operations", "key is not provided", "invalid range") {
             return .refused("\(said). This is a fault of Rota's; please report it")
@@ -141,7 +141,7 @@ extension GatewayError {
 }
 
 extension StoreError {
-    /// etcd's failure in the store's terms.
+    /// Converts an etcd error to a store error.
     init(_ error: GatewayError) {
         switch error {
         case .notDone(let why): self = .unavailable(why)

@@ -1,18 +1,19 @@
-// Reads the gateway's JSON straight into what it means, without a tree of values in between.
+// A parser that reads the gateway's JSON directly into typed results, without building a value
+// tree.
 
 internal import LockLease
 internal import Vocabulary
 
-/// An answer that is no answer of etcd's.
+/// A parse error in a response that does not have etcd's format.
 struct GatewayFault: Error, Equatable {
     let offset: Int
     let wanted: String
 }
 
-/// Goes through JSON once, from the first byte to the last.
+/// A single-pass JSON parser.
 ///
-/// For bytes of which the shape is known; members nobody asks for are skipped. Nothing here traps
-/// or recurses without a bound, whatever the bytes are.
+/// It is meant for input of a known shape, and skips members that are not read. No input can make
+/// it trap or recurse without bound.
 struct GatewayScanner {
     /// How deep objects and lists may nest; our own transactions nest four levels of three each.
     private static let depthLimit = 48
@@ -58,12 +59,12 @@ struct GatewayScanner {
         }
     }
 
-    /// A number of 64 bits, in quotes or not.
+    /// Parses a signed 64-bit integer, quoted or not.
     mutating func integer() throws(GatewayFault) -> Int64 {
         Int64(bitPattern: try number())
     }
 
-    /// The same without a sign, as ids are written.
+    /// Parses an unsigned 64-bit integer, quoted or not, as used for IDs.
     mutating func unsigned() throws(GatewayFault) -> UInt64 {
         try number()
     }
@@ -96,13 +97,13 @@ struct GatewayScanner {
         throw fault("true or false")
     }
 
-    /// Base64 in quotes.
+    /// Parses a quoted Base64 string.
     mutating func data() throws(GatewayFault) -> [UInt8] {
         guard let data = Base64Codec.bytes(try rawText()) else { throw fault("base64") }
         return data
     }
 
-    /// Text for people; of an escape only what follows the backslash is kept.
+    /// Parses a string for display; escapes are not decoded, but just lose their backslash.
     mutating func text() throws(GatewayFault) -> String {
         // Go writes the arrow between two addresses with this escape.
         String(decoding: try rawText(), as: UTF8.self).replacing("\\u003e", with: ">").filter {
@@ -110,7 +111,7 @@ struct GatewayScanner {
         }
     }
 
-    /// What is between the quotes, escapes as they are.
+    /// Returns the bytes between the quotes, without decoding escapes.
     private mutating func rawText() throws(GatewayFault) -> ArraySlice<UInt8> {
         try require(UInt8(ascii: "\""))
         let start = position

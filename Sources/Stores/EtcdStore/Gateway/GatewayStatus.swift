@@ -1,4 +1,4 @@
-// What etcd says of itself: how large it is, and what alarms it has raised; and its compaction.
+// etcd's maintenance calls: its status and size, and compaction.
 
 internal import LockLease
 internal import Vocabulary
@@ -6,11 +6,11 @@ internal import Vocabulary
 /// The state of one member.
 struct GatewayStatus: Equatable, Sendable {
     var version = ""
-    /// Bytes of the file; the quota is on this.
+    /// The size of the database file in bytes, to which the quota applies.
     var size: Int64 = 0
-    /// Bytes in use; the rest of the file is free for what comes.
+    /// The bytes in use; the rest of the file is free for reuse.
     var sizeInUse: Int64 = 0
-    /// The quota, from 3.6 on; 0: not told.
+    /// The quota, which etcd reports from version 3.6 on; 0 if it is not reported.
     var quota: Int64 = 0
 }
 
@@ -35,7 +35,7 @@ extension EtcdGateway {
         }
     }
 
-    /// Has etcd forget the states of keys before `revision`.
+    /// Compacts the history of keys before `revision`.
     func compact(at revision: Int64) async throws(GatewayError) {
         var writer = GatewayWriter()
         writer.write("{\"revision\":")
@@ -52,7 +52,7 @@ extension EtcdGateway {
                 return (header, ())
             }
         } catch {
-            // Somebody else has compacted further.
+            // Another client has already compacted further.
             guard error != .compacted else { return }
             throw error
         }

@@ -1,4 +1,4 @@
-// What can be asked of etcd in one transaction, as plain values.
+// The conditions and operations of an etcd transaction, as plain values.
 
 internal import LockLease
 
@@ -18,8 +18,8 @@ struct EtcdKey: Hashable, Comparable, Sendable {
         lhs.bytes.lexicographicallyPrecedes(rhs.bytes)
     }
 
-    /// The first key behind all those that begin with this one; empty, which to etcd means no end,
-    /// if nothing is behind them.
+    /// The first key after all keys with this prefix; if there is none, a zero byte, which to etcd
+    /// means no end.
     var prefixEnd: [UInt8] {
         var end = bytes
         while let last = end.popLast() {
@@ -36,9 +36,9 @@ extension EtcdKey: CustomStringConvertible {
 /// One key, or keys in `[start, end)`, in order.
 struct KeyRange: Equatable, Sendable {
     var start: EtcdKey
-    /// `nil`: the one key.
+    /// The exclusive end of the range; `nil` selects only `start`.
     var end: [UInt8]?
-    /// The most entries to answer; 0: all.
+    /// The maximum number of entries to return; 0 means no limit.
     var limit = 0
     var what = Content.values
     /// The revision to read at; 0: the newest.
@@ -68,7 +68,7 @@ struct KeyRange: Equatable, Sendable {
 
 /// A condition on one key, or on every key of a range.
 enum KeyCondition: Equatable, Sendable {
-    /// The key was last written at this revision; 0: there is none.
+    /// The key was last written at this revision; 0 means that it does not exist.
     case modified(EtcdKey, at: Int64)
     /// The key was last written at another revision, or is not there.
     case changed(EtcdKey, since: Int64)
@@ -100,7 +100,8 @@ enum KeyOperation: Equatable, Sendable {
 /// may be written twice in one branch, nested ones included.
 /// <https://etcd.io/docs/v3.4/learning/api/#transaction>
 struct EtcdTransaction: Equatable, Sendable {
-    /// The most conditions or steps on one level; a nested level counts on from the one around it.
+    /// The limit on conditions or operations; a nested level's count is added to those of its
+    /// parents.
     static let width = 128
 
     var conditions: [KeyCondition] = []
@@ -109,7 +110,7 @@ struct EtcdTransaction: Equatable, Sendable {
 }
 
 extension EtcdTransaction {
-    /// What it writes if its conditions hold, nested transactions included.
+    /// The puts that are performed if the conditions hold, including those of nested transactions.
     var puts: [(key: EtcdKey, value: [UInt8])] {
         success.flatMap { operation -> [(key: EtcdKey, value: [UInt8])] in
             switch operation {
@@ -120,7 +121,7 @@ extension EtcdTransaction {
         }
     }
 
-    /// `operations` on levels of at most `width` each: any number of them fits.
+    /// Nests `operations` in levels of at most `width` each, so that any number of them fits.
     ///
     /// Unconditional nested transactions always run, so grouping changes nothing but the count.
     static func grouped(_ operations: [KeyOperation], width: Int) -> [KeyOperation] {

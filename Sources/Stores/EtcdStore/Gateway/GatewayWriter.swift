@@ -3,10 +3,10 @@
 internal import LockLease
 internal import Vocabulary
 
-/// Writes the JSON that the gateway reads.
+/// Writes the JSON of gateway requests.
 ///
-/// The gateway, not consensus, bounds how much etcd does here, and building a dictionary first
-/// costs about as much as everything else on our side.
+/// The gateway, not consensus, limits etcd's throughput here, and building a dictionary first would
+/// cost about as much as all other client-side work.
 struct GatewayWriter {
     private(set) var bytes: [UInt8] = []
 
@@ -25,14 +25,14 @@ struct GatewayWriter {
         write("\"")
     }
 
-    /// Base64 in quotes.
+    /// Writes `data` as a quoted Base64 string.
     mutating func write(data: [UInt8]) {
         bytes.append(UInt8(ascii: "\""))
         Base64Codec.append(data, to: &bytes)
         bytes.append(UInt8(ascii: "\""))
     }
 
-    /// Text in quotes, for what people chose.
+    /// Writes a quoted and escaped string, for user-supplied values.
     mutating func write(text: String) {
         bytes.append(UInt8(ascii: "\""))
         for byte in text.utf8 {

@@ -5,16 +5,16 @@ internal import Vocabulary
 
 /// The waiting starts of the jobs that have many, as they were at one revision.
 struct Backlogs {
-    /// More starts than this make a backlog, so that every backlog has the end of a page in it.
+    /// The page size; a job with more starts has a backlog, so every backlog spans a page boundary.
     fileprivate static let pageSize = 250
 
     fileprivate var revision: Int64 = 0
-    /// In the order of their keys.
+    /// The waiting starts of each job, in key order.
     fileprivate var starts: [UID: [PendingTrigger]] = [:]
 }
 
 extension EtcdLeaseStore {
-    /// Loads every waiting trigger, and answers the revision that they are of.
+    /// Loads every waiting trigger, and returns the revision at which they were read.
     func loadAllWaiting(into slice: inout EtcdSlice) async throws(StoreError) -> Int64 {
         let known = backlogs
         var found = Backlogs()
@@ -33,7 +33,7 @@ extension EtcdLeaseStore {
                 last = rest.last?.trigger ?? last
             }
             range.start = key(after: last)
-            // Long pages save round trips, but would fetch the backlogs that are known.
+            // Large pages save round trips, but would refetch the cached backlogs.
             let isBacklogAhead = known.starts.keys.contains { $0 > job }
             range.limit = isBacklogAhead ? Backlogs.pageSize : Backlogs.pageSize * 20
         }
@@ -44,7 +44,7 @@ extension EtcdLeaseStore {
         return found.revision
     }
 
-    /// The `known` starts behind `trigger` in its job; none unless they are all as they were.
+    /// Returns the cached starts after `trigger` in its job, or none if any of them has changed.
     private func rest(
         of known: Backlogs,
         after trigger: Trigger,

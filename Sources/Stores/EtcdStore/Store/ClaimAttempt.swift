@@ -1,19 +1,20 @@
-// How far one claim has come: which items have their outcome, and what a repetition finds.
+// The progress of one claim: which items have an outcome, and what is stored for a retry.
 
 internal import LockLease
 internal import Vocabulary
 
-/// How the items of one claim are cut into transactions: by their number of jobs and of runs
-/// alone, so that a repetition is cut alike; into parts of like size, since they are sent at the
-/// same time.
+/// The split of one claim's items into transactions.
+///
+/// It depends only on the numbers of jobs and runs, so that a retry is split the same way. The
+/// parts have similar sizes, since they are sent concurrently.
 struct ClaimParts {
-    /// Jobs of one transaction: one inside of it for each, beside what it writes itself.
+    /// The job limit per transaction, which has a nested one for each job besides its own writes.
     static let jobs = 100
-    /// Runs of one transaction: each is some 800 bytes of the 1.5 MiB that etcd takes.
+    /// The run limit per transaction; each takes about 800 bytes of etcd's 1.5 MiB request limit.
     static let runs = 700
 
     let ranges: [Range<Int>]
-    /// Whether a job has items in several parts, which then have to follow each other.
+    /// Whether the parts must be sent sequentially, as when a job has items in several of them.
     let shareJobs: Bool
 
     init(_ items: [ClaimItem]) {
@@ -36,7 +37,7 @@ struct ClaimParts {
             jobs.insert(item.job)
             runs += more
         }
-        // An empty claim still tells whether the session lives.
+        // An empty claim still checks that the session is alive.
         ranges.append(start..<items.count)
         self.ranges = ranges
         let each = ranges.map { Set(items[$0].map(\.job)).count }
@@ -50,7 +51,7 @@ struct ClaimAttempt {
     let id: RequestID
     let items: [ClaimItem]
     private(set) var outcomes: [ClaimOutcome?]
-    /// Where this claim is remembered, once it has written anything.
+    /// The key and revision of this claim's deduplication record, once it has written anything.
     var place: (key: EtcdKey, revision: Int64)?
 
     init(session: SessionID, id: RequestID, items: [ClaimItem]) {
@@ -60,18 +61,19 @@ struct ClaimAttempt {
         outcomes = items.map { _ in nil }
     }
 
-    /// The places of the items without an outcome.
+    /// The indices of the items without an outcome.
     var open: [Int] { outcomes.indices.filter { outcomes[$0] == nil } }
     var openItems: [ClaimItem] { open.map { items[$0] } }
 
-    /// Gives the open items what was decided for them, where `holds` says that it came true.
+    /// Assigns the `decided` outcomes to the open items for which `holds` confirms that they took
+    /// effect.
     mutating func settle(_ decided: [ClaimOutcome], where holds: (ClaimItem) -> Bool) {
         for (index, outcome) in zip(open, decided) where holds(items[index]) {
             outcomes[index] = outcome
         }
     }
 
-    /// What a repetition is to find: outcomes there are, and those that are being written.
+    /// Returns the record for retries: the known outcomes, plus those that are being written.
     func memory(with decided: [ClaimOutcome]) -> RememberedValue {
         var all = outcomes
         for (index, outcome) in zip(open, decided) { all[index] = outcome }
@@ -82,7 +84,8 @@ struct ClaimAttempt {
         )
     }
 
-    /// Takes the outcomes that the runs of an earlier attempt tell; the rest is decided afresh.
+    /// Adopts the wins that are evident from an earlier attempt's runs; other items are decided
+    /// again.
     mutating func recall(_ told: [ClaimOutcome]?) {
         guard let told else { return }
         for (index, outcome) in zip(open, told) {
@@ -90,11 +93,11 @@ struct ClaimAttempt {
         }
     }
 
-    /// Takes the outcomes of an earlier attempt that came true.
+    /// Adopts those outcomes of an earlier attempt that took effect.
     ///
-    /// It may have won less than it had planned. A win shows in its runs, or, if it started none,
-    /// in the cursor; where it does not, the item is decided afresh: either it was never won, or
-    /// its runs are over and forgotten and need no second start.
+    /// That attempt may have won less than it planned. A win is confirmed by its runs or, if it
+    /// started none, by the cursor. An unconfirmed item is decided again: either it was never won,
+    /// or its runs have ended and been pruned, and need no second start.
     mutating func recall(_ kept: RememberedValue, _ slice: EtcdSlice) throws(StoreError) {
         guard case .claim(let remembered) = kept, remembered.count == items.count else {
             throw .incompatible("request \(id) was used for something else before")

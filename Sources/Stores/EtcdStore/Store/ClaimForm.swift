@@ -1,15 +1,16 @@
-// How the writes of a claim are put into one transaction of etcd's.
+// The layout of a claim's writes in one etcd transaction.
 
 internal import LockLease
 internal import Vocabulary
 
-/// The shape of a claim's transaction: jobs that do not stand in each other's way, and the beat
-/// that is written with them: the session's renewal, the remembered request, the pulses.
+/// The layout of a claim's transaction: independent writes for each job, and the beat.
 ///
-/// A claim that is lost is to write nothing. One job is simply a condition of the whole. Of
-/// several, etcd can be told to write no beat if all cursors have moved; that makes a large claim
-/// a sixth slower, so large ones write the beat in any case. They are lost as a whole only if the
-/// claimant has overlooked what all others did since it read the cursors.
+/// The beat is the session's renewal, the request's deduplication record and the pulses.
+///
+/// A lost claim should write nothing. With one job, its conditions guard the whole transaction.
+/// With several, the beat can be skipped if all cursors have moved; that makes a large claim a
+/// sixth slower, so large ones always write it. They are lost entirely only if the claimant has
+/// missed everything that other nodes did since it read the cursors.
 enum ClaimForm {
     case flat
     case guarded
@@ -25,7 +26,7 @@ enum ClaimForm {
         }
     }
 
-    /// Whether the beat is written whatever becomes of the jobs.
+    /// Whether the beat is written regardless of the jobs' outcomes.
     var alwaysBeats: Bool {
         switch self {
         case .flat, .guarded: false
@@ -62,7 +63,7 @@ enum ClaimForm {
         }
     }
 
-    /// What became of each job, of a transaction that was carried out.
+    /// Returns the result for each job from a committed transaction.
     func steps(of answer: TransactionAnswer, after beat: Int) -> ArraySlice<OperationAnswer> {
         switch self {
         case .flat: return [.nested(isSuccess: true, [])]
@@ -75,7 +76,8 @@ enum ClaimForm {
 }
 
 extension StoreError {
-    /// This failure of a call of which a part was applied: certainty about the rest is not enough.
+    /// This error for a partly applied call, whose outcome is unknown even if the rest definitely
+    /// failed.
     var partlyApplied: Self {
         switch self {
         case .unavailable(let why), .full(let why), .tooLarge(let why): .unknown(why)
@@ -85,7 +87,7 @@ extension StoreError {
         }
     }
 
-    /// Of two failures of one call, the one that leaves more open.
+    /// Returns whichever of two failures of one call leaves the outcome less certain.
     func worse(_ other: Self) -> Self {
         if case .unknown = other { other } else { self }
     }

@@ -59,7 +59,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Loads what is recorded of the order's instants: runs, triggers and skips.
+    /// Loads the runs, triggers and skips recorded for the order's scheduled times.
     private func load(
         _ order: BackfillOrder,
         of uid: UID,
