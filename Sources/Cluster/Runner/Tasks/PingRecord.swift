@@ -1,10 +1,10 @@
-// A ping as a run.
+// Records a received ping as a run.
 
 internal import LogSink
 internal import Platform
 internal import Vocabulary
 
-/// Prints what a ping has said, and ends as it has said.
+/// A task that prints a ping's text and ends with the outcome that the ping reported.
 struct PingRecord: ProcesslessTask {
     init(_ inputs: [String: String], on loop: EventLoop, receive: @escaping TaskReceiver) {
         loop.call {

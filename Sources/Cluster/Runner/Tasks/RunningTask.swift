@@ -1,4 +1,4 @@
-// A task under way, whatever it is.
+// The interface common to all kinds of running task.
 
 internal import LogSink
 internal import Platform
@@ -8,19 +8,19 @@ internal import Vocabulary
 protocol RunningTask: Sendable {
     /// The process that leads the run's session; `nil` for a task without one.
     var processID: Int32? { get }
-    /// Ends what `snapshot`, a snapshot of this turn of the loop, shows of the task.
+    /// Signals the task's processes in `snapshot`, which must be from this turn of the loop.
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot)
     /// Whether nothing of the task is left, by a snapshot taken after it ended.
     func isGone(in snapshot: ProcessSnapshot) -> Bool
-    /// What the processes are called that are left of the task.
+    /// The names of the task's remaining processes.
     func leftovers(in snapshot: ProcessSnapshot) -> [String]
-    /// Lets them go on when the task is released.
+    /// Lets the remaining processes keep running after the task is released.
     func leave()
     func pauseOutput()
     func resumeOutput()
-    /// Hands over what has been printed by now, then stops listening.
+    /// Delivers the output printed so far, then stops reading.
     func closeOutput()
-    /// Gives back what the task held; it sends no events any more.
+    /// Releases the task's resources; no more events follow.
     func release()
 }
 
@@ -42,7 +42,7 @@ extension ProcesslessTask {
     func release() {}
 }
 
-/// What a task does; sent on the manager's loop, in order.
+/// An event from a task; sent on the manager's loop, in order.
 enum TaskEvent: Sendable {
     case output(LogStream, [UInt8])
     case outputClosed
@@ -54,7 +54,7 @@ enum TaskEvent: Sendable {
 typealias TaskReceiver = @Sendable (TaskEvent) -> Void
 
 extension RunMachine.Ending {
-    /// The same, or `limited` if the kernel has ended the task for its memory.
+    /// This ending, or `limited` if the kernel killed the task at its memory limit.
     func explained(by cgroup: CgroupFolder?, memoryLimit: Int?) -> Self {
         guard case .exit(let status) = self, status != .code(0), let memoryLimit, let cgroup,
             cgroup.memoryKills > 0

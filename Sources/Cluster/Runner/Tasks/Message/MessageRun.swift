@@ -1,4 +1,4 @@
-// A task that writes to people: it finds its rows, and waits while the cluster sends.
+// Message tasks, which query their rows and then wait while the cluster sends the messages.
 
 internal import LockLease
 internal import LogSink
@@ -6,16 +6,16 @@ internal import Platform
 internal import Synchronization
 package import Vocabulary
 
-/// What a run hands to its node, which makes messages of it.
+/// The data that a run passes to its node, from which the node builds messages.
 package struct MessageOrder: Equatable, Sendable {
     package let run: RunID
-    /// For its templates; no secrets.
+    /// The template values, without secrets.
     package let values: [String: String]
     /// The header and the rows of its statement, if it has one.
     package let table: [[String]]
 }
 
-/// Keeps its run open until the node says what has become of its messages.
+/// Keeps its run open until the node reports the delivery outcome of its messages.
 final class MessageRun: RunningTask {
     private struct State {
         var query: SQLRun?
@@ -32,7 +32,7 @@ final class MessageRun: RunningTask {
     private let receive: TaskReceiver
     private let state = Mutex(State())
 
-    /// `hand` is called on the loop, once the rows are there.
+    /// Starts the task; `hand` is called on the loop once the rows are available.
     ///
     /// - Throws: ``SpawnError`` if its statement cannot be started.
     init(
@@ -49,7 +49,7 @@ final class MessageRun: RunningTask {
         let mask = SecretMask(task.secretsOfParameters(among: values).map { Array($0.utf8) })
         let post: @Sendable () -> Void = { [self] in
             let table = state.withLock { $0.query?.table ?? [] }
-            // Masked, it would go to another address or with another text.
+            // Fail rather than mask, which would change the message's address or text.
             guard table.joined().allSatisfy({ mask.covering($0) == $0 }) else {
                 return finish(.failed(Self.revealing))
             }
@@ -80,7 +80,7 @@ final class MessageRun: RunningTask {
         state.withLock { $0.query = query }
     }
 
-    /// What a node that has started again has to be told.
+    /// The pending message order, which must be resent to a restarted node.
     var waiting: MessageOrder? { state.withLock { $0.isOver ? nil : $0.order } }
 
     func settle(_ outcome: CallbackOutcome) {
@@ -102,7 +102,7 @@ final class MessageRun: RunningTask {
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         state.withLock { $0.isEnding = true }
         query?.end(signal, in: snapshot)
-        // Otherwise the statement's end is the run's.
+        // If the statement is still running, its end finishes the run.
         guard state.withLock({ $0.order != nil || $0.query == nil }) else { return }
         loop.call { self.finish(.failed(Self.unsent)) }
     }
@@ -118,7 +118,7 @@ final class MessageRun: RunningTask {
 }
 
 extension MessageTask {
-    /// Those of `values` that its statement is given, also for JSON: it can answer with them.
+    /// The secrets passed as statement parameters, plain and JSON-escaped, which rows could echo.
     fileprivate func secretsOfParameters(among values: [String: String]) -> [String] {
         let names = (query?.parameters ?? []).flatMap { text in
             ifValid { try TaskTemplate(text ?? "") }?.secrets ?? []

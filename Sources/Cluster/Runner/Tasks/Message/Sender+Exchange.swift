@@ -1,4 +1,4 @@
-// The requests of one try, by HTTP or SMTP.
+// The HTTP or SMTP requests of one delivery attempt.
 
 internal import HTTPClient
 internal import Messages
@@ -6,15 +6,15 @@ internal import Platform
 internal import Vocabulary
 
 extension Sender {
-    /// Sends a request, and whatever else belongs to the same try, within ``Sender/patience``.
+    /// Sends a request and any follow-up of the same attempt, within ``Sender/patience``.
     struct Exchange: Sendable {
-        /// How long replicas are waited for once one has taken the request.
+        /// How long to wait for the other replicas once one has accepted the request.
         ///
-        /// A channel makes one try at a time, so one that hangs would hold up all alerts.
+        /// A channel makes one attempt at a time, so a hung replica would delay all alerts.
         private static let replicaGrace = Duration.seconds(1)
 
         let sender: Sender
-        /// Its channel has the values of its secrets.
+        /// The delivery, with its channel's secrets already resolved.
         let delivery: Delivery
         let identity: HTTPIdentity
         let end = SystemClock.monotonic.advanced(by: Sender.patience)
@@ -36,7 +36,7 @@ extension Sender {
         private func send(_ followUp: FollowUp) async -> Attempt {
             switch followUp {
             case .resend(let request, _): await sendUnlessLate(call(request))
-            // It tells nobody anything, so it cannot come too late.
+            // This request notifies no one, so the delivery deadline does not apply.
             case .resolveTest(let request): attempt(of: await perform(call(request)))
             }
         }
@@ -64,7 +64,7 @@ extension Sender {
             return Attempt(ofReplicas: attempts) ?? .blank
         }
 
-        /// Where STARTTLS is not demanded, any certificate will do, and so will none.
+        /// Sends mail by SMTP; unless STARTTLS is required, accepts any certificate or no TLS.
         ///
         /// - SeeAlso: RFC 7435, section 3.
         private func mail(_ request: ChannelRequest) async -> Attempt {
@@ -87,7 +87,7 @@ extension Sender {
             envelope.startTLS = .never
             var second = call(request)
             second.mail = envelope
-            // The try has begun in time; a handshake that hangs outlasts every deadline.
+            // Skip the deadline: the attempt began in time, and a hung handshake always exceeds it.
             return attempt(of: await perform(second)).noting("in clear, since STARTTLS has failed")
         }
 
@@ -110,14 +110,13 @@ extension Sender {
             return call
         }
 
-        /// To the nearest second, since an error names it.
+        /// The remaining time, rounded to seconds because error messages quote it.
         private var timeLeft: Duration {
             .seconds(max(1, SystemClock.monotonic.duration(to: end).inSeconds.rounded()))
         }
 
         private func perform(_ call: HTTPCall) async -> Result<ChannelAnswer, HTTPClientError> {
-            // A new connection each time: where a kept one breaks, libcurl sends again and does not
-            // say so.
+            // Use a new connection each time: if a reused one breaks, libcurl silently resends.
             let client = HTTPClient()
             defer { withExtendedLifetime(client) {} }
             do throws(HTTPClientError) {
@@ -145,11 +144,11 @@ extension Sender {
 }
 
 extension Attempt {
-    /// A try whose request has got no answer.
+    /// The outcome of an attempt whose request got no response.
     init(_ problem: HTTPClientError.Problem, _ words: String) {
         switch problem {
         case .forbiddenAddress: self = .hostFault(.refused, words)
-        // A firewall that drops what leaves a closed network shows as a time-out.
+        // A firewall that drops a closed network's outbound traffic appears as a timeout.
         case .cannotResolve, .noRoute, .connectTimedOut: self = .hostFault(.later, words)
         case .cannotConnect, .notTrusted, .offeredTLSFailed: self.init(.later, words)
         case .timedOut, .broken, .tooLarge, .cancelled: self.init(.unknown, words)

@@ -1,4 +1,4 @@
-// Makes one try for the node, which may read no secret and start no program.
+// Makes a delivery attempt for the node, which may not read secrets or start programs itself.
 
 internal import HTTPClient
 internal import Messages
@@ -6,19 +6,19 @@ internal import Platform
 internal import Spreadsheet
 internal import Vocabulary
 
-/// The shell around a channel's pure functions.
+/// Performs the I/O for a channel's pure functions.
 ///
-/// The host's rules about secrets, programs and addresses hold, as for a task of the same tenant.
+/// The host's rules on secrets, programs and addresses apply, as for a task of the same tenant.
 struct Sender: Sendable {
     static let patience = Duration.seconds(20)
 
     let host: TaskHost
-    /// `nil` where no program may be started.
+    /// The sendmail launcher; `nil` if this process may not start programs.
     let mailer: Mailer?
-    /// What it calls itself towards a mail server; `nil`: the host's full name.
+    /// The client name sent to mail servers; `nil` for the host's full name.
     var hostName: String?
 
-    /// One try, which takes at most 20 s, and sends nothing after the delivery's deadline.
+    /// Makes one attempt, which takes at most 20 s and sends nothing after the delivery's deadline.
     @concurrent
     func send(_ delivery: Delivery) async -> Attempt {
         var delivery = delivery
@@ -57,12 +57,12 @@ struct Sender: Sendable {
     /// The channel with the values of the secrets that it names.
     private func revealedChannel(of delivery: Delivery) throws -> Channel {
         var channel = delivery.channel
-        // A sealed value may look like the name of a stored secret, and then comes without one.
+        // An encrypted value may look like a stored secret's name; no secret is supplied for it.
         let references = channel.spec.secretReferences.filter { _, reference in
             reference.storedName.map(delivery.secrets.values.keys.contains) ?? true
         }
         guard !references.isEmpty else { return channel }
-        // What needs nothing of this host is sent whatever its rule is: it may tell of that.
+        // Skip the host rule unless files are needed: the message may be an alert about that rule.
         let needsFiles = references.values.contains { $0.storedName == nil }
         let resolver =
             needsFiles

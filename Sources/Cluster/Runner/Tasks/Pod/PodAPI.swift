@@ -5,16 +5,16 @@ internal import HTTPClient
 internal import Platform
 internal import Vocabulary
 
-/// What Kubernetes has said of one Pod.
+/// Kubernetes' response to a request about one Pod.
 enum PodAnswer: Equatable, Sendable {
     case done(Value)
     case exists, missing
-    /// It has done nothing, and would refuse the same again.
+    /// The request had no effect, and would be rejected again.
     case refused(String)
-    /// It may have done it, or may do it later.
+    /// The request may have taken effect, or may do so later.
     case unanswered(String)
 
-    /// Only Kubernetes' own word counts, and not a proxy's status.
+    /// Classifies a response, relying on Kubernetes' own body rather than a proxy's status.
     init(status: Int, body: Value) {
         let words = (body["message"]?.string ?? "HTTP \(status)").plain.cut(to: 600)
         let isOfPod = body.text(at: "details.kind") == "pods"
@@ -51,7 +51,7 @@ package struct PodAPI: Sendable {
         url = "\(cluster.address)\(slash)api/v1/namespaces/\(namespace)/"
     }
 
-    /// A page of the Pods that any Rota has created; `next` is empty behind the last one.
+    /// A page of the Pods created by any Rota cluster; `next` is empty on the last page.
     package func list(
         from cursor: String = "",
         limit: Int = 100
@@ -61,12 +61,12 @@ package struct PodAPI: Sendable {
         return (page.items("items").map(PodState.init), page.text(at: "metadata.continue") ?? "")
     }
 
-    /// A blank one if there is none.
+    /// Reads the Pod `name`, or returns a blank state if it does not exist.
     package func pod(named name: String) async throws(Failure) -> PodState {
         PodState(try Self.document(await send("GET", "/" + name)))
     }
 
-    /// Deletes `pod`, which ends what is left of it, and lets Kubernetes forget it.
+    /// Deletes `pod`, which stops whatever still runs in it, and removes Rota's finalizer.
     package func remove(_ pod: PodState) async throws(Failure) {
         if !pod.isDeleted {
             _ = try Self.document(await delete(pod.name, pod.uid, grace: nil))
@@ -98,7 +98,7 @@ package struct PodAPI: Sendable {
         }
     }
 
-    /// Hands on the log of a container, each line with its time, until that or its file ends.
+    /// Streams a container's log with timestamps, until the container or its log file ends.
     func readLog(
         of pod: String,
         _ container: String,
@@ -112,7 +112,7 @@ package struct PodAPI: Sendable {
             + TaskTemplate.escapedForURL(container)
         if let since { query += "&sinceTime=" + TaskTemplate.escapedForURL(since) }
         var call = try request("GET", "pods/\(pod)/log" + query)
-        // A connection may die without a word.
+        // A connection may die silently.
         call.timeout = .seconds(isFollowed ? 600 : 120)
         call.maximumResponse = .max
         call.valve = valve
@@ -121,7 +121,7 @@ package struct PodAPI: Sendable {
         }
     }
 
-    /// Only events tell of a volume that cannot be mounted, if Rota may list them.
+    /// Adds the Pod's last warning event, if Rota may list events; only they show mount failures.
     private func withWarning(_ answer: PodAnswer) async -> PodAnswer {
         guard case .done(let pod) = answer, PodState(pod).waitsWithoutReason else { return answer }
         let selector = TaskTemplate.escapedForURL(

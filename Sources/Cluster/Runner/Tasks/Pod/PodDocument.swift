@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// A Pod's document as types; what it lacks is empty.
+/// The typed fields of a Pod's document; missing ones are empty.
 ///
 /// - SeeAlso: Kubernetes API reference, core/v1 Pod.
 struct PodDocument: Equatable, Sendable {
@@ -24,7 +24,7 @@ struct PodDocument: Equatable, Sendable {
         let annotations: [String: String]
         let finalizers: [String]
         let createdAt: Instant?
-        /// When its deletion was asked for; Kubernetes notes the end of the grace.
+        /// When deletion was requested; Kubernetes itself records the end of the grace period.
         let deletedAt: Instant?
         let deletionGrace: Duration?
 
@@ -45,7 +45,7 @@ struct PodDocument: Equatable, Sendable {
     struct Spec: Equatable, Sendable {
         let deadline: Duration?
         let gates: [String]
-        /// The init containers that go on beside the others.
+        /// The init containers that keep running alongside the others.
         let sidecars: [String]
         let grace: Duration
         /// The name of its Node in Kubernetes; empty while it has none.
@@ -67,9 +67,9 @@ struct PodDocument: Equatable, Sendable {
         let startedAt: Instant?
         let initContainers: [Container]
         let containers: [Container]
-        /// Why it has no machine.
+        /// Why the Pod has not been scheduled.
         let unplaced: Remark?
-        /// Why it is being taken off its machine, and since when.
+        /// Why the Pod is being evicted, and since when.
         let eviction: Remark?
         let evictedAt: Instant?
 
@@ -124,7 +124,7 @@ struct PodDocument: Equatable, Sendable {
 
     /// The `reason` and `message` of a state, a condition or an event.
     struct Remark: Equatable, Sendable {
-        /// The reasons that decide something.
+        /// The reasons that affect Rota's decisions.
         enum Code: String {
             case unsaid = ""
             case gated = "SchedulingGated"
@@ -138,7 +138,7 @@ struct PodDocument: Equatable, Sendable {
         }
 
         let code: Code?
-        /// Both, fit to be quoted.
+        /// The reason and message together, sanitized for quoting.
         let words: String
 
         init(_ value: Value) {

@@ -1,36 +1,36 @@
-// One log, put together from several readings.
+// Assembles a container's log from several reads.
 
 internal import Vocabulary
 
-/// Takes the times off a container's lines, and by them leaves out what it has had before.
+/// Strips the timestamps from a container's lines, and uses them to drop duplicates.
 ///
-/// A reading ends when the kubelet rotates the file, and the next one has only the new file.
+/// A read ends when the kubelet rotates the file, and the next read sees only the new file.
 struct PodLog {
     enum Piece: Equatable {
         case text([UInt8])
-        /// Nothing shows that what follows comes right behind what was before.
+        /// A possible gap: the following text is not known to continue the previous text.
         case seam
     }
 
-    /// The lines of two streams are not quite in the order of their times.
+    /// How many timestamps to remember, since lines of two streams are not strictly in order.
     private static let memory = 1_000
-    /// A longer line is handed on before its end.
+    /// The length above which a line is passed on before it is complete.
     private static let lineBytes = 1 << 20
 
     /// The times of the last lines; a kubelet writes them all with the same number of digits.
     private var recent: ArraySlice<String> = []
-    /// While a reading has brought nothing new: how many lines of each time may come again.
+    /// How many duplicate lines to expect per timestamp, until the read yields a new line.
     private var repeats: [String: Int]?
     private var oldest = ""
     private var overlaps = false
     private var unfinished: [UInt8] = []
-    /// Within a long line: whether it is new.
+    /// Whether the long line in progress is new; `nil` between lines.
     private var isRestKept: Bool?
     private var isLineCut = false
-    /// What the kubelet has written in place of a line.
+    /// The message that the kubelet sent instead of a log line.
     private(set) var complaint: String?
 
-    /// Begins a reading, and answers from which time on it is to be.
+    /// Begins a read, and returns the timestamp from which to request the log.
     mutating func begin() -> String? {
         isLineCut = isLineCut || isRestKept == true
         unfinished = []
@@ -59,7 +59,7 @@ struct PodLog {
         return (hasGap ? [.seam] : []) + (text.isEmpty ? [] : [.text(text)])
     }
 
-    /// Ends the last reading, whose last line need not end.
+    /// Finishes the final read, whose last line may lack a newline.
     mutating func end() -> [Piece] {
         let hadSeam = isAtSeam
         var text: [UInt8] = []
@@ -94,7 +94,7 @@ struct PodLog {
         repeats = nil
         recent.append(time)
         if recent.count >= 2 * Self.memory {
-            // Lines of one time are forgotten together, or some of them would count as new.
+            // Forget lines with the same timestamp together, or some of them would count as new.
             let border = recent[recent.endIndex - Self.memory]
             if recent.first != border { recent = ArraySlice(Array(recent.drop { $0 != border })) }
         }

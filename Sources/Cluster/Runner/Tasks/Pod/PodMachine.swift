@@ -1,34 +1,34 @@
-// The life of one Pod, as one node sees it.
+// The state machine of one Pod, as one node sees it.
 
 internal import Vocabulary
 
-/// Decides what Kubernetes is asked next, and when the run is over.
+/// Decides the next request to Kubernetes, and when the run is over.
 ///
-/// A Pod is created with a gate, and that is opened by its uid. So a request that arrives late can
-/// only make a Pod that never starts. Once a Pod may be at work, only Kubernetes or a person ends
-/// the run.
+/// A Pod is created with a scheduling gate, which is opened by the Pod's uid. A delayed request can
+/// therefore only create a Pod that never starts. Once a Pod may be running, only Kubernetes or a
+/// person ends the run.
 struct PodMachine: Sendable {
     enum Call: Equatable, Sendable {
         case create, read
-        /// Only while the run's session is trusted.
+        /// Removes the scheduling gate; allowed only while the run's session is trusted.
         case openGate(uid: String, place: Int)
-        /// Has its deadline pass, which ends it and keeps its log.
+        /// Makes the Pod's deadline expire, which stops it but keeps its log.
         case expire(uid: String)
-        /// `grace`: In place of the Pod's own.
+        /// Deletes the Pod; `grace` overrides its own grace period.
         case delete(uid: String, grace: Duration? = nil)
     }
 
     enum Action: Equatable, Sendable {
-        /// What the run waits for; empty: nothing any more.
+        /// Reports what the run is waiting for; an empty string clears it.
         case wait(String)
-        /// The machine that should have ended it by now; empty: none any more.
+        /// Reports the machine that should have stopped the Pod by now; an empty string clears it.
         case stuck(on: String)
-        /// Copies the log of this container from now on; once.
+        /// Starts copying this container's log; emitted once.
         case follow(String, image: String)
         case end(RunMachine.Ending)
         case pause(Duration)
         case note(String)
-        /// Leaves it to a node that reaches Kubernetes.
+        /// Leaves the Pod to a node that can reach Kubernetes.
         case leave(String)
     }
 
@@ -41,32 +41,33 @@ struct PodMachine: Sendable {
     private let startWithin: Duration
     private let isAdopted: Bool
     private var mayCreate: Bool
-    /// Whether anybody may have opened its gate.
+    /// Whether any node may have opened the Pod's gate.
     private var mayStart: Bool
-    /// The last answer, if that was the Pod.
+    /// The Pod from the last response, if that contained one.
     private var pod: PodState?
     private var waitingSince: MonotonicInstant
     private var wait = ""
-    /// What it has waited for too long.
+    /// The reason for which the Pod was waiting when its start timed out.
     private var vainWait: String?
     private var isFollowed = false
     private var isGraceSent = false
     private var failedExpiries = 0
     private var seenAt: MonotonicInstant
-    /// Since when the change that it needs has failed, although it may still be read.
+    /// Since when a required change to the Pod has been failing, even if reads still work.
     private var refusedSince: MonotonicInstant?
-    /// When this node has first seen its kubelet have it.
+    /// When this node first saw that the kubelet had admitted the Pod.
     ///
-    /// The Pod's own start is by the kubelet's clock. If that is behind, a sound Pod would be cut.
+    /// The Pod's own start time uses the kubelet's clock. If that lags, a healthy Pod would be cut
+    /// short.
     private var admittedAt: MonotonicInstant?
-    /// When this node has first seen it deleted, or past its deadline, with its present grace.
+    /// When this node first saw the Pod deleted or past its deadline, with its current grace.
     private var endingSince: MonotonicInstant?
     private var seenGrace: Duration?
-    /// The deadline that its kubelet has not kept.
+    /// The deadline that the kubelet failed to enforce.
     private var missedDeadline: Duration?
     private var isStuck = false
     var isKilled = false
-    /// What a kill has asked for.
+    /// The grace period that a kill requested.
     var grace: Duration?
 
     init(startWithin: Duration, isAdopted: Bool, at now: MonotonicInstant) {
@@ -91,7 +92,7 @@ struct PodMachine: Sendable {
         return failedExpiries < 3 ? .expire(uid: pod.uid) : .delete(uid: pod.uid)
     }
 
-    /// Takes in the answer to `asked`.
+    /// Handles the response to the call `asked`.
     mutating func hear(_ answer: PodAnswer, to asked: Call, at now: MonotonicInstant) -> [Action] {
         pod = nil
         switch (asked, answer) {
@@ -111,7 +112,7 @@ struct PodMachine: Sendable {
             if case .openGate = asked, answer == .unanswered(why) { mayStart = true }
             if !mayStart, isKilled || isOverdue(at: now) { return say("") + [.end(unstarted(why))] }
             if asked != .read, asked != .create { refusedSince = refusedSince ?? now }
-            // Once only: nodes that share an account would pass it round for ever.
+            // Hand over only once, or nodes that share an account would pass it around forever.
             let killRefusedSince = isKilled && !isAdopted ? refusedSince : nil
             let failingFor = min(seenAt, killRefusedSince ?? seenAt).duration(to: now)
             if mayStart, failingFor >= Self.silenceLimit { return [.leave(why)] }
@@ -153,12 +154,12 @@ struct PodMachine: Sendable {
             if isOverdue(at: now), vainWait == nil { vainWait = wait.isEmpty ? pod.wait : wait }
         }
         guard call == .read else { return actions }
-        // The end of its log is heard at once, so a Pod at work is seldom asked for.
+        // The end of the log is noticed at once, so a running Pod is polled rarely.
         let isCalm = pod.hasStarted && !isKilled || waitingSince.duration(to: now) > .seconds(20)
         return actions + [.pause(isCalm ? .seconds(3) : .milliseconds(400))]
     }
 
-    /// Keeps the Pod's deadline and grace, in case its kubelet does not.
+    /// Enforces the Pod's deadline and grace period, in case its kubelet does not.
     private mutating func watchKubelet(of pod: PodState, at now: MonotonicInstant) -> [Action] {
         guard !isStuck, !pod.machine.isEmpty else { return [] }
         if pod.isAdmitted { admittedAt = admittedAt ?? now }

@@ -8,16 +8,16 @@ internal import Vocabulary
 
 /// The names by which Rota marks its Pods.
 enum PodLabel {
-    /// Labels: the run that has created it, and the uid of that run's job.
+    /// The labels for the run that created the Pod, and for the uid of that run's job.
     static let run = "rota/run"
     static let job = "rota/job"
-    /// The annotation that names the run's container; `kubectl logs` goes by it too.
+    /// The annotation that names the run's container, which `kubectl logs` also uses.
     static let container = "kubectl.kubernetes.io/default-container"
-    /// The annotation by which a node that takes it over judges it.
+    /// The annotation with the start timeout and exit codes, for a node that adopts the Pod.
     static let terms = "rota/terms"
-    /// Keeps it from starting until its creator knows that it still has the run.
+    /// The scheduling gate that holds the Pod until its creator confirms that it still has the run.
     static let gate = "rota/start"
-    /// Keeps its exit code until the store has it.
+    /// The finalizer that preserves the Pod's exit code until the store has recorded it.
     static let finalizer = "rota/record"
 }
 
@@ -25,7 +25,7 @@ enum PodLabel {
 struct PodPlan: Sendable {
     let name: String
     let startWithin: Duration
-    /// `nil`: an earlier run has created it, and nobody may again.
+    /// The manifest; `nil` if an earlier run created the Pod, which must not be created again.
     let manifest: Value?
 
     init(_ task: PodTask, for order: RunOrder) {
@@ -84,7 +84,7 @@ struct PodPlan: Sendable {
         return .object(spec)
     }
 
-    /// To kubectl `mode: 0400` is a number, and to Rota's YAML a text.
+    /// Converts modes such as `0400`, which kubectl reads as numbers but Rota's YAML as strings.
     private static func withOctalModes(_ value: Value) -> Value {
         if let items = value.array { return .array(items.map(withOctalModes)) }
         guard var members = value.object?.mapValues(withOctalModes) else { return value }
@@ -95,9 +95,9 @@ struct PodPlan: Sendable {
         return .object(members)
     }
 
-    /// They stand first, so that the container's own can name them as `$(NAME)`.
+    /// Prepends `variables`, so that the container's own can refer to them as `$(NAME)`.
     private static func giving(_ variables: [String: String], to container: Value) -> Value {
-        // What is no list is left for Kubernetes to refuse.
+        // An `env` that is not a list is left for Kubernetes to reject.
         let written = container["env"] ?? .null
         guard !variables.isEmpty, written == .null || written.array != nil else { return container }
         var variables = variables
@@ -105,7 +105,7 @@ struct PodPlan: Sendable {
             variables[TaskVariables.unbuffered] = nil
         }
         let given = variables.sorted { $0.key < $1.key }.map { name, value -> Value in
-            // Kubernetes would fill in what a value has behind a dollar.
+            // Escape dollar signs, which Kubernetes would otherwise expand.
             let bytes = Array(value.utf8).replacing("$".utf8, with: "$$".utf8)
             return [
                 "name": .string(name), "value": .string(String(decoding: bytes, as: UTF8.self)),

@@ -1,4 +1,4 @@
-// Pod tasks: carries out what a Pod's machine decides, and copies the log.
+// Pod tasks: performs the actions of `PodMachine`, and copies the log.
 
 internal import HTTPClient
 internal import LogSink
@@ -11,12 +11,12 @@ final class PodRun: ProcesslessTask {
     private struct State {
         var machine: PodMachine
         var work: Task<Void, Never>?
-        /// Cancelled to look at once.
+        /// The current polling delay, which is cancelled to poll at once.
         var pause: Task<Void, Never>?
         var hasEnded = false
     }
 
-    /// Readings of an ended container's log that may fail before the rest is given up.
+    /// The number of attempts to read the rest of a finished container's log.
     private static let lastTries = 5
 
     private let plan: PodPlan
@@ -25,7 +25,7 @@ final class PodRun: ProcesslessTask {
     private let tell: TaskReceiver
     private let state: Mutex<State>
     private let log = Mutex(PodLog())
-    /// Of the reading under way.
+    /// The HTTP status of the current log read.
     private let logStatus = Atomic(0)
     private let valve = TransferFlowControl()
 
@@ -57,7 +57,7 @@ final class PodRun: ProcesslessTask {
         }
     }
 
-    /// Has a kill give it `grace` in place of the Pod's own.
+    /// Makes a kill use `grace` instead of the Pod's own grace period.
     func set(grace: Duration) { state.withLock { $0.machine.grace = grace } }
 
     func pauseOutput() { valve.close() }
@@ -116,7 +116,7 @@ final class PodRun: ProcesslessTask {
         }
     }
 
-    /// Reads until one reading is whole that has begun after the container's end.
+    /// Copies the log until a read that began after the container ended has completed.
     private func copyLog(of container: String) async {
         var tries = Self.lastTries
         var told: String?
@@ -138,7 +138,7 @@ final class PodRun: ProcesslessTask {
         }
     }
 
-    /// Answers why the reading is not whole.
+    /// Reads the log once, and returns the error if the read was incomplete.
     private func read(_ container: String, isLast: Bool) async -> String? {
         let since = log.withLock { $0.begin() }
         logStatus.store(0, ordering: .relaxed)

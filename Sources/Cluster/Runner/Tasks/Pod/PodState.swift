@@ -1,13 +1,13 @@
-// What a Pod's document says of it.
+// Interprets a Pod's document.
 
 internal import Documents
 internal import Fields
 internal import Manifests
 package import Vocabulary
 
-/// A Pod as Kubernetes has answered it, and what that means for its run.
+/// A Pod as Kubernetes returned it, and what that means for its run.
 package struct PodState: Equatable, Sendable {
-    /// Where Rota adds the last warning among its events.
+    /// The field in which Rota adds the Pod's last warning event.
     static let warningField = "warning"
 
     private let pod: PodDocument
@@ -19,14 +19,14 @@ package struct PodState: Equatable, Sendable {
     }
 
     package var name: String { pod.metadata.name }
-    /// The run that has created it.
+    /// The run that created the Pod.
     package var run: RunID { RunID(pod.metadata.labels[PodLabel.run] ?? "") }
     package var job: UID { UID(pod.metadata.labels[PodLabel.job] ?? "") }
     package var createdAt: Instant? { pod.metadata.createdAt }
-    /// Whether its container has ended, or was never let start.
+    /// Whether the Pod's container has ended, or was never allowed to start.
     package var isIdle: Bool { ending != nil || gate != nil }
 
-    /// What its job has said of its start and its end, whatever that says now.
+    /// The job's start timeout and exit codes as of the Pod's creation, ignoring later edits.
     package var terms: PodTask {
         let text = pod.metadata.annotations[PodLabel.terms] ?? ""
         return ifValid { try PodTask(checking: JSON.parse(Array(text.utf8))) }
@@ -41,23 +41,23 @@ package struct PodState: Equatable, Sendable {
     var image: String { own?.image ?? "" }
     var hasStarted: Bool { own?.isRunning == true || own?.end != nil }
 
-    /// Empty while it has none.
+    /// The Kubernetes Node of the Pod; empty until it is scheduled.
     var machine: String { pod.spec.machine }
-    /// Whether its kubelet has taken it on, from when its deadline counts.
+    /// Whether the kubelet has admitted the Pod, which starts its deadline.
     var isAdmitted: Bool { pod.status.startedAt != nil }
-    /// Between TERM and KILL.
+    /// The delay between TERM and KILL.
     var grace: Duration { pod.metadata.deletionGrace ?? pod.spec.grace }
-    /// Whether somebody has told Kubernetes not to wait for its kubelet.
+    /// Whether the Pod was force-deleted, without waiting for its kubelet.
     var isForced: Bool { pod.metadata.deletionGrace == .zero && pod.spec.grace > .zero }
 
-    /// The places of Rota's own gate and finalizer, while it has them.
+    /// The indexes of Rota's own gate and finalizer, while the Pod has them.
     var gate: Int? { pod.spec.gates.firstIndex(of: PodLabel.gate) }
     var finalizer: Int? { pod.metadata.finalizers.firstIndex(of: PodLabel.finalizer) }
 
-    /// Whether an init container is at work.
+    /// Whether an init container is running.
     var isPreparing: Bool { steps.contains(where: \.isRunning) }
 
-    /// The container whose log tells of the run: its own, or the init container that has failed.
+    /// The container whose log to copy: the run's own, or the init container that failed.
     var speaker: String? { hasStarted ? container : failedStep?.name }
 
     var waitsWithoutReason: Bool {
@@ -75,7 +75,7 @@ package struct PodState: Equatable, Sendable {
         return all.first { $0.code != .initializing } ?? all.first
     }
 
-    /// How the run's container has ended; `nil` while it is at work, or may yet start.
+    /// How the run's container ended; `nil` while it is running or may yet start.
     var ending: RunMachine.Ending? {
         if let end = own?.end { return ending(by: end) }
         guard pod.status.hasFailed || isDeleted && machine.isEmpty else { return nil }
@@ -107,7 +107,7 @@ package struct PodState: Equatable, Sendable {
 
     private var own: PodDocument.Container? { pod.status.containers.first { $0.name == container } }
 
-    /// The init containers that are no sidecars.
+    /// The init containers that are not sidecars.
     private var steps: [PodDocument.Container] {
         pod.status.initContainers.filter { !pod.spec.sidecars.contains($0.name) }
     }
@@ -116,7 +116,7 @@ package struct PodState: Equatable, Sendable {
 
     private var overdue: Duration? { pod.status.remark.code == .deadlineExceeded ? deadline : nil }
 
-    /// Why somebody else has ended it.
+    /// Why something other than Rota ended the Pod.
     private var disruption: String? {
         let causes = [pod.status.remark.words, pod.status.eviction?.words ?? ""]
         return causes.first { !$0.isEmpty } ?? (isDeleted ? "it was deleted" : nil)

@@ -1,8 +1,8 @@
-// Statements that some databases commit by themselves.
+// Detects statements that cause an implicit commit in some databases.
 
 internal import Vocabulary
 
-/// Knows statements that define something, before which MySQL, MariaDB, Oracle and others commit.
+/// The keywords of DDL statements, before which MySQL, MariaDB, Oracle and others commit.
 ///
 /// - SeeAlso: MySQL 8.0, "Statements That Cause an Implicit Commit".
 enum DDLKeywords {
@@ -11,7 +11,7 @@ enum DDLKeywords {
         "RENAME", "REPAIR", "REVOKE", "TRUNCATE",
     ]
 
-    /// The first of them that begins one of the statements in `text`.
+    /// The first DDL keyword that begins one of the statements in `text`.
     static func first(in text: String) -> String? {
         text.split(separator: ";").lazy
             .map { String($0.trimmed.prefix(while: \.isLetter)).uppercased() }

@@ -6,15 +6,15 @@ internal import ODBC
 internal import Sealing
 internal import Vocabulary
 
-/// What one attempt writes into the target's table `rota_guard`, and what it makes of another's.
+/// One attempt's row in the target's `rota_guard` table, and the check of another attempt's.
 ///
-/// The row is part of the task's own transaction, so it is there if and only if the effect is. Its
-/// key is the instant and not the attempt: the second attempt to commit one is refused by the
-/// database itself, whatever the nodes believe of each other.
+/// The row is written in the task's own transaction, so it exists if and only if the effect does.
+/// It is keyed by scheduled time rather than by attempt, so the database itself rejects a second
+/// commit, regardless of the nodes' state.
 struct GuardRow: Equatable {
     private enum Key: String { case job, instant, fence, run }
 
-    /// Run only where there is no such table; SQL Server and others know no `IF NOT EXISTS`.
+    /// Creates the table; run only if it is missing, as SQL Server and others lack `IF NOT EXISTS`.
     static let definition = """
         CREATE TABLE rota_guard (job VARCHAR(64) NOT NULL, \
         instant VARCHAR(64) NOT NULL, fence BIGINT NOT NULL, run VARCHAR(64) NOT NULL, \
@@ -22,7 +22,7 @@ struct GuardRow: Equatable {
         """
 
     let job: String
-    /// With the shard or the timer behind it, where the run is one of several for the instant.
+    /// The scheduled time, followed by the shard or timer if several runs share that time.
     let instant: String
     let fence: Int64
     let run: String
@@ -40,7 +40,7 @@ struct GuardRow: Equatable {
         run = grant.run.text
     }
 
-    /// `nil` for what is no ``value``.
+    /// Decodes the format of ``value``; `nil` if the input is invalid.
     init?(_ value: Value) {
         let members = KeyedMapping<Key>(value)
         guard let fence = members[.fence]?.integer else { return nil }
@@ -58,11 +58,11 @@ struct GuardRow: Equatable {
         return members.value
     }
 
-    /// What is to be done in view of the row that is there already.
+    /// What an existing guard row means for this attempt.
     enum Finding: Equatable {
-        /// The effect is there, and nobody newer has to be heeded.
+        /// The effect was already committed, and not under a newer fencing token.
         case isDone(by: String)
-        /// This attempt is an old one: somebody took over and has finished.
+        /// This attempt is stale: a run with a newer fencing token took over and has finished.
         case isStale(newer: Int64, by: String)
     }
 
@@ -70,16 +70,16 @@ struct GuardRow: Equatable {
         other > fence ? .isStale(newer: other, by: otherRun) : .isDone(by: otherRun)
     }
 
-    /// Writes the row; the database refuses it if there is one.
+    /// Inserts the row; the database rejects a duplicate.
     func insert(on connection: Connection) throws(ODBCError) {
-        // The fence is a number of ours: written out, it needs no type from the driver.
+        // The fencing token is a trusted number; inlined, it needs no type from the driver.
         try connection.statement().run(
             "INSERT INTO rota_guard (job, instant, fence, run) VALUES (?, ?, \(fence), ?)",
             [job, instant, run]
         )
     }
 
-    /// Takes back a row that the database has committed without the effect.
+    /// Deletes a row that the database committed without the effect.
     func remove(on connection: Connection) throws(ODBCError) {
         try connection.statement().run(
             "DELETE FROM rota_guard WHERE job = ? AND instant = ? AND run = ?",
@@ -88,7 +88,7 @@ struct GuardRow: Equatable {
         try connection.commit()
     }
 
-    /// The row that is there, if there is one.
+    /// Looks up the existing row, if any, and compares it with this attempt.
     func find(on connection: Connection) throws(ODBCError) -> Finding? {
         let statement = try connection.statement()
         try statement.run(

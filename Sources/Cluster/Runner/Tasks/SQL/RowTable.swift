@@ -4,12 +4,12 @@ internal import Documents
 internal import ODBC
 internal import Vocabulary
 
-/// The last answer of a statement, whole or not at all: half a list of customers helps nobody.
+/// Reads a statement's last result set completely or fails: a partial customer list is useless.
 enum RowTable {
-    /// Of all rows, as JSON.
+    /// The size limit for all rows together, encoded as JSON.
     static let byteLimit = MessageTask.rowBytes
 
-    /// The header of `statement`, and then its rows; NULL is an empty text.
+    /// The header of `statement`, and then its rows; NULL becomes an empty string.
     static func read(
         _ statement: Statement,
         limit: Int,

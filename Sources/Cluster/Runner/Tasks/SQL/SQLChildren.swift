@@ -1,4 +1,4 @@
-// The runner's processes for statements: one for each, started ahead where that is likely to pay.
+// The runner's SQL helper processes: one per statement, prestarted when likely to be needed.
 
 internal import Platform
 internal import Synchronization
@@ -11,7 +11,7 @@ final class SQLChild: Sendable {
         case process(ChildEvent)
     }
 
-    /// Takes the events of the child, which may come before anybody wants them.
+    /// Forwards the child's events, which may arrive before a listener is set.
     private final class Inbox: Sendable {
         let receive = Mutex<(@Sendable (Event) -> Void)?>(nil)
 
@@ -21,7 +21,7 @@ final class SQLChild: Sendable {
     let process: ChildProcess
     let channel: LineChannel
     let cgroup: CgroupFolder?
-    /// In bytes.
+    /// The process's memory limit, in bytes.
     let memoryLimit: Int?
     private let inbox = Inbox()
 
@@ -50,12 +50,12 @@ final class SQLChild: Sendable {
         channel.start { [inbox] in inbox.post(.channel($0)) }
     }
 
-    /// Has `receive` get all events from now on.
+    /// Sends all further events to `receive`.
     func listen(_ receive: @escaping @Sendable (Event) -> Void) {
         inbox.receive.withLock { $0 = receive }
     }
 
-    /// Gives back what it held; no more events.
+    /// Releases the child's resources; no more events follow.
     func release() {
         inbox.receive.withLock { $0 = nil }
         channel.close()
@@ -64,10 +64,10 @@ final class SQLChild: Sendable {
     }
 }
 
-/// Hands out a fresh process for each statement; used on the runner's loop only.
+/// Provides a fresh process for each statement; used on the runner's loop only.
 ///
-/// Loading the program takes longer than many a statement. So each one that is handed out is
-/// followed by a spare with the same tenant, user and limits, which waits for that tenant's next.
+/// Loading the program often takes longer than the statement. So after each one, a spare with the
+/// same tenant, user and limits is started for that tenant's next statement.
 final class SQLChildren: Sendable {
     private struct Spare {
         let tenant: String
@@ -76,7 +76,7 @@ final class SQLChildren: Sendable {
     }
 
     private struct State {
-        /// The oldest first.
+        /// The idle processes, oldest first.
         var spares: [Spare] = []
         /// Spares that were sent KILL, until they have exited.
         var leaving: Set<Int32> = []
@@ -86,7 +86,7 @@ final class SQLChildren: Sendable {
 
     private static let spareLimit = 8
     private static let spareLife = Duration.seconds(600)
-    /// What drivers read of the runner's variables; others may hold the store's password.
+    /// The runner's variables that drivers need; the others may contain the store's password.
     private static let variables: Set = [
         "FREETDSCONF", "KRB5_CONFIG", "LANG", "LC_ALL", "LD_LIBRARY_PATH", "NLS_LANG", "ODBCINI",
         "ODBCINSTINI", "ODBCSYSINI", "ORACLE_HOME", "PATH", "PGSSLMODE", "PGSSLROOTCERT",
@@ -97,20 +97,20 @@ final class SQLChildren: Sendable {
     private let program: String
     private let state = Mutex(State())
 
-    /// `program` becomes an ``SQLProcess`` when it is given that word.
+    /// Creates the pool; `program` must act as an ``SQLProcess`` when given `SQLProcess.word`.
     init(program: String, on loop: EventLoop) {
         self.program = program
         self.loop = loop
     }
 
-    /// The processes whose ends are waited for here.
+    /// The ids of the spare processes, whose exits this type waits for.
     var spareIDs: Set<Int32> {
         state.withLock { $0.leaving.union($0.spares.map(\.child.process.processID)) }
     }
 
-    /// A process that has had no request, which the caller releases.
+    /// Returns an unused process, which the caller must release.
     ///
-    /// - Throws: ``SpawnError`` if none can be started, also because the host does not allow it.
+    /// - Throws: ``SpawnError`` if none can be started, including when the host forbids it.
     func take(at host: TenantHost) throws(SpawnError) -> SQLChild {
         let command = try Self.command(running: program, at: host)
         let spare = state.withLock { state in
@@ -120,18 +120,18 @@ final class SQLChildren: Sendable {
         if let spare, spare.command == command {
             child = spare.child
         } else {
-            // The rule has changed since.
+            // Any spare was started under a host rule that has since changed.
             if let spare { dismiss(spare.child) }
             child = try start(command, at: host)
         }
-        // Later, so that it does not compete with the statement for a processor.
+        // Delay the spare, so that it does not compete with the statement for CPU.
         loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(50))) { [weak self] in
             self?.addSpare(command, at: host)
         }
         return child
     }
 
-    /// What is started for the tenant of `host`.
+    /// The command that starts a helper process for the tenant of `host`.
     static func command(
         running program: String,
         at host: TenantHost
@@ -175,7 +175,7 @@ final class SQLChildren: Sendable {
         let isWanted = state.withLock { state in
             !state.isClosed && !state.spares.contains { $0.tenant == host.tenant }
         }
-        // The next statement will say what is wrong.
+        // Ignore a failure here; the next statement will report it.
         guard isWanted, let child = ifSuccessful({ try start(command, at: host) }) else { return }
         child.listen { [weak self] event in
             guard case .process(.exited) = event else { return }
@@ -193,7 +193,7 @@ final class SQLChildren: Sendable {
         }
     }
 
-    /// Answers whether `child` was a spare; it is none now.
+    /// Removes `child` from the spares, and returns whether it was one.
     private func withdraw(_ child: SQLChild) -> Bool {
         state.withLock { state in
             state.leaving.remove(child.process.processID)
@@ -202,7 +202,7 @@ final class SQLChildren: Sendable {
         }
     }
 
-    /// Its listener releases it once it has exited.
+    /// Kills a spare; its listener releases it once it has exited.
     private func dismiss(_ child: SQLChild) {
         state.withLock { _ = $0.leaving.insert(child.process.processID) }
         child.process.endTree(.kill)

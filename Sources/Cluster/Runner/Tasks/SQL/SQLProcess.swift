@@ -6,19 +6,19 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// `rota-node sql`, as a runner starts it: it reads one ``SQLRequest`` from the socket that is its
-/// standard input, and answers there with ``SQLReply``s.
+/// `rota-node sql`, which a runner starts: it reads one ``SQLRequest`` from the socket on its
+/// standard input, and responds there with ``SQLReply``s.
 ///
-/// A driver's crash or hunger ends this process alone. TERM cancels the statement, and what it did
-/// is rolled back.
+/// A driver that crashes or exhausts memory ends only this process. TERM cancels the statement and
+/// rolls it back.
 package enum SQLProcess {
-    /// Its only argument.
+    /// The only command-line argument of this process.
     package static let word = "sql"
 
-    /// Between two words to the database: the first may come before the statement has reached it.
+    /// The interval between cancel requests; the first may reach the database before the statement.
     private static let cancelInterval = Duration.milliseconds(200)
 
-    /// Ends the process when the statement has ended; returns only with the code of a failure.
+    /// Runs the statement and exits the process; returns an exit code only on failure.
     package static func run() async -> Int32 {
         let stopping = StopSignals()
         let watch = Watch()
@@ -37,7 +37,7 @@ package enum SQLProcess {
         return 1
     }
 
-    /// `nil` if the runner has gone, or there is none.
+    /// Reads the request; `nil` if the runner has disconnected or there is none.
     private static func readRequest() -> SQLRequest? {
         var line: [UInt8] = []
         while line.last != 0x0A {
@@ -50,7 +50,8 @@ package enum SQLProcess {
         return JSON.parseIfValid(line, limit: line.count).map { SQLRequest($0) }
     }
 
-    /// Passes on what the statement's thread says, and waits while the runner takes no more.
+    /// Forwards the statement thread's output to the runner, blocking while the runner is not
+    /// reading.
     private final class Watch: SQLWatch, Sendable {
         private struct State {
             var canceller: Canceller?
@@ -64,7 +65,7 @@ package enum SQLProcess {
 
         private let state = Mutex(State())
 
-        /// Blocks while the driver tells the database.
+        /// Cancels the statement, blocking while the driver contacts the database.
         func cancel() {
             let canceller = state.withLock { state in
                 state.isEnding = true

@@ -1,4 +1,4 @@
-// What the process of a statement tells the runner.
+// The messages from a statement's process to the runner.
 
 internal import Sealing
 
@@ -20,10 +20,10 @@ enum SQLReply: Equatable, Sendable {
         case failed = "f"
     }
 
-    /// Ends each cell of a row: no UTF-8 has this byte.
+    /// Terminates each cell of a row; this byte never occurs in UTF-8.
     private static let cellEnd: UInt8 = 0xFF
 
-    /// `nil` for what is no ``line``: a driver may have written it.
+    /// Decodes a ``line``; `nil` for anything else, which a driver may have written.
     init?(line: [UInt8]) {
         guard let kind = line.first.flatMap({ Kind(rawValue: Unicode.Scalar($0)) }),
             let bytes = Base64.bytes(String(decoding: line.dropFirst(), as: UTF8.self))
@@ -40,7 +40,7 @@ enum SQLReply: Equatable, Sendable {
         }
     }
 
-    /// Without its newline.
+    /// The encoded reply, without a newline.
     var line: [UInt8] {
         switch self {
         case .output(let bytes): Self.line(.output, bytes)
@@ -57,10 +57,10 @@ enum SQLReply: Equatable, Sendable {
     }
 }
 
-/// How a statement has ended, by its own account.
+/// The outcome of a statement, as its process reports it.
 enum SQLEnd: Equatable, Sendable {
     case succeeded
-    /// It has found and changed no row, and its job calls that nothing to do.
+    /// The statement returned and changed no rows, which its job treats as nothing to do.
     case noRows
     case failed(String)
 }

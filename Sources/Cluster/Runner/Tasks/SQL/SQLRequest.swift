@@ -1,4 +1,4 @@
-// What the runner asks of the process that carries out a statement.
+// The request from the runner to the process that executes a statement.
 
 internal import Documents
 internal import LockLease
@@ -14,14 +14,14 @@ struct SQLRequest: Equatable, Sendable {
         case guardRow = "guard"
     }
 
-    /// Its texts are no templates any more.
+    /// The task, with all templates already filled in.
     let task: SQLTask
     let guardRow: GuardRow?
-    /// Whether the rows go back as a table, in place of the log.
+    /// Whether the rows are returned as a table instead of being logged.
     var wantsTable = false
 
-    /// - Throws: ``SpawnError/forbidden(_:)`` with what has no value on this node, or is not
-    ///   allowed on this host.
+    /// - Throws: ``SpawnError/forbidden(_:)`` if a template variable has no value on this node, or
+    ///   the host does not allow the connection.
     init(
         _ spec: SQLTask,
         for order: RunOrder,
@@ -37,7 +37,7 @@ struct SQLRequest: Equatable, Sendable {
         }
         var task = spec
         task.connection = try filled(spec.connection)
-        // What was filled in has not been looked at yet.
+        // The filled-in values have not been validated yet.
         if let why = rule.refusal(ofConnection: task.connection) { throw .forbidden(why) }
         task.password = try spec.password.map(filled)
         task.parameters = try spec.parameters.map { text throws(SpawnError) in try text.map(filled)
@@ -46,7 +46,7 @@ struct SQLRequest: Equatable, Sendable {
         guardRow = spec.once ? GuardRow(order) : nil
     }
 
-    /// What ``value`` was made of; both ends are the same program.
+    /// Decodes ``value`` without validation, since both ends are the same program.
     init(_ value: Value) {
         let members = KeyedMapping<Key>(value)
         var task = SQLTask(

@@ -6,10 +6,10 @@ internal import Platform
 internal import Synchronization
 internal import Vocabulary
 
-/// A statement under way.
+/// A running SQL statement.
 ///
-/// TERM cancels it, and what it did is rolled back. KILL ends its process, whether or not the
-/// database has heard of it.
+/// TERM cancels it and rolls it back. KILL ends its process, whether or not the database has
+/// received the cancellation.
 final class SQLRun: RunningTask {
     private struct State {
         var table: [[String]] = []
@@ -22,9 +22,9 @@ final class SQLRun: RunningTask {
     private let receive: TaskReceiver
     private let state = Mutex(State())
 
-    /// Starts the statement; its events come after this has returned.
+    /// Starts the statement; its events arrive after this returns.
     ///
-    /// - Throws: ``SpawnError`` if nothing was started, also because the host does not allow it.
+    /// - Throws: ``SpawnError`` if nothing was started, including when the host forbids it.
     init(
         _ request: SQLRequest,
         at host: TenantHost,
@@ -44,7 +44,7 @@ final class SQLRun: RunningTask {
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         state.withLock { $0.signal = signal }
-        // One that is to end waits for nobody.
+        // A process that is being stopped must not block on its output.
         resumeOutput()
         child.process.endTree(signal, in: snapshot)
     }
@@ -83,7 +83,7 @@ final class SQLRun: RunningTask {
         }
     }
 
-    /// `false` if it is more than the process may send: the runner trusts it no more than a task.
+    /// Handles a reply; `false` if the process, which is as untrusted as a task, sent too much.
     private func take(_ reply: SQLReply) -> Bool {
         switch reply {
         case .output(let bytes): receive(.output(.out, bytes))
@@ -112,7 +112,7 @@ final class SQLRun: RunningTask {
         case .succeeded: return .judged(nil, failure: nil)
         case .noRows: return .noRows
         case .failed(let why): return .judged(nil, failure: why)
-        // It catches TERM before it reads its request.
+        // The process handles TERM before reading its request, so the statement never began.
         case nil where signal != nil && exit == .signal(EndSignal.terminate.number):
             return .judged(nil, failure: "it was ended before it was done")
         case nil where signal == .kill: return .abandoned("the statement was given up")
