@@ -1,10 +1,10 @@
-// Claims: one transaction for many jobs, each of which is decided alone.
+// Claims in etcd: one transaction for many jobs, each of which is decided independently.
 
 package import LockLease
 package import Vocabulary
 
 extension EtcdLeaseStore {
-    /// The least room for what is written of one job, one level of it.
+    /// The minimum transaction width reserved for one level of a job's writes.
     private static let jobWidth = 16
 
     package func claim(
@@ -17,7 +17,7 @@ extension EtcdLeaseStore {
         let parts = ClaimParts(items)
         var attempts: [ClaimAttempt] = []
         for (number, part) in parts.ranges.enumerated() {
-            // A repetition has the same items, so it is cut into the same parts.
+            // A retry has the same items, so it is split into the same parts.
             let name = number == 0 ? id : RequestID("\(id.text)+\(number)")
             attempts.append(ClaimAttempt(session: session, id: name, items: Array(items[part])))
         }
@@ -25,7 +25,7 @@ extension EtcdLeaseStore {
         return try await all(attempts, atOnce: parts.shareJobs ? 1 : attempts.count)
     }
 
-    /// Makes the parts of one claim at the same time; none waits for another.
+    /// Executes the parts of one claim, up to `width` of them concurrently.
     private func all(
         _ attempts: [ClaimAttempt],
         atOnce width: Int
@@ -68,7 +68,7 @@ extension EtcdLeaseStore {
         return attempt.outcomes.compactMap { $0 }
     }
 
-    /// Decides until every item has its outcome.
+    /// Retries the claim until every item has an outcome.
     private func decide(_ attempt: inout ClaimAttempt) async throws(StoreError) {
         let id = attempt.id
         var isCached = true
@@ -82,8 +82,8 @@ extension EtcdLeaseStore {
                 if attempt.open.isEmpty, !attempt.items.isEmpty { return }
                 let (model, decided) = try await decide(attempt, on: &slice)
                 let winsAll = !decided.isEmpty && decided.allSatisfy(\.isWon)
-                // What is cached may be old: it is good enough to win by, since that is checked,
-                // but not to move a pulse by.
+                // Cached data may be stale. That is safe for a win, which the write verifies, but
+                // not for advancing a pulse.
                 guard !isCached || winsAll && !slice.movesPulses(model) else {
                     isCached = false
                     continue
@@ -110,7 +110,8 @@ extension EtcdLeaseStore {
         }
         let decision = try await decide(on: &slice, claim)
         guard slice.isInFlow, !slice.model.runningByTenant.isEmpty else { return decision }
-        // Read long before the write, a quota would always be lost to the tenant's plain jobs.
+        // Reread the quotas: one read long before the write would always conflict with the tenant's
+        // plain jobs.
         let quotas = try await read([quotaRange])
         try await loadQuotas(quotas.answers[0], at: quotas.revision, into: &slice)
         return try await decide(on: &slice, claim)
@@ -118,7 +119,7 @@ extension EtcdLeaseStore {
 
     private var quotaRange: KeyRange { .all(under: keys.ledger(RunQuota.prefix), .keysOnly) }
 
-    /// Writes what was decided; what others were faster with stays open.
+    /// Writes the decided outcomes; items that conflict with another writer stay open.
     private func write(
         _ attempt: inout ClaimAttempt,
         _ slice: EtcdSlice,
@@ -131,8 +132,9 @@ extension EtcdLeaseStore {
         var jobs = slice.jobWrites(delta, to: model, keys)
         let calendars = slice.calendars(of: jobs.map(\.job), in: attempt, keys)
         let form = ClaimForm(jobs.count)
-        // What is won or lost as a whole is told by its runs, if it has any. But what an earlier
-        // sending has left must be replaced: it may name fences that were never given.
+        // An all-or-nothing claim with runs needs no deduplication record, since the runs show its
+        // outcome. But an earlier attempt's record must be replaced: it may hold fencing tokens
+        // that were never granted.
         let isTold =
             form == .flat && attempt.place == nil
             && places.allSatisfy { slice.revisions[$0, default: 0] == 0 }
@@ -143,7 +145,7 @@ extension EtcdLeaseStore {
         if !slice.isInFlow,
             calendars.all.count + slice.rooms.count + Self.jobWidth + 8 <= EtcdTransaction.width
         {
-            // Several jobs go by one calendar as a rule; its edit has all of them decided anew.
+            // Jobs usually share a calendar, so check it once; an edit then retries all of them.
             transaction.conditions += calendars.all.sorted().map(slice.unchanged)
         } else {
             for index in jobs.indices {
@@ -190,7 +192,7 @@ extension EtcdLeaseStore {
 
     // MARK: What a claim reads
 
-    /// What the open items are decided by; `nil`: not everything is cached.
+    /// Returns the state needed to decide the open items; `nil` if the cache lacks some of it.
     private func slice(
         for attempt: inout ClaimAttempt,
         _ places: [EtcdKey],
@@ -243,12 +245,12 @@ extension EtcdLeaseStore {
         try await loadQuotas(reading.answers[4], at: reading.revision, into: &slice)
         let runs = kept == nil ? [] : attempt.openItems.flatMap(\.runIDs)
         try await load(restOf: items, runs, at: reading.revision, into: &slice)
-        // The first time only: later it is what this very call has written.
+        // Recall only before the first write; afterwards the record is this call's own.
         if attempt.place == nil { try await recall(kept, &attempt, reading.revision, &slice) }
         return slice
     }
 
-    /// Brings back the outcomes that the claim had, if it was made before.
+    /// Recovers the claim's outcomes from an earlier attempt, if there was one.
     private func recall(
         _ kept: RememberedValue?,
         _ attempt: inout ClaimAttempt,
@@ -259,7 +261,7 @@ extension EtcdLeaseStore {
             guard slice.sessions[attempt.session] != nil else { throw .sessionLost }
             return try attempt.recall(kept, slice)
         }
-        // Only a claim of one job is remembered by its runs alone.
+        // Only a single-job claim can be recovered from its runs alone.
         let model = slice.model
         guard Set(attempt.openItems.map(\.job)).count == 1,
             !attempt.openItems.allSatisfy({ model.isInPlace($0) })
@@ -274,7 +276,8 @@ extension EtcdLeaseStore {
         attempt.recall(attempt.openItems.outcomes(of: runs, by: attempt.session, digests))
     }
 
-    /// What `run` was to do; `nil`: nobody can tell any longer.
+    /// Returns the digest of the job definition that `run` was granted; `nil` if it is no longer
+    /// known.
     private func digest(
         of run: RunRecord,
         _ model: StoreModel
@@ -288,8 +291,8 @@ extension EtcdLeaseStore {
         return batch.records.last { $0.uid == run.key.job }?.digest
     }
 
-    /// What the decision needs beyond cursors: named triggers, those a policy asks for, open runs
-    /// that it may kill, calendars; and, of a repetition, the runs it may have won.
+    /// Loads the data needed besides cursors: claimed triggers and those that a policy needs, open
+    /// runs that may be killed, calendars, and the runs that an earlier attempt may have won.
     private func load(
         restOf items: [ClaimItem],
         _ runs: [RunID],
@@ -345,7 +348,7 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice {
-    /// The calendars that the open items of `jobs` go by.
+    /// Returns the calendars that the open items of `jobs` depend on.
     fileprivate func calendars(
         of jobs: [UID],
         in attempt: ClaimAttempt,
@@ -365,14 +368,14 @@ extension EtcdSlice {
         return (all, byJob)
     }
 
-    /// The condition that somebody has changed a job's cursor since it was read.
+    /// The condition that a job's cursor has changed since it was read.
     fileprivate func isLost(_ uid: UID, _ keys: StoreKeys) -> KeyCondition {
         .changed(keys.cursor(uid), since: rooms[uid]?.cursorRevision ?? 0)
     }
 }
 
 extension ClaimItem {
-    /// Whether a job's two keys are all that decides about this item.
+    /// Whether this item can be decided from its job's cursor and gate keys alone.
     fileprivate func needsNothingMore(of cursor: CursorValue, _ gate: GateValue) -> Bool {
         switch subject {
         case .trigger: false

@@ -1,9 +1,9 @@
-// The feed of what became of runs: what its keys have held, as etcd remembers it.
+// The feed of run events, read from etcd's history of the event keys.
 
 package import LockLease
 internal import Vocabulary
 
-/// What one transaction has made of one job's runs.
+/// The events that one transaction caused for one job's runs.
 struct EventsValue: Equatable {
     let at: Instant
     let events: [RunEvent]
@@ -27,14 +27,14 @@ struct EventsValue: Equatable {
     }
 }
 
-/// The runs that one transaction has tried to open; their keys tell which of them it has.
+/// The runs that one transaction tried to open; the runs' own keys show which of them succeeded.
 ///
-/// A key of events for each job would make a large claim a quarter slower.
+/// Writing an event key for each job would make a large claim a quarter slower.
 struct ClaimsValue {
     let at: Instant
     private(set) var runs: [RunID] = []
 
-    /// Takes the events out of those `jobs` that tell of nothing but their new runs.
+    /// Moves the events of those `jobs` that only opened new runs into this value.
     init(replacingEventsOf jobs: inout [JobWrite], at now: Instant) {
         at = now
         for index in jobs.indices {
@@ -62,8 +62,8 @@ struct ClaimsValue {
     }
 }
 
-/// Every transaction writes over the events of the one before, and etcd's own history keeps them in
-/// order: nobody has to number or to prune them, and no two writers meet.
+/// Each transaction overwrites the previous events, and etcd's history keeps them in order, so they
+/// need no numbering or pruning, and writers never conflict.
 extension EtcdLeaseStore {
     package func eventHead() async throws(StoreError) -> EventPosition {
         try await ready()
@@ -71,7 +71,8 @@ extension EtcdLeaseStore {
         return EventPosition(epoch: try epoch(reading.answers[0]), commit: reading.revision)
     }
 
-    /// Goes back as far as ``EtcdSettings/historyKept``, or as etcd's operators have it compacted.
+    /// Returns the events after `position`, within ``EtcdSettings/historyKept`` or etcd's own
+    /// compaction.
     package func events(
         after position: EventPosition,
         limit: Int
@@ -90,7 +91,7 @@ extension EtcdLeaseStore {
         case .states(let states):
             return Array(try await batches(states, in: position.epoch).prefix(limit))
         case .compacted(let floor):
-            // After a quiet time, what is gone may have had no event.
+            // After an idle period, the compacted history may have held no events.
             let then = try await read([.all(under: keys.events, .keysOnly)], at: floor)
             guard floor > position.commit,
                 then.answers[0].entries.allSatisfy({ $0.modified <= position.commit })
@@ -101,7 +102,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// The epoch in a read of the list's head.
+    /// Extracts the epoch from a read of the job list's head.
     func epoch(_ answer: RangeAnswer) throws(StoreError) -> UInt32 {
         var slice = slice()
         try reading("the list's head") { () throws(UnreadableValue) in

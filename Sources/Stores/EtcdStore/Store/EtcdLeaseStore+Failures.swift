@@ -14,7 +14,7 @@ extension EtcdLeaseStore {
     }
 
     private func possiblyFailingJobs(in tenant: String) async throws(StoreError) -> Set<UID> {
-        // A few jobs are read sooner than etcd answers a question about its history.
+        // Reading a few jobs is faster than querying etcd's history.
         let probe = KeyRange.all(under: keys.jobs, limit: min(50, settings.pageSize), .keysOnly)
         guard try await read([probe]).answers[0].hasMore, let changes = try await unindexedChanges()
         else {

@@ -4,7 +4,7 @@ package import LockLease
 package import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Completions of one transaction: each concerns one job at most.
+    /// The maximum number of completions per transaction; each affects at most one job.
     private static let completionsPerWrite = 90
 
     package func finish(
@@ -21,7 +21,7 @@ extension EtcdLeaseStore {
                 guard case .tooLarge = error, completions.count > 1 else {
                     throw start == 0 ? error : error.partlyApplied
                 }
-                // What follows from each end is bounded, but not what follows from ninety.
+                // The writes for one completion are bounded, but those for ninety may be too large.
                 for completion in completions[start..<end] {
                     outcomes += try await finish(session, part: [completion])
                 }
@@ -51,7 +51,8 @@ extension EtcdLeaseStore {
                     if case .recorded = outcome { true } else { false }
                 }
                 isCached = false
-                // What is cached may be old: it is good enough for what is checked on writing.
+                // Cached data may be stale, so rely on it only for outcomes that the write
+                // verifies.
                 guard cached == nil || endsAll && !slice.movesPulses(model) else { continue }
                 let failed = try await write(slice, model, .eachJob, in: &turn)
                 for (index, outcome) in zip(open, decided) {
@@ -64,9 +65,10 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Writes what `model` has changed, if `conditions` hold.
+    /// Writes the changes in `model`, if `conditions` hold.
     ///
-    /// - Returns: The jobs of which others were faster; `nil` if nothing was written at all.
+    /// - Returns: The jobs that conflicted with another writer; `nil` if nothing was written at
+    ///   all.
     func write(
         _ slice: EtcdSlice,
         _ model: StoreModel,
@@ -93,7 +95,7 @@ extension EtcdLeaseStore {
                 in: &turn
             )?.lost
         }
-        // The jobs' conditions on the outside as well: then nothing else is written without them.
+        // Put the jobs' conditions on the outer transaction too, so that it is all or nothing.
         if scope == .whole { transaction.conditions += jobs.flatMap(\.conditions) }
         transaction.success += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 64)
         let first = transaction.success.count
@@ -146,7 +148,7 @@ extension EtcdLeaseStore {
         try await loadJobs(ofRuns: entries, at: revision, into: &slice)
     }
 
-    /// Takes in runs that were read, and loads their jobs.
+    /// Adds runs that were already read to `slice`, and loads their jobs.
     private func loadJobs(
         ofRuns entries: [(RunID, KeyEntry)],
         at revision: Int64,
@@ -226,7 +228,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// How many runs to close at once after a `failure`; throws it unless fewer would help.
+    /// Returns a reduced batch size after `failure`, or rethrows it if that would not help.
     private static func smaller(
         than batch: Int,
         after failure: StoreError
@@ -273,7 +275,8 @@ extension EtcdLeaseStore {
                     try SessionValue(entry.value)
                 }
                 if let end = value.end {
-                    // What an expired session left open is for whoever takes over.
+                    // The open runs of an expired session are left to the node that takes them
+                    // over.
                     isOurs = isOurs || end.nonce == nonce
                     guard isOurs, !slice.model.openRuns.isEmpty else { return }
                 }

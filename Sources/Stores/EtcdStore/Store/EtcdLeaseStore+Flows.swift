@@ -1,4 +1,4 @@
-// What the rules of flows ask for, in etcd, and how what they decide is written.
+// Flows in etcd: loading the data that their rules need, and writing the results.
 
 package import LockLease
 internal import Vocabulary
@@ -25,7 +25,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Makes `call` until the slice has all that it asks for; answers the model after it.
+    /// Repeats `call` until the slice has all the data it needs, and returns the resulting model.
     func decide<Answer>(
         on slice: inout EtcdSlice,
         _ call: (inout StoreModel) throws(StoreError) -> Answer
@@ -45,7 +45,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Two round trips at most, however many the facts, unless a job has very many runs.
+    /// Loads any number of `facts` in at most two round trips, unless a job has very many runs.
     private func load(_ facts: Set<StoreFact>, into slice: inout EtcdSlice) async throws(StoreError)
     {
         let names = facts.ledgerKeys
@@ -80,7 +80,7 @@ extension EtcdLeaseStore {
         slice.model.facts?.add(facts)
     }
 
-    /// The closed runs of `instants`; `page` is the first of the job's index.
+    /// Returns the closed runs for `instants`; `page` is the first page of the job's index.
     private func closedRuns(
         of job: UID,
         for instants: Set<Instant>,
@@ -103,12 +103,12 @@ extension EtcdLeaseStore {
         return runs
     }
 
-    /// Sends `transaction` with what `model` has changed, group by group or as a whole.
+    /// Sends `transaction` with the changes in `model`, per group or as a whole.
     ///
-    /// A group is written if nothing has changed that was read of it, and nobody waits for it.
+    /// A group is written only if none of its data has changed since it was read, and no earlier
+    /// reservation is waiting for it.
     ///
-    /// - Returns: The jobs of the groups that were not, and the revision; `nil`: nothing was
-    ///   written.
+    /// - Returns: The jobs of the unwritten groups, and the revision; `nil` if nothing was written.
     func send(
         _ transaction: EtcdTransaction,
         with jobs: [JobWrite],
@@ -155,7 +155,7 @@ extension EtcdLeaseStore {
     }
 }
 
-/// How much of a call's writes stands or falls together.
+/// The unit of atomicity for a call's writes.
 enum WriteScope {
     /// Each job, or each ``JobGroup``.
     case eachJob

@@ -1,10 +1,11 @@
-// History: whose store this is, how far it goes, and what accepting a restored one does.
+// The store's identity and history position, and the acceptance of a restored store.
 
 package import LockLease
 internal import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Sent whatever was lost before; the answer goes through consensus, so it is not an old one.
+    /// Reads the store's identity, even after an outage; it goes through consensus, so it is never
+    /// stale.
     package func identify() async throws(StoreError) -> StoreIdentity {
         if ifSuccessful({ try reach.check() }) == nil { lookAgain() }
         let known = try await findIdentity()
@@ -26,7 +27,7 @@ extension EtcdLeaseStore {
         )
     }
 
-    /// Called before anything else is sent.
+    /// Checks that the store is reachable and identified; called before any other request.
     func ready() async throws(StoreError) {
         try reach.check()
         if identity == nil { _ = try await findIdentity() }
@@ -52,7 +53,7 @@ extension EtcdLeaseStore {
                 conditions: [.isEmpty(.all(under: keys.everything))],
                 success: [.put(keys.identity, made.bytes)]
             )
-            // If somebody else made it meanwhile, theirs counts.
+            // If another member created the identity meanwhile, use that one.
             guard try await send(creation).isSuccess else { continue }
             identity = made
             return made
@@ -89,10 +90,11 @@ extension EtcdLeaseStore {
 
     // MARK: Accepting
 
-    /// In steps, since no transaction of etcd's could hold all jobs of a large store.
+    /// Accepts a restored store in steps, since no etcd transaction could hold all jobs of a large
+    /// store.
     ///
-    /// The first one ends every session and keeps new ones from opening, so nothing can be claimed
-    /// until the last one begins the epoch. Whoever calls again after a failure in between goes on.
+    /// The first step ends every session and blocks new ones, so nothing can be claimed until the
+    /// last step begins the epoch. After a failure, calling this again resumes the work.
     package func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity {
         try await ready()
         cache.forgetAll()
@@ -151,13 +153,13 @@ extension EtcdLeaseStore {
         }
     }
 
-    /// Moves one job's cursor to `now`, closes its runs and forgets what waits.
+    /// Moves one job's cursor to `now`, closes its runs and drops its waiting starts.
     private func accept(_ uid: UID, of epoch: UInt32, at now: Instant) async throws(StoreError) {
         var attempt = 0
         while true {
             var slice = slice()
             try await load([uid], everythingOf: true, into: &slice)
-            // The epoch that is about to begin tells where fences go on.
+            // The upcoming epoch determines where fencing tokens continue.
             slice.model.epoch = epoch
             let before = slice.model
             var model = before
@@ -209,7 +211,7 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice {
-    /// The list's own key as `model` has left it.
+    /// Returns the value of the job list's head key for `model`.
     func headValue(of model: StoreModel) -> HeadValue {
         HeadValue(
             epoch: model.epoch,

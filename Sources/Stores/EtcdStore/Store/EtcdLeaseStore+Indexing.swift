@@ -1,4 +1,4 @@
-// Keeping the index of runs up to date, apart from claims and finishes.
+// Maintenance of the run index, which is updated separately from claims and finishes.
 
 internal import LockLease
 internal import Vocabulary
@@ -65,13 +65,13 @@ extension EtcdLeaseStore {
         if pagesLeft > 0 { update.state.resumeKey = [] }
     }
 
-    /// Whether less than half of the quota is in use; some releases tell that only to root.
+    /// Whether less than half of the quota is in use; some etcd releases report that only to root.
     private func hasRoomForIndex() async -> Bool {
         guard let status = await ifAvailable({ try await gateway.status() }) else { return true }
         return status.sizeInUse < (status.quota > 0 ? status.quota : settings.quotaBytes) / 2
     }
 
-    /// The writes that replace the entries of `old` by those of `new`; they can be repeated.
+    /// Returns the idempotent writes that replace the index entries of `old` with those of `new`.
     private func indexWrites(
         from old: [RunRecord],
         to new: [RunRecord],
@@ -90,7 +90,8 @@ extension EtcdLeaseStore {
         return wanted.map { KeyOperation.put($0, []) } + outdated.map(KeyOperation.delete)
     }
 
-    /// Writes `operations` in small transactions, each with the state, and at least that.
+    /// Writes `operations` in small transactions that each save the state; at least one is always
+    /// sent.
     private func write(
         _ operations: [KeyOperation],
         in update: inout IndexUpdate

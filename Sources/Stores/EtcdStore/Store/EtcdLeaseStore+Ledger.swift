@@ -82,7 +82,7 @@ extension EtcdLeaseStore {
             running += entries.map { UID(String(decoding: $0.value, as: UTF8.self)) }
             return true
         }
-        // A job never changes its tenant, so here the cache can be believed.
+        // A job never changes its tenant, so the cache is reliable here.
         var owners = running.reduce(into: [UID: String]()) { $0[$1] = cache[$1]?.gate?.name.tenant }
         var others = self.slice()
         try await load(
@@ -98,7 +98,8 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice {
-    /// That each tenant still has no quota, or else has started nothing since the slice was read.
+    /// The conditions that each tenant still has no quota, or has started nothing since the slice
+    /// was read.
     func quotaConditions(_ keys: StoreKeys) -> [KeyCondition] {
         model.tenants.sorted().map { tenant in
             let isLimited = model.runningByTenant[tenant] != nil

@@ -1,14 +1,14 @@
-// The list: commits, its history, and its state.
+// The job list in etcd: commits, their history, and the current state.
 
 package import LockLease
 internal import Sealing
 package import Vocabulary
 
 extension EtcdLeaseStore {
-    /// Jobs of one commit whose cursors are compared as well; of more, only the head is.
+    /// The most jobs whose cursors a commit compares; a larger commit compares only the head.
     ///
-    /// Cursors matter to a commit only for the pulse, which then simply moves, and for the fence
-    /// of a job that is deleted and made anew in one commit.
+    /// Cursors matter to a commit only for the pulse, which is then always advanced, and for the
+    /// fencing token of a job that is deleted and recreated in one commit.
     private static let comparedJobs = 90
 
     package func commit(
@@ -41,7 +41,7 @@ extension EtcdLeaseStore {
         floor: HeadValue
     ) async throws(StoreError) -> ChangeBatch {
         let gone = StoreError.compacted(floor: Revision(epoch: floor.epoch, sequence: floor.floor))
-        // A move does not copy the log of changes.
+        // A move to another store does not copy the change log.
         if case .moved = kept { throw gone }
         guard case .commit(let sequence) = kept else {
             throw .incompatible("request \(id) was used for something else before")
@@ -55,7 +55,8 @@ extension EtcdLeaseStore {
 
     // MARK: What a commit reads
 
-    /// Loads what `edits` touch; answers what is remembered of the request.
+    /// Loads the data that `edits` affect, or returns the request's deduplication record if it has
+    /// one.
     private func load(
         _ edits: [ObjectEdit],
         _ places: [EtcdKey],
@@ -181,7 +182,7 @@ extension EtcdLeaseStore {
         try self.reading("the list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, reading.answers[0])
         }
-        // Refuses what goes back too far, and has no batches yet.
+        // This only checks that `revision` is not too old; the model has no batches yet.
         _ = try slice.model.changes(after: revision, limit: 0)
         let limit = bounded(limit)
         var batches: [ChangeBatch] = []
@@ -237,8 +238,8 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice {
-    /// Whether a commit has renamed a job, or deleted it and given its name to another: fences go
-    /// on from its own.
+    /// Whether a commit renames a job, or deletes it and reuses its name, so that fencing tokens
+    /// continue from the job's own.
     fileprivate func isRemade(_ uid: UID, in delta: StoreDelta) -> Bool {
         guard let name = rooms[uid]?.gate?.name else { return false }
         return delta.cursors.put.contains {
@@ -246,14 +247,14 @@ extension EtcdSlice {
         }
     }
 
-    /// What a commit writes of its jobs: their gates; the cursors of new ones; the skips of
-    /// restored ones; and what waited for deleted ones.
+    /// Returns a commit's writes for its jobs: their gates, the cursors of new jobs, the skips of
+    /// restored ones, and the removal of deleted jobs' waiting starts.
     func gateWrites(_ delta: StoreDelta, _ keys: StoreKeys) -> [KeyOperation] {
         var operations: [KeyOperation] = []
         for entry in delta.cursors.put {
             operations.append(.put(keys.gate(entry.key), entry.value.gateValue.bytes))
             if var cursor = rooms[entry.key]?.cursor, cursor.fence < entry.value.fence {
-                // Only a rename raises it, and then the commit compares the cursor.
+                // Only a rename raises the fencing token, and then the commit compares the cursor.
                 cursor.fence = entry.value.fence
                 operations.append(.put(keys.cursor(entry.key), cursor.bytes))
             }
@@ -275,7 +276,7 @@ extension EtcdSlice {
             guard var cursor = rooms[uid]?.cursor else { continue }
             cursor.waiting = 0
             cursor.special = []
-            // A large commit does not compare it, and must not undo the end of a run.
+            // A large commit does not compare the cursor, and must not undo the end of a run.
             let write = EtcdTransaction(
                 conditions: [.modified(keys.cursor(uid), at: rooms[uid]?.cursorRevision ?? 0)],
                 success: [.put(keys.cursor(uid), cursor.bytes)]
