@@ -9,7 +9,7 @@ struct BinaryHeap<Element: Comparable & Sendable>: Sendable {
     init() {}
 
     init(_ elements: [Element]) {
-        // What is in order is a heap.
+        // A sorted array is a valid heap.
         self.elements = elements.sorted()
     }
 
@@ -47,7 +47,7 @@ struct BinaryHeap<Element: Comparable & Sendable>: Sendable {
     /// The elements in no particular order.
     var all: [Element] { elements }
 
-    /// How many bytes it takes.
+    /// The heap's memory use in bytes.
     var footprint: Int { elements.capacity * MemoryLayout<Element>.stride }
 
     /// Empties the heap; the elements come in no particular order.

@@ -1,10 +1,10 @@
-// The calendars a node knows, and which plans go by them.
+// A node's calendars, and the plans that use them.
 
 internal import CronEval
 internal import LockLease
 internal import Vocabulary
 
-/// Calendars by name, each with the plans that name it, whether it is there or not.
+/// Calendars by name, and the plans that refer to each name, even if that calendar is missing.
 struct CalendarTable: Sendable {
     private var entries: [ObjectKey: CalendarEntry] = [:]
     private var users: [ObjectKey: Set<JobPlan.Index>] = [:]
@@ -16,33 +16,33 @@ struct CalendarTable: Sendable {
 
     var names: Set<ObjectKey> { Set(entries.keys) }
 
-    /// Answers whether it says something new.
+    /// Stores `entry` if it is newer than the known one, and returns whether it was.
     mutating func put(_ entry: CalendarEntry) -> Bool {
         if let known = entries[entry.name], known.revision >= entry.revision { return false }
         entries[entry.name] = entry
         return true
     }
 
-    /// Takes it as the whole list has it; answers whether that is something else.
+    /// Stores `entry` from a full load of the job list, and returns whether it differs.
     ///
-    /// It may be older than what is known: the list's history may have gone back.
+    /// It may be older than the known entry, since the history may have been rolled back.
     mutating func load(_ entry: CalendarEntry) -> Bool {
         guard entries[entry.name] != entry else { return false }
         entries[entry.name] = entry
         return true
     }
 
-    /// Answers whether it was there.
+    /// Removes the calendar, and returns whether it existed.
     mutating func remove(_ name: ObjectKey) -> Bool {
         entries.removeValue(forKey: name) != nil
     }
 
-    /// The plans that name the calendar, in order: the same events, the same actions.
+    /// The plans that use the calendar, sorted so that the same events yield the same actions.
     func plans(using name: ObjectKey) -> [JobPlan.Index] {
         (users[name] ?? []).sorted()
     }
 
-    /// Takes note of which calendars the plan names from now on.
+    /// Records which calendars `plan` now uses.
     mutating func record(_ plan: JobPlan.Index, uses use: CalendarUse?, in tenant: String) {
         for name in uses.removeValue(forKey: plan) ?? [] {
             users[name]?.remove(plan)
@@ -54,7 +54,7 @@ struct CalendarTable: Sendable {
         for name in names { users[name, default: []].insert(plan) }
     }
 
-    /// The states that a claim by `use` goes by; calendars that are not there are left out.
+    /// The calendar versions on which a claim under `use` depends; missing calendars are omitted.
     func marks(of use: CalendarUse?, in tenant: String) -> [CalendarVersion] {
         (use?.names ?? []).compactMap { name in
             self[name, in: tenant].map { CalendarVersion(name: name, digest: $0.digest) }
@@ -66,14 +66,14 @@ struct CalendarTable: Sendable {
     }
 }
 
-/// Makes the stretches of a job's life into compiled ones, cut where its calendars changed.
+/// Compiles the periods of a job's schedule history, splitting them where its calendars changed.
 struct SpanCompiler {
     let outline: JobOutline
     let calendars: CalendarTable
     private(set) var spans: [JobPlan.Span] = []
-    /// Why nothing of the job may be due: a schedule that cannot be read, a calendar not there.
+    /// Why the job cannot be scheduled: an invalid schedule or a missing calendar.
     private(set) var fault: String?
-    /// Where the last stretch begins that edits of the job or of its calendars have closed.
+    /// The end of the latest period that an edit of the job or of its calendars has closed.
     private(set) var lastEraEnd: Instant?
 
     init(outline: JobOutline, calendars: CalendarTable) {
@@ -82,7 +82,7 @@ struct SpanCompiler {
         lastEraEnd = outline.job.eras.map(\.until).max()
     }
 
-    /// Takes shares of schedules for every stretch; the spans' owner gives them back.
+    /// Acquires a shared schedule for every period; the spans' owner must release them.
     mutating func compile(with library: inout ScheduleLibrary) {
         var start = Instant.startOfTime
         for stretch in outline.job.stretches {
@@ -108,7 +108,7 @@ struct SpanCompiler {
         let tenant = outline.tenant
         let missing = use.names.filter { calendars[$0, in: tenant] == nil }
         guard missing.isEmpty else {
-            // What a past stretch went by may be gone; what the job says now must be there.
+            // A past period's calendars may have been deleted, but the current ones must exist.
             if !stretch.isPast {
                 fault = fault ?? "there is no calendar \(missing.joined(separator: ", "))"
             }

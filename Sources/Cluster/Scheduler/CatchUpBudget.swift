@@ -1,10 +1,10 @@
-// How many missed runs may be made up for now: on-time work comes first.
+// Rate-limits catch-up runs, so that on-time work comes first.
 
 internal import Vocabulary
 
-/// A bucket of permits for catch-up runs, refilled by elapsed time.
+/// A token bucket for catch-up runs, refilled by elapsed time.
 ///
-/// It holds what a second gives, so that a few missed runs are made up for at once.
+/// It holds one second's worth of permits, so that a few missed runs start at once.
 struct CatchUpBudget: Sendable {
     private let rate: Int
     private var permits: Double
@@ -15,7 +15,7 @@ struct CatchUpBudget: Sendable {
         permits = Double(rate)
     }
 
-    /// Whole permits at `now`.
+    /// Refills the bucket, and returns the number of whole permits available at `now`.
     mutating func available(at now: MonotonicInstant) -> Int {
         if let last = countedAt, last < now {
             permits = min(Double(rate), permits + last.duration(to: now).inSeconds * Double(rate))
@@ -28,10 +28,10 @@ struct CatchUpBudget: Sendable {
         permits -= Double(count)
     }
 
-    /// Permits come in handfuls, so that runs are claimed together.
+    /// The batch size in which permits are released, so that runs are claimed together.
     var handful: Int { max(1, rate / 4) }
 
-    /// When the next handful is there, counted from the last look.
+    /// When the next batch of permits is available, counted from the last refill.
     var nextHandful: MonotonicInstant? {
         let missing = max(0, Double(handful) - permits)
         let wait = Duration.milliseconds(Int64((missing / Double(rate) * 1_000).rounded(.up)) + 1)

@@ -1,11 +1,11 @@
-// How long claims take, for how long the next in the ranking should wait.
+// Tracks claim latency, which determines how long the next node in the ranking waits.
 
 internal import Vocabulary
 
-/// The last few claims' times from sending to answer.
+/// The round-trip times of recent claims.
 struct ClaimLatency: Sendable {
     private static let limit = 200
-    /// Fewer say nothing about a hundredth.
+    /// The fewest samples from which a 99th percentile is computed.
     private static let least = 20
 
     private var times: [Duration] = []
@@ -20,9 +20,9 @@ struct ClaimLatency: Sendable {
         next = (next + 1) % Self.limit
     }
 
-    /// What 99 of 100 claims take at most; `nil` before there are enough.
+    /// The 99th percentile of claim latency; `nil` until there are enough samples.
     ///
-    /// - Complexity: O(n log n) of at most 200.
+    /// - Complexity: O(n log n), where n is at most 200.
     var p99: Duration? {
         guard times.count >= Self.least else { return nil }
         let rank = (times.count * 99 + 99) / 100

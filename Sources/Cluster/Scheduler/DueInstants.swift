@@ -1,9 +1,9 @@
-// The instants of a job between two times, one by one.
+// Iterates over a job's scheduled times within a range.
 
 internal import CronEval
 package import Vocabulary
 
-/// Every instant of a timeline in `(after, through]`, oldest first, those of pauses included.
+/// Every scheduled time of a timeline in `(after, through]`, oldest first, including paused ones.
 package struct DueInstants: Sequence, Sendable {
     private let timeline: Timeline
     private let after: Instant

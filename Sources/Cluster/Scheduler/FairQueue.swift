@@ -1,10 +1,10 @@
-// What may be claimed, tenant by tenant in turn.
+// A queue of claimable work that serves tenants round-robin.
 
 /// A queue in which a tenant's item waits for at most one item of each other tenant.
 ///
 /// - SeeAlso: Nagle, "On Packet Switches with Infinite Storage", RFC 970.
 struct FairQueue: Sendable {
-    /// None is empty.
+    /// The queue of each tenant; empty queues are removed.
     private var lanes: [String: BinaryHeap<ReadyItem>] = [:]
     /// The tenants with a lane, the next one first.
     private var turns: [String] = []

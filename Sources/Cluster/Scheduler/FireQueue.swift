@@ -1,16 +1,16 @@
-// When each job needs attention: lists by the second, and a heap of alarms.
+// The queue of job due times: a linked list per second, and a heap of alarms.
 
 internal import Vocabulary
 
-/// Slots by time, without a byte of its own per job.
+/// Orders job slots by time, with no per-job memory of its own.
 ///
-/// Instants that a job's plan names are *filed*: all slots of one second are a list, linked through
-/// the jobs' records, and a heap has one entry per second. Many jobs share few seconds, so filing
-/// and taking one out costs nothing that grows with their number. The list forgets milliseconds;
-/// whoever opens it works them out anew. Everything else is an *alarm*, exact, in a heap; there are
-/// only as many as jobs that are being dealt with.
+/// Scheduled times from a job's plan are *filed*: the slots of one second form a list linked
+/// through the job records, and a heap has one entry per second. Many jobs share few seconds, so
+/// insertion and removal do not slow down with the number of jobs. A list drops the milliseconds,
+/// which the caller recomputes on opening it. Any other time is an exact *alarm* in a heap; only
+/// jobs that are being processed have one.
 ///
-/// Equal times come out by slot, so that a replay finds the same order.
+/// Ties are ordered by slot, so that a replay gives the same order.
 struct FireQueue: Sendable {
     struct Fire: Comparable, Sendable {
         let at: Int64
@@ -23,9 +23,9 @@ struct FireQueue: Sendable {
     private struct Bucket: Sendable {
         var second: Int64
         var head = FireQueue.nobody
-        /// The least milliseconds that were filed; those of jobs that have left may be less.
+        /// The smallest millisecond offset filed; a lower bound, since that job may have left.
         var least: UInt16 = 999
-        /// Whether none was filed but at the full second.
+        /// Whether every slot was filed at the whole second.
         var isWhole = true
     }
 
@@ -38,7 +38,7 @@ struct FireQueue: Sendable {
         }
     }
 
-    /// The second of a bucket that is vacant: no instant of a plan lies in it.
+    /// The second that marks a vacant bucket; no scheduled time falls in it.
     private static let never = Int64.min / 1_000
     fileprivate static let nobody = UInt32.max >> 1
     /// Set in the link that leads back from a list's first slot to its bucket.
@@ -50,15 +50,15 @@ struct FireQueue: Sendable {
     private var seconds = BinaryHeap<Second>()
     private var alarms = BinaryHeap<Fire>()
     private var alarmCount = 0
-    /// What was filed and is due, latest first.
+    /// The due slots from opened lists, latest first.
     private var run: [Fire] = []
 
-    /// How many slots it holds.
+    /// The number of slots in the queue.
     private(set) var count = 0
 
     // MARK: Putting in and taking out
 
-    /// Files `slot`, which the queue does not hold, at an instant that its plan names.
+    /// Files `slot`, which must not be queued, at a scheduled time of its plan.
     mutating func file(_ slot: JobSlot, at instant: Instant, _ jobs: inout JobTable) {
         var spot = spot(at: instant)
         var record = jobs[record: slot]
@@ -66,20 +66,20 @@ struct FireQueue: Sendable {
         jobs[record: slot] = record
     }
 
-    /// An instant, and the list that slots are filed in at it; that may be there no more.
+    /// A time with a cached reference to its bucket, which may be stale.
     struct Spot: Sendable {
         let instant: Instant
         fileprivate var bucket: UInt32
     }
 
-    /// Where to file what is due at `instant`.
+    /// Finds or creates the bucket for slots that are due at `instant`.
     mutating func spot(at instant: Instant) -> Spot {
         Spot(instant: instant, bucket: bucket(of: instant.unixSeconds))
     }
 
-    /// As ``file(_:at:_:)``, for many at the same instant.
+    /// Like ``file(_:at:_:)``, for filing many slots at the same time.
     ///
-    /// `record` is the slot's, which the caller puts into the table when it is complete.
+    /// `record` is the slot's record, which the caller writes to the table once it is complete.
     mutating func file(
         _ slot: JobSlot,
         _ record: inout JobRecord,
@@ -105,7 +105,7 @@ struct FireQueue: Sendable {
         count += 1
     }
 
-    /// Calls for `slot`, which the queue does not hold, at any time.
+    /// Sets an alarm at an arbitrary time for `slot`, which must not be queued.
     mutating func alarm(_ slot: JobSlot, at instant: Instant, _ jobs: inout JobTable) {
         let time = instant.unixMilliseconds
         jobs[record: slot].links = UInt64(bitPattern: time)
@@ -141,10 +141,10 @@ struct FireQueue: Sendable {
 
     // MARK: Asking
 
-    /// What comes next: a slot, or a list that has to be opened first.
+    /// The head of the queue: a slot, or a list that has to be opened first.
     enum First {
         case slot(JobSlot, at: Instant)
-        /// Nothing in it is due before.
+        /// An unopened list, in which nothing is due before `at`.
         case list(at: Instant)
 
         var at: Instant {
@@ -154,7 +154,7 @@ struct FireQueue: Sendable {
         }
     }
 
-    /// What comes next; forgets on the way what does not count any more.
+    /// Returns the head of the queue, discarding stale entries along the way.
     mutating func first(_ jobs: JobTable) -> First? {
         while let fire = run.last, !isCurrent(fire, .run, jobs) { run.removeLast() }
         while let fire = alarms.first, !isCurrent(fire, .alarm, jobs) { _ = alarms.popFirst() }
@@ -165,7 +165,7 @@ struct FireQueue: Sendable {
         if let alarm = alarms.first, fire.map({ alarm < $0 }) ?? true { fire = alarm }
         if let entry = seconds.first {
             let time = entry.second * 1_000 + Int64(buckets[Int(entry.bucket)].least)
-            // A list goes before a slot of the same time: there may be lower ones in it.
+            // On a tie the list goes first, since it may contain lower slots.
             if fire.map({ time <= $0.at }) ?? true {
                 return .list(at: Instant(unixMilliseconds: time))
             }
@@ -173,7 +173,7 @@ struct FireQueue: Sendable {
         return fire.map { .slot(JobSlot($0.slot), at: Instant(unixMilliseconds: $0.at)) }
     }
 
-    /// When an alarm was asked for `slot`; `nil` if none was.
+    /// The time of the alarm for `slot`; `nil` if it has none.
     func alarm(of slot: JobSlot, _ jobs: JobTable) -> Instant? {
         let record = jobs[record: slot]
         guard record.place == .alarm else { return nil }
@@ -192,7 +192,7 @@ struct FireQueue: Sendable {
 
     // MARK: Opening a list
 
-    /// Slots that were filed at instants of one second.
+    /// The slots that were filed within one second.
     struct List {
         let second: Int64
         /// Whether all were filed at the full second.
@@ -200,7 +200,7 @@ struct FireQueue: Sendable {
         var slots: [JobSlot] = []
     }
 
-    /// The earliest list, whose slots the queue then holds no more.
+    /// Removes and returns the earliest list.
     mutating func takeList(_ jobs: inout JobTable) -> List? {
         while let entry = seconds.popFirst() {
             guard places[entry.second] == entry.bucket else { continue }
@@ -220,9 +220,9 @@ struct FireQueue: Sendable {
         return nil
     }
 
-    /// Takes the slots of a list back, each at its own time.
+    /// Requeues the slots of an opened list, each at its exact time.
     mutating func takeBack(_ list: [(slot: JobSlot, at: Instant)], _ jobs: inout JobTable) {
-        // A few go better into the heap than many others to new places.
+        // For a few slots, heap inserts are cheaper than sorting a long `run` again.
         guard run.count < 8 * list.count else {
             for (slot, at) in list { alarm(slot, at: at, &jobs) }
             return
@@ -277,7 +277,7 @@ struct FireQueue: Sendable {
         UInt64(previous) << 32 | UInt64(next)
     }
 
-    /// How many bytes it takes, what was reserved included.
+    /// The queue's memory use in bytes, including reserved capacity.
     var footprint: Int {
         buckets.capacity * MemoryLayout<Bucket>.stride + vacant.capacity * 4
             + places.capacity * 16 + seconds.footprint + alarms.footprint

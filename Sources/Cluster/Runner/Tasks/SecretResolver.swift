@@ -3,27 +3,27 @@
 internal import Platform
 package import Vocabulary
 
-/// Finds secrets below the folders that the node's owner has named; nowhere else.
+/// Reads secret files, but only below the folders that the node's owner has configured.
 ///
-/// Values go to the task and into the log's mask. They are in no error, no record and no list.
+/// Values go only to the task and the log's mask, never into errors, records or the job list.
 package struct SecretResolver: Equatable, Sendable {
-    /// Where secrets may be, unless the owner says otherwise.
+    /// The default folder for secrets.
     package static let standardFolder = "/etc/rota/secrets"
 
     private var folders: [String]
-    /// Other tenants' folders, which may lie within these.
+    /// Other tenants' folders, which may be nested inside `folders`.
     private var reserved: [String] = []
 
-    /// - Parameter folders: Absolute paths; none: this node has no secrets for jobs.
+    /// - Parameter folders: Absolute paths; empty if this node has no secret files for jobs.
     package init(folders: [String] = [standardFolder]) {
         self.folders = folders
     }
 
-    /// What a tenant sees: its `own` folders if it has any, else these; none of `reserved`.
+    /// A tenant's resolver: its `own` folders, or else the shared ones, excluding `reserved`.
     func narrowed(to own: [String], besides reserved: [String]) -> Self {
         var narrowed = Self(folders: own.isEmpty ? folders : own)
         narrowed.reserved = reserved.filter { !own.contains($0) }
-        // A folder that is a tenant's is no longer everybody's.
+        // A folder assigned to a tenant is no longer shared.
         guard own.isEmpty else { return narrowed }
         let shared = Set(reserved.map { FileStore.realPath($0) ?? $0 })
         narrowed.folders.removeAll { shared.contains(FileStore.realPath($0) ?? $0) }
@@ -35,11 +35,11 @@ package struct SecretResolver: Equatable, Sendable {
         package let description: String
     }
 
-    /// The values by name; reads each file anew, so that a changed one counts from the next run on.
+    /// Returns the values by name, rereading each file so that a change applies to the next run.
     ///
-    /// `opened`: The tenant's stored secrets, which only the node can open.
+    /// `opened` holds the tenant's stored secrets, which only the node can decrypt.
     ///
-    /// - Throws: The first secret, by name, that cannot be had; `title` says what to call it.
+    /// - Throws: A failure for the first unavailable secret by name, labelled with `title`.
     package func values(
         of secrets: [String: SecretReference],
         opened: OpenedSecrets = OpenedSecrets(),
@@ -59,7 +59,7 @@ package struct SecretResolver: Equatable, Sendable {
         return values
     }
 
-    /// What the file at `path` holds; a failure begins with `name`.
+    /// Reads the secret file at `path`; an error message starts with `name`.
     func value(of path: String, called name: String) throws(Failure) -> String {
         do throws(SecretFile.Refusal) {
             return try SecretFile.read(path, below: folders, reserved: reserved)

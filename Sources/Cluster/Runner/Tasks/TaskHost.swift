@@ -6,7 +6,7 @@ package import Platform
 /// Where a host's rule comes from.
 package enum RuleSource: Equatable, Sendable {
     case fixed(HostRule)
-    /// Its file, read for each run: a runner outlives its node, and what it held would grow old.
+    /// The rule's file, reread for each run: a runner outlives its node, so a copy would go stale.
     case host(RunnerHost)
 
     /// The rule in force now.
@@ -20,18 +20,18 @@ package enum RuleSource: Equatable, Sendable {
     }
 }
 
-/// This host, as tasks find it.
+/// The rules and resources that this host provides to tasks.
 package struct TaskHost: Sendable {
     package var rules: RuleSource
-    /// `nil`: runs have no cgroups of their own.
+    /// The root of the runs' cgroups; `nil` if runs get none.
     package var cgroups: CgroupRoot?
     /// Where the values of secrets are found.
     package var secrets: SecretResolver
     /// Which addresses HTTP tasks may reach.
     package var addresses: AddressRule
-    /// As whom tasks run that name no user; `nil`: as the runner's own.
+    /// The default user for tasks; `nil` means the runner's own user.
     package var taskUser: String?
-    /// What is started for ``SQLProcess``: this very program, also once an upgrade has replaced it.
+    /// The program for ``SQLProcess``: the running binary, even after an upgrade has replaced it.
     package var sqlProgram = OwnProgram.path
     /// Where the folders of runs are made.
     package var temporaryFolder =
@@ -52,9 +52,9 @@ package struct TaskHost: Sendable {
 }
 
 extension TaskHost {
-    /// This host as the tasks of `tenant` find it now.
+    /// The current rules and resources of this host for `tenant`.
     ///
-    /// - Throws: ``SpawnError/forbidden(_:)`` if its rule cannot be read, or names other tenants.
+    /// - Throws: ``SpawnError/forbidden(_:)`` if the rule is unreadable or excludes the tenant.
     func serving(_ tenant: String) throws(SpawnError) -> TenantHost {
         let rule: HostRule
         do throws(HostRuleError) {

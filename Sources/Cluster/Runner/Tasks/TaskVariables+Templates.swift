@@ -1,12 +1,11 @@
-// What the templates of a task are filled with.
+// The values for a task's templates.
 
 internal import Platform
 internal import LockLease
 internal import Vocabulary
 
 extension TaskVariables {
-    /// A value for each ``RunVariable``, and for each of `secrets`, which are values by
-    /// name as the node has read them.
+    /// The template values for each ``RunVariable`` and for `secrets`, which are keyed by name.
     static func values(
         for order: RunOrder,
         secrets: [String: String]
@@ -24,7 +23,7 @@ extension TaskVariables {
 
     /// `task` with its parameters and the results of other jobs in its environment.
     ///
-    /// The host's rule judges them afterwards, as it does the rest.
+    /// The host rule checks these afterwards, like all other variables.
     static func giving<Process: ProcessTask>(
         _ values: [String: String],
         to task: Process,
@@ -77,7 +76,7 @@ extension RunOrder {
 }
 
 extension JobSpec {
-    /// The texts as which `secrets` may come back in a run's output: also as they were sent.
+    /// The forms in which `secrets` may appear in a run's output: plain, and escaped as sent.
     func printedForms(of secrets: [String: String]) -> [String] {
         let plain = Array(secrets.values)
         guard !plain.isEmpty else { return [] }
@@ -86,7 +85,7 @@ extension JobSpec {
             escaped += (plain + escaped).map {
                 String(decoding: RowText.escaped($0), as: UTF8.self)
             }
-            // As a column of bytes, if it has the size of a password.
+            // A password-sized secret may also appear in hexadecimal, from a binary column.
             escaped += plain.filter { RunLog.passwordBytes.contains($0.utf8.count) }.map {
                 String(decoding: RowText.digits(of: Array($0.utf8)), as: UTF8.self)
             }

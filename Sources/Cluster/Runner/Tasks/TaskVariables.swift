@@ -1,4 +1,4 @@
-// What a task is told about the run it is.
+// The environment variables and headers that describe a run to its task.
 
 internal import LockLease
 internal import Platform
@@ -8,7 +8,7 @@ internal import Vocabulary
 enum TaskVariables {
     /// The variable that names the folder with a run's script and files.
     static let folder = "ROTA_FILES"
-    /// Without it, Python holds back what it prints to a pipe, and loses that when it is killed.
+    /// The variable that stops Python from buffering piped output, which it would lose if killed.
     static let unbuffered = "PYTHONUNBUFFERED"
 
     /// Where a task looks for programs unless its job says otherwise.
@@ -16,13 +16,13 @@ enum TaskVariables {
         ProcessVariables.value(of: "PATH") ?? "/usr/local/bin:/usr/bin:/bin"
     }
 
-    /// The environment of a shell task: the node's minimum, the job's own, and Rota's over both.
+    /// The environment of a shell task: the node's minimum, overridden by the job's, then Rota's.
     ///
     /// - Parameters:
     ///   - order: The run.
-    ///   - task: What it runs.
-    ///   - user: As whom the task runs if it says so itself.
-    ///   - secrets: Their values by name.
+    ///   - task: The run's task.
+    ///   - user: The user that the task runs as, if it specifies one.
+    ///   - secrets: The secrets' values by name.
     /// - Returns: The whole environment.
     static func environment(
         for order: RunOrder,
@@ -42,7 +42,7 @@ enum TaskVariables {
         return variables.merging(given(to: task, for: order, secrets: secrets)) { _, own in own }
     }
 
-    /// What every program gets: the job's variables, its secrets, and Rota's.
+    /// The variables that every program gets: the job's own, its secrets, and Rota's.
     static func given(
         to task: some ProgramTask,
         for order: RunOrder,
@@ -58,7 +58,7 @@ enum TaskVariables {
         return variables
     }
 
-    /// The headers of an HTTP task: the job's own, and Rota's over them.
+    /// The headers of an HTTP task: the job's own, overridden by Rota's.
     static func headers(for order: RunOrder, task: HTTPTask) -> [(name: String, value: String)] {
         var ours = [
             (name: "Idempotency-Key", value: order.idempotencyKey),
@@ -72,7 +72,7 @@ enum TaskVariables {
         let own = task.headers.sorted { $0.key < $1.key }
             .filter { !names.contains($0.key.lowercased()) }
         let defaults = [
-            // Some servers refuse who does not say; RFC 9110, section 10.1.5.
+            // Some servers reject requests without a user agent; RFC 9110, section 10.1.5.
             (name: "User-Agent", value: "rota/\(rotaVersion)"),
             (name: TraceContext.header, value: order.grant.trace.traceparent),
         ]

@@ -1,26 +1,26 @@
-// Every process and every secret of a tenant's work comes from here.
+// The single source of all processes and secrets for a tenant's work.
 
 internal import HTTPClient
 internal import LockLease
 internal import Platform
 internal import Vocabulary
 
-/// What a host gives one tenant, by its rule as it was at one moment.
+/// One tenant's permissions and resources on this host, from a snapshot of the host rule.
 struct TenantHost: Sendable {
-    /// The most that a file of certificates may have; Debian's list of all authorities has a fifth.
+    /// The size limit for a certificate file, five times Debian's bundle of all authorities.
     private static let certificateBytes = 1 << 20
 
     let tenant: String
     let rule: HostRule
-    /// As whom tasks run that name no user; `nil`: as the runner's own.
+    /// The default user for tasks; `nil` means the runner's own user.
     let taskUser: String?
     let secrets: SecretResolver
-    /// `nil`: runs have no cgroups of their own.
+    /// The root of the runs' cgroups; `nil` if runs get none.
     let cgroups: CgroupRoot?
 
-    /// What to start for a shell task, with the limits that it has in all.
+    /// The command for a shell task, with its effective limits.
     ///
-    /// For a script that is its interpreter, which still lacks the script's path.
+    /// For a script this is its interpreter, without the script's path yet.
     ///
     /// - Throws: ``SpawnError`` if it may not be started here.
     func command(
@@ -31,7 +31,7 @@ struct TenantHost: Sendable {
         var task = spec
         task.user = spec.user ?? taskUser
         if spec.directory == ShellTask.home {
-            // Where that is only this host knows; its rule judges what it is.
+            // The home directory is host-specific; resolve it first, so the rule checks that path.
             let home = (try task.user.map(Self.lookUp) ?? .own).home
             task.directory = home.isEmpty ? "/" : home
         }
@@ -55,7 +55,7 @@ struct TenantHost: Sendable {
         return command
     }
 
-    /// What podman is to be told for a container task.
+    /// The podman plan for a container task.
     ///
     /// - Throws: ``SpawnError`` if it may not be started here.
     func plan(
@@ -74,7 +74,7 @@ struct TenantHost: Sendable {
         return plan
     }
 
-    /// What to start for work that Rota does for the tenant: as its user, within the rule's limits.
+    /// The command for a helper that Rota runs as the tenant's user, within the rule's limits.
     ///
     /// - Throws: ``SpawnError`` if the rule does not allow that user.
     func command(
@@ -96,9 +96,9 @@ struct TenantHost: Sendable {
         return command
     }
 
-    /// Starts `command` so that all that comes out of it is found by `name`, and ended with it.
+    /// Starts `command` so that all its descendants can be found by `name` and ended with it.
     ///
-    /// - Returns: The child, and the cgroup that was made for it, which the caller removes.
+    /// - Returns: The child, and the cgroup created for it, which the caller removes.
     func spawn(
         _ command: ChildCommand,
         named name: String,
@@ -124,11 +124,11 @@ struct TenantHost: Sendable {
         }
     }
 
-    /// What the files of an HTTP task hold; its private key is a secret like any other.
+    /// Reads the TLS files of an HTTP task; its private key is treated like any other secret.
     ///
-    /// libcurl gets no path: a pipe in a file's place would hold up everybody's requests.
+    /// libcurl never gets a path: a pipe in place of a file would block every tenant's requests.
     ///
-    /// - Throws: ``SpawnError/forbidden(_:)`` with the file that cannot be had.
+    /// - Throws: ``SpawnError/forbidden(_:)`` naming the file that cannot be read.
     func identity(of task: HTTPTask) throws(SpawnError) -> HTTPIdentity {
         let files = task.files
         var identity = HTTPIdentity()
@@ -147,7 +147,7 @@ struct TenantHost: Sendable {
         return identity
     }
 
-    /// What the file at `path` holds; a failure begins with `name`.
+    /// Reads the certificate file at `path`; an error message starts with `name`.
     static func certificates(in path: String, called name: String) throws(SpawnError) -> String {
         do throws(SystemError) {
             if let file = try TrustedFile.read(path, limit: certificateBytes) {
@@ -166,7 +166,7 @@ struct TenantHost: Sendable {
     ) -> ChildCommand {
         var command = ChildCommand(program: program, arguments: arguments)
         command.directory = user == nil ? nil : "/"
-        // Who is it already need not become it, and could not without being root.
+        // Do not switch to the runner's own user: that is unnecessary, and would require root.
         command.identity = user?.userID == HostUser.ownID ? nil : user
         command.limits = rule.limits
         command.isWithoutNewPrivileges = !rule.allowsNewPrivileges
@@ -189,7 +189,7 @@ struct TenantHost: Sendable {
 }
 
 extension SpawnError {
-    /// What `ask` answers; the host's refusal becomes ``forbidden(_:)``.
+    /// Returns the result of `ask`, converting a host refusal to ``forbidden(_:)``.
     static func forbidding<Answer>(_ ask: () throws(HostRefusal) -> Answer) throws(Self) -> Answer {
         do throws(HostRefusal) {
             return try ask()

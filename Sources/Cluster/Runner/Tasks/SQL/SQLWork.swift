@@ -3,10 +3,10 @@
 internal import ODBC
 internal import Vocabulary
 
-/// Carries out one request.
+/// Executes one SQL request.
 ///
-/// Blocks its thread throughout. Before each step it asks `watch` whether it may go on, and it
-/// hands `watch` what ends the step that comes.
+/// Blocks its thread throughout. Before each step it checks `watch` for cancellation, and it gives
+/// `watch` the means to cancel the coming step.
 struct SQLWork {
     private let task: SQLTask
     private let connection: ConnectionText
@@ -21,7 +21,7 @@ struct SQLWork {
         wantsTable = request.wantsTable
     }
 
-    /// Does it, and answers how it ended.
+    /// Executes the request and returns its outcome.
     func run(_ watch: some SQLWatch) -> SQLEnd {
         var table: [[String]] = []
         do throws(SQLFailure) {
@@ -33,7 +33,7 @@ struct SQLWork {
         }
     }
 
-    /// Answers how many rows it has found and changed; `nil`: an earlier attempt has done it.
+    /// Returns the number of rows found and changed; `nil` if an earlier attempt did the work.
     private func perform(
         _ watch: some SQLWatch,
         table: inout [[String]]
@@ -121,13 +121,13 @@ struct SQLWork {
 
     // MARK: Once
 
-    /// Sees to it that the table is there; creating it is a transaction of its own.
+    /// Ensures that the guard table exists, creating it in a separate transaction.
     private func prepareGuard(
         _ row: GuardRow,
         on session: Connection
     ) throws(SQLFailure) {
         func isThere() -> Bool {
-            // A statement that failed spoils the transaction of some databases.
+            // In some databases, a failed statement aborts the transaction.
             defer { bestEffort { try session.rollBack() } }
             do throws(ODBCError) {
                 _ = try row.find(on: session)
@@ -142,7 +142,7 @@ struct SQLWork {
             try session.statement().run(GuardRow.definition)
             try session.commit()
         } catch {
-            // Somebody else may have been quicker; then it is there now.
+            // Another run may have created the table first.
             bestEffort { try session.rollBack() }
             refusal = error
         }
@@ -154,7 +154,7 @@ struct SQLWork {
         )
     }
 
-    /// Writes the guard row, or answers that the effect is there already.
+    /// Inserts the guard row, or returns true if the effect was already committed.
     private func isDone(
         _ row: GuardRow,
         on session: Connection,
@@ -182,7 +182,7 @@ struct SQLWork {
         }
     }
 
-    /// A row that outlives a rollback would pass the next attempt off as done.
+    /// Deletes a guard row that survived a rollback, or the next attempt would count as done.
     private func takeBackGuard(on session: Connection, _ watch: some SQLWatch) {
         defer { bestEffort { try session.rollBack() } }
         do throws(ODBCError) {
@@ -217,7 +217,7 @@ struct SQLWork {
             guard let guardRow else {
                 throw SQLFailure("\(error). Nobody knows whether it took effect")
             }
-            // The guard row knows, if somebody can be asked.
+            // If the database is reachable, the guard row shows whether the commit succeeded.
             let found = ifSuccessful { try Connection(to: connection, within: connectPatience) }
                 .flatMap { fresh in ifSuccessful { try guardRow.find(on: fresh) } }
             guard case .isDone(guardRow.run) = found else {
@@ -251,16 +251,16 @@ struct SQLFailure: Error {
     }
 }
 
-/// What an SQL task needs of whoever watches over it; called on the task's thread.
+/// The cancellation and output hooks of an SQL task; called on the task's thread.
 protocol SQLWatch {
-    /// Throws once the task is to end.
+    /// Throws if the task has been cancelled.
     func check() throws(SQLFailure)
-    /// Takes what ends the statement that comes; throws once the task is to end.
+    /// Registers the canceller of the next statement; throws if the task has been cancelled.
     func begin(_ canceller: Canceller) throws(SQLFailure)
     func endStatement()
-    /// Takes output; may wait until there is room for more.
+    /// Accepts output; may block until there is room for more.
     func print(_ bytes: [UInt8])
-    /// Passes on what has been printed, and then `reply`.
+    /// Flushes the printed output, then sends `reply`.
     func send(_ reply: SQLReply)
 }
 

@@ -5,22 +5,21 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// Makes a folder for each run that brings files, and removes it; called on the manager's loop
-/// only.
+/// Creates and removes a folder for each run with files; called on the manager's loop only.
 ///
-/// All lie in one folder of the runner's, the shelf, which others can pass and not list. A note in
-/// the data folder names each with its owner, so that the next life finds what this one leaves.
-/// Anybody can put things on the shelf, so what is found there decides nothing.
+/// All are inside one parent folder, `shelf`, which other users can traverse but not list. A marker
+/// file in the data folder names each folder and its owner, so that the next runner process finds
+/// leftovers. Any user can create entries in the parent, so its contents are not trusted.
 final class RunFolders: Sendable {
     private let place: String
-    /// Has a file for each folder, of the same name.
+    /// The directory with one marker file per run folder, under the same name.
     private let notes: String
     private let loop: EventLoop
     private let log: DaemonLog
     private let removals = Atomic(0)
     private let lastCache = Mutex<String?>(nil)
 
-    /// `place`: Where the shelf is made; every user of tasks has to reach it.
+    /// Creates the parent folder in `place` when needed; every task user must be able to reach it.
     init(in place: String, dataFolder: String, on loop: EventLoop, log: DaemonLog) {
         self.place = place
         notes = dataFolder + "/run-folders"
@@ -32,7 +31,7 @@ final class RunFolders: Sendable {
     struct Folder: Sendable {
         fileprivate let shelf: String
         fileprivate let name: String
-        /// By whose rights it is written and removed.
+        /// The user with whose permissions the folder is written and removed.
         fileprivate let owner: HostUser
 
         var path: String { "\(shelf)/\(name)" }
@@ -41,9 +40,9 @@ final class RunFolders: Sendable {
     /// Whether a folder is being removed.
     var isRemoving: Bool { removals.load(ordering: .acquiring) > 0 }
 
-    /// A new folder that has `files`, and that only `owner` enters.
+    /// Creates a folder that contains `files` and that only `owner` can access.
     ///
-    /// - Throws: ``SpawnError/forbidden(_:)`` with what the disk has refused; nothing stays then.
+    /// - Throws: ``SpawnError/forbidden(_:)`` with the disk's error; nothing is left behind.
     func make(with files: [TaskFile], for owner: HostUser) throws(SpawnError) -> Folder {
         var begun: Folder?
         do throws(SystemError) {
@@ -69,7 +68,7 @@ final class RunFolders: Sendable {
     /// Removes `folder` on a thread of its own: a task may have left a million files in it.
     func remove(_ folder: Folder) { remove(inTurn: [folder]) }
 
-    /// Removes all that a previous life has noted; call it before the first folder is made.
+    /// Removes the folders that a previous process recorded; call it before creating any.
     func removeLeftovers() {
         var left: [Folder] = []
         for name in FileStore.names(in: notes) ?? [] {
@@ -98,24 +97,26 @@ final class RunFolders: Sendable {
         }
     }
 
-    /// A folder that stays keeps its note, for the next life to try again.
+    /// Completes a removal; on failure the marker stays, so that the next runner retries.
     private func finish(_ folder: Folder, with failure: SystemError?) {
         if let failure {
             log.warning("run.folder-left", ["folder": folder.path, "error": "\(failure)"])
         } else {
             forget(folder.name)
         }
-        // On the loop, lest it go between its check and the next folder in it.
+        // Run on the loop, so that the parent cannot vanish between its check and its next use.
         loop.call { [self] in
             if Self.isOwn(folder.shelf) { OpenFolder.removeIfEmpty(folder.shelf) }
             removals.subtract(1, ordering: .releasing)
         }
     }
 
-    /// A note that stays costs the next life one look.
+    /// Removes a folder's marker file; a leftover one only costs the next runner one check.
     private func forget(_ name: String) { FileStore.discard("\(notes)/\(name)") }
 
-    /// The shelf is there only while something is on it, so somebody else may have taken its name.
+    /// Returns the parent folder, creating a new one unless the last is still ours.
+    ///
+    /// It is removed when empty, so another user may have taken its name.
     private func preparedCache() throws(SystemError) -> String {
         if let shelf = lastCache.withLock({ $0 }), Self.isOwn(shelf) { return shelf }
         let shelf = "\(place)/rota-runs-\(Self.unguessableName())"
@@ -128,7 +129,7 @@ final class RunFolders: Sendable {
         ifSuccessful { try OpenFolder(shelf) }?.ownerID == HostUser.ownID
     }
 
-    /// Whether a folder is at `path`; not if a file or a link has taken its name.
+    /// Whether `path` is a real folder, rather than a file or a link.
     private static func isFolder(_ path: String) -> Bool {
         let steps = TaskFile.steps(of: path)
         let above = (steps.dropLast() + ["."]).joined(separator: "/")
@@ -151,7 +152,7 @@ final class RunFolders: Sendable {
         }
     }
 
-    /// Tries more than once, since processes that were left alone may still write there.
+    /// Removes `folder` or returns the error; retries, since leftover processes may still write.
     private static func failure(ofRemoving folder: Folder) -> SystemError? {
         var failure: SystemError?
         for _ in 1...3 {
@@ -170,10 +171,10 @@ final class RunFolders: Sendable {
 }
 
 extension RunFolders.Folder {
-    /// The owner's user id and group id, and the shelf, with a blank between them.
+    /// The marker's contents: the owner's user id, group id and the parent folder, space-separated.
     fileprivate var note: [UInt8] { Array("\(owner.userID) \(owner.groupID) \(shelf)".utf8) }
 
-    /// `nil` if `note` is no ``note``, as after a power cut.
+    /// Parses a marker file; `nil` if it is invalid, as after a power cut.
     fileprivate init?(named name: String, note: [UInt8]) {
         let words = String(decoding: note, as: UTF8.self).split(separator: " ", maxSplits: 2)
         guard words.count == 3, let user = UInt32(words[0]), let group = UInt32(words[1]) else {

@@ -7,18 +7,18 @@ internal import Platform
 internal import Synchronization
 package import Vocabulary
 
-/// A command under way in a session of its own, and in a cgroup of its own where there are any.
+/// A running command in its own session, and in its own cgroup if cgroups are available.
 final class ShellRun: RunningTask {
     private let child: ChildProcess
     private let cgroup: CgroupFolder?
     private let cgroups: CgroupRoot?
     private let folders: RunFolders
-    /// `nil`: it brings no files.
+    /// The folder with the task's files; `nil` if it has none.
     private let folder: RunFolders.Folder?
 
-    /// Starts the task; its events come after this has returned.
+    /// Starts the task; its events arrive after this returns.
     ///
-    /// - Throws: ``SpawnError`` if nothing was started, also because the host does not allow it.
+    /// - Throws: ``SpawnError`` if nothing was started, including when the host forbids it.
     init(
         _ written: ShellTask,
         for order: RunOrder,
@@ -30,8 +30,8 @@ final class ShellRun: RunningTask {
     ) throws(SpawnError) {
         var task = written.asStarted
         let canStart = { Self.canStart($0, of: order, at: host, secrets: secrets) }
-        // A shell script has run under the task's shell in earlier releases, and has to go on
-        // running. Any other fails below, with the reason why its interpreter cannot start.
+        // Earlier releases ran shell scripts under the task's shell, which must keep working. Any
+        // other script fails below, with the reason why its interpreter cannot start.
         if task != written, !canStart(task),
             let other = Self.alternativesOnPath(to: task).first(where: canStart)
                 ?? (task.isRunByShell ? written : nil)
@@ -48,8 +48,8 @@ final class ShellRun: RunningTask {
             command.environment[TaskVariables.folder] = made.path
             if task.directory == nil, !written.attached.isEmpty { command.directory = made.path }
             if written.script == nil, task.script != nil, task.isRunByShell {
-                // A pasted `#!/bin/bash -eu -o pipefail` ran before it was obeyed, and has to go
-                // on.
+                // A pasted `#!/bin/bash -eu -o pipefail` worked when it was ignored, and still
+                // must.
                 command.arguments = command.arguments.flatMap {
                     $0.split(separator: " ").map(String.init)
                 }
@@ -70,7 +70,7 @@ final class ShellRun: RunningTask {
         self.folder = folder
     }
 
-    /// `task` with each program on its `PATH` that has the name of its script's interpreter.
+    /// Variants of `task`, one for each program on its `PATH` named like its script's interpreter.
     private static func alternativesOnPath(to task: ShellTask) -> [ShellTask] {
         guard let text = task.script?.text, let name = task.executable.split(separator: "/").last
         else { return [] }
