@@ -1,4 +1,4 @@
-// Runs, starts and events are stored with the name that their job had then.
+// Updates the job names in runs, starts and events, which are stored under the name of that time.
 
 package import Vocabulary
 
@@ -9,10 +9,10 @@ package struct JobNames: Sendable {
 
     private let lookUp: (@Sendable (Set<UID>) async -> [UID: ObjectKey])?
 
-    /// A job that `lookUp` leaves out keeps its stored name.
+    /// Creates a resolver; a job that `lookUp` omits keeps its stored name.
     package init(lookUp: (@Sendable (Set<UID>) async -> [UID: ObjectKey])?) { self.lookUp = lookUp }
 
-    /// `records` under their current names, with at most one lookup.
+    /// Returns `records` with their jobs' current names, using at most one lookup.
     func applied<Records: NamedAfterJobs>(to records: Records) async -> Records {
         guard let lookUp else { return records }
         var records = records
@@ -25,7 +25,7 @@ package struct JobNames: Sendable {
     }
 }
 
-/// An answer of the store that has both the uids and the names of jobs.
+/// A store result that contains both the uids and the names of jobs.
 protocol NamedAfterJobs: Sendable {
     /// Calls `visit` for each name, which it may change.
     mutating func visitNames(_ visit: (UID, inout ObjectKey) -> Void)

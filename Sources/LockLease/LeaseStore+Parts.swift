@@ -1,16 +1,17 @@
-// Which of an instant's parts says how it stands.
+// Finds the shard that represents the outcome of a scheduled time.
 
 package import Vocabulary
 
 extension LeaseStore {
-    /// The run that says how the instant of `run` stands: itself, or a part that has failed.
+    /// The run that represents the outcome of the scheduled time of `run`: itself or a failed
+    /// shard.
     package func speaking(for run: RunRecord) async throws(StoreError) -> RunRecord {
         guard run.cause.isPart, run.state.wentWell, let step = try await dividedStep(of: run.key)
         else { return run }
         return try await failedPart(of: step, run.key) ?? run
     }
 
-    /// The step of an instant with parts, as it is kept or as its runs tell.
+    /// The step of a sharded scheduled time, as stored or rebuilt from its runs.
     package func dividedStep(of key: RunKey) async throws(StoreError) -> FlowStep? {
         if let kept = try await steps(of: [key])[0] { return kept }
         var filter = RunFilter()
@@ -20,13 +21,12 @@ extension LeaseStore {
         filter.limit = 1_000
         let found = try await runs(filter).sorted { $0.fence < $1.fence }
         let step = FlowStep(rebuiltFrom: found, isWaiting: false, under: JobFlow())
-        // Parts whose records were pruned are not to be shown as failed.
+        // Shards whose records were pruned must not be shown as failed.
         let isWhole = Set(found.map(\.key.shard.index)).count >= step.parts.count
         return step.parts.count > 0 && isWhole ? step : nil
     }
 
-    /// The newest run that has ended as badly as `step`, which is that of `key`; `nil` if no part
-    /// has.
+    /// The latest run of a failed shard with the same outcome as `step`, the step of `key`, if any.
     package func failedPart(of step: FlowStep, _ key: RunKey) async throws(StoreError) -> RunRecord?
     {
         guard !step.parts.failed.isEmpty else { return nil }
@@ -35,7 +35,7 @@ extension LeaseStore {
         filter.from = key.instant
         filter.through = key.instant
         filter.states = [step.state]
-        // A newer failure may be of a part whose next attempt has gone well.
+        // A newer failure may belong to a shard whose retry succeeded.
         return try await runs(filter).first { step.parts.failed.contains($0.key.shard.index) }
     }
 }

@@ -3,78 +3,80 @@
 package import Vocabulary
 internal import Platform
 
-/// The shared, linearizable place: objects, sessions, cursors, claims, triggers and kills.
+/// The shared, linearizable store of objects, sessions, cursors, claims, triggers and kills.
 ///
-/// Every call is atomic and may be sent again with the same ``RequestID`` when its outcome is
-/// unknown. No wall clock that a caller hands in decides anything. The rules every back end keeps,
-/// and the conformance suite checks:
+/// Every call is atomic, and may be retried with the same ``RequestID`` if its outcome is unknown.
+/// No decision depends on a caller's wall clock. Every back end follows these rules, which the
+/// conformance suite checks:
 ///
-/// 1. Each call is linearizable; ``claim(_:id:items:)`` decides every item by itself in one commit.
-/// 2. ``StoreError/unknown(_:)`` is not ``StoreError/unavailable(_:)``: a repetition with the same
-///    request id answers the first outcome.
-/// 3. A claim fails with ``StoreError/sessionLost`` unless the session is live at the commit; a
-///    finish counts under the run's own fence and session for as long as the run is open, which is
-///    until somebody has taken the session over.
-/// 4. Fences of one job grow strictly in commit order, also across deletion and re-creation.
+/// 1. Each call is linearizable; ``claim(_:id:items:)`` decides every item separately in one
+///    commit.
+/// 2. ``StoreError/unknown(_:)`` is not ``StoreError/unavailable(_:)``: a retry with the same
+///    request id returns the first outcome.
+/// 3. A claim fails with ``StoreError/sessionLost`` unless the session is live at the commit. A
+///    finish is accepted under the run's own fencing token and session while the run is open, which
+///    is until the session is taken over.
+/// 4. A job's fencing tokens strictly increase in commit order, even across deletion and
+///    re-creation.
 /// 5. ``expire(_:observed:)`` succeeds only on the observed beat; a renewal in between defeats it.
 /// 6. Once ``commit(_:id:author:)`` has returned, no claim under an older revision commits.
-/// 7. Nor does a claim of instants that goes by an older state of a calendar: it names the digest
-///    of every calendar that its instants were worked out by, and each must be the store's.
-/// 8. Once a call could not reach the store (``StoreError/unavailable(_:)`` or
-///    ``StoreError/unknown(_:)``), every further one but ``identify()`` answers `unavailable`
-///    without being sent, until ``identify()`` has succeeded: what answers then may be a restored
-///    store, and ``WitnessedStore`` looks at its history before anything is decided by it. A store
-///    whose file cannot be exchanged under it need not do so.
+/// 7. No claim based on an outdated calendar commits: a claim names the digest of every calendar
+///    used to compute its scheduled times, and each must match the store's.
+/// 8. After a call fails to reach the store (``StoreError/unavailable(_:)`` or
+///    ``StoreError/unknown(_:)``), all calls except ``identify()`` fail with `unavailable` without
+///    being sent, until ``identify()`` succeeds. The store may have been restored meanwhile, so
+///    ``WitnessedStore`` checks its history before relying on it. A store whose file cannot be
+///    replaced while in use is exempt.
 ///
-/// A call with `posting` makes those writes to the ledger in its own commit, if it changes anything
-/// itself. So a repetition posts nothing.
+/// A call with `posting` makes those ledger writes in the same commit, but only if the call itself
+/// changes something. A repeated call therefore posts nothing.
 ///
-/// Requests are remembered for a quarter of an hour. A claim that won nothing has changed nothing,
-/// so its repetition is decided afresh.
+/// Requests are remembered for 15 minutes. A claim that won nothing has changed nothing, so its
+/// retry is decided afresh.
 ///
-/// What a claim makes of overlap: a scheduled run that finds its job busy is skipped, or waits as a
-/// trigger under `queue` (one of them; while it waits nothing overtakes it), or under `replace` has
-/// the open runs killed and waits as a trigger, in place of one that waits already. Catch-up runs
-/// that only runs of the same item stand in the way of wait as triggers of cause `catchUp`, and
-/// under `queue` all of them do: none is lost. Under `replace` only the newest planned run counts.
+/// Overlap in claims: a scheduled run whose job is busy is skipped. Under `queue`, one such run
+/// waits as a trigger instead, and nothing overtakes it. Under `replace`, the open runs are killed
+/// and the run waits as a trigger, replacing any that already waits. Catch-up runs blocked only by
+/// runs of the same item wait as triggers of cause `catchUp`; under `queue` all catch-up runs do,
+/// so none is lost. Under `replace` only the newest planned run counts.
 package protocol LeaseStore: Sendable {
     // MARK: History
 
-    /// Who this store is and how far its history goes.
+    /// Returns the store's identity and the extent of its history.
     func identify() async throws(StoreError) -> StoreIdentity
-    /// What has moved; cheap enough to ask several times a second.
+    /// Returns the store's change indicators; cheap enough to call several times a second.
     func pulse() async throws(StoreError) -> StorePulse
-    /// Waits until the pulse is another than `seen`, at most for about `limit`.
+    /// Waits up to about `limit` for the pulse to differ from `seen`.
     ///
-    /// A hint and no more: it may answer early, late, or what was seen.
+    /// This is only a hint: it may return early, late, or with an unchanged pulse.
     func pulse(
         after seen: StorePulse,
         within limit: Duration
     ) async throws(StoreError) -> StorePulse
-    /// Takes the store as it is now for the truth, after it was restored or lost its tail.
+    /// Accepts the store's current state as authoritative, after a restore or lost writes.
     ///
-    /// Begins a new epoch of the list, so that every replica reads it afresh. What ran since the
-    /// restored state is unknown, and a skip is better than a second run: every session ends, open
-    /// runs are lost without a next attempt, nothing waits any longer, and every cursor moves to
+    /// Starts a new epoch of the job list, so that every replica reloads it. Runs since the
+    /// restored state are unknown, and a skip is better than a duplicate. So every session ends,
+    /// open runs are lost without a retry, waiting starts are dropped, and every cursor advances to
     /// the store's clock with a skip of reason `history`.
     ///
-    /// The new epoch comes after the store's own, and after `past`.
+    /// The new epoch is greater than both the store's own and `past`.
     func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity
     /// Records the runs and skips of a backup, before their jobs are committed.
     ///
-    /// A run that was open is lost and has no next attempt. A run that the store has already stays
-    /// as it is, so a caller repeats a call that failed, and may have done a part. The feed of
-    /// events tells nothing. Until its job arrives, a record is kept like one of a deleted job.
+    /// A run that was open becomes lost and is not retried. Existing runs are left unchanged, so a
+    /// failed, possibly partial call can be repeated. No events are emitted. Until its job arrives,
+    /// a record is retained like that of a deleted job.
     func restore(past: [RunEvent]) async throws(StoreError)
 
-    /// Looks after the store's own health; answers, in sentences, what people should know.
+    /// Checks the store's own health, and returns findings for operators.
     ///
-    /// Meant to be called every few minutes: what takes long is done once a day by itself.
+    /// Call it every few minutes; it limits expensive checks to once a day.
     ///
     /// - Throws: ``StoreError/corrupt(_:)`` if the store is damaged.
     func examine() async throws(StoreError) -> [Reason]
 
-    /// What the store's server allows; `nil` where connections are not scarce.
+    /// The connection limits of the store's server, or `nil` if connections are not scarce.
     func connectionBudget() async throws(StoreError) -> ConnectionBudget?
 
     // MARK: Sessions
@@ -86,39 +88,39 @@ package protocol LeaseStore: Sendable {
     ///
     /// - Throws: ``StoreError/nodeNameInUse(_:)`` while another session of that name lives.
     func openSession(_ node: NodeIdentity, term: Duration) async throws(StoreError) -> SessionID
-    /// Goes on with the session of this node's former life; its runs stay open.
+    /// Resumes the session of this node's previous process, keeping its runs open.
     ///
-    /// The caller is sure that the process which opened it is gone.
+    /// The caller must be sure that the previous process is gone.
     ///
-    /// - Throws: ``StoreError/sessionLost`` if it has ended or is another node's.
+    /// - Throws: ``StoreError/sessionLost`` if the session has ended or is another node's.
     func resumeSession(_ session: SessionID, of node: NodeName) async throws(StoreError)
-    /// A file that any process may lock to say that runs of `session` are still looked after.
+    /// A file that any process may lock to signal that the runs of `session` are still supervised.
     ///
-    /// While it is locked, the session ends by its beat alone, also if its node's process is known
-    /// to be gone. `nil`: only the beat ever tells.
+    /// While it is locked, the session expires only by its beat, even if the node's process is
+    /// known to be gone. `nil` means that this store always relies on the beat alone.
     func holdFile(of session: SessionID) async -> String?
-    /// Renews the session; answers its beat, the head of the list and the kills due on this node.
+    /// Renews the session, and returns its beat, the job list's head and this node's pending kills.
     ///
-    /// Does not wait behind other calls of the same process. An order is answered by every renewal
-    /// until its run is closed.
+    /// Does not queue behind other calls of the same process. Every renewal returns a kill order
+    /// again until its run is closed.
     ///
-    /// - Throws: ``StoreError/sessionLost`` once the session has ended, for ever.
+    /// - Throws: ``StoreError/sessionLost``, permanently, once the session has ended.
     func renew(_ session: SessionID) async throws(StoreError) -> Renewal
-    /// Every session, oldest first; dead ones for an hour after their end, or as long as they have
-    /// open runs.
+    /// Returns all sessions, oldest first, including dead ones that ended within the last hour or
+    /// still have open runs.
     func sessions() async throws(StoreError) -> [SessionView]
-    /// Declares a session dead if its beat still is `observed`; answers whether this call did it.
+    /// Declares a session dead if its beat is still `observed`; returns whether this call did so.
     func expire(_ session: SessionID, observed: Beat) async throws(StoreError) -> Bool
-    /// Ends one's own session; its open runs become `lost`, with the triggers their jobs grant.
+    /// Ends the caller's session; its open runs become `lost`, and are retried as their jobs allow.
     ///
-    /// Does nothing if the session is dead already.
+    /// Does nothing if the session is already dead.
     func closeSession(_ session: SessionID) async throws(StoreError)
-    /// Gives every open run of the dead session `dead` its verdict `lost`, and writes the triggers
-    /// of those whose job retries after node loss; at most `limit` runs a call, oldest first.
+    /// Closes up to `limit` open runs of the session `dead` as `lost`, oldest first, and creates
+    /// triggers for those whose job retries after node loss.
     ///
-    /// Leaves the runs in `spared` open, and answers nothing while `dead` lives.
+    /// Leaves the runs in `spared` open, and returns no runs while `dead` is still live.
     ///
-    /// - Throws: ``StoreError/sessionLost`` if `session` is dead itself.
+    /// - Throws: ``StoreError/sessionLost`` if `session` is itself dead.
     func takeOver(
         _ dead: SessionID,
         by session: SessionID,
@@ -128,11 +130,11 @@ package protocol LeaseStore: Sendable {
 
     // MARK: The list
 
-    /// Commits `edits` as one revision, or nothing; each sees the ones before it.
+    /// Commits `edits` atomically as one revision; each edit sees the earlier ones.
     ///
-    /// Versions count on when a deleted name returns, under a new uid; so do its fences. The cursor
-    /// of a new job stands at the store's clock. Deleting a job removes its triggers. Deleting what
-    /// is not there is a conflict. An edit that puts a job must carry its gate.
+    /// A re-created name gets a new uid, but its versions and fencing tokens keep counting. A new
+    /// job's cursor starts at the store's clock. Deleting a job removes its triggers. Deleting a
+    /// missing object is a conflict. An edit that puts a job must carry its gate.
     ///
     /// - Throws: ``StoreError/conflict(_:)`` naming the first edit whose expectation does not hold.
     func commit(
@@ -141,7 +143,7 @@ package protocol LeaseStore: Sendable {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> ChangeBatch
-    /// The current state; deleted objects are answered too, as long as their tombstone is kept.
+    /// Returns an object's current record, even if deleted, as long as its tombstone is retained.
     func object(_ key: ObjectKey) async throws(StoreError) -> ObjectRecord?
     /// The batches after `revision`, oldest first, at most `limit`.
     ///
@@ -150,7 +152,7 @@ package protocol LeaseStore: Sendable {
         after revision: Revision,
         limit: Int
     ) async throws(StoreError) -> [ChangeBatch]
-    /// Every object, tombstones included, in key order after `key`, and the position they are of.
+    /// Returns objects and tombstones in key order after `key`, and the position they were read at.
     func snapshot(
         after key: ObjectKey?,
         limit: Int
@@ -158,49 +160,49 @@ package protocol LeaseStore: Sendable {
 
     // MARK: The ledger
 
-    /// Where readers note what they cannot decode; `nil` if nobody would report it.
+    /// Where readers record entries that they cannot decode; `nil` if nothing would report them.
     var unreadableEntries: UnreadableEntries? { get }
 
-    /// The values of those keys that have one, as of one moment.
+    /// Returns the values of the existing `keys`, from one consistent snapshot.
     func ledger(keys: [String]) async throws(StoreError) -> [String: [UInt8]]
 
     /// The first `limit` entries in `range`, in order.
     func ledger(in range: LedgerRange, limit: Int) async throws(StoreError) -> [LedgerEntry]
 
-    /// Makes `writes` in one commit; after an unknown outcome, read what there is.
+    /// Applies `writes` in one commit; after an unknown outcome, read the ledger to find out.
     ///
     /// - Throws: ``StoreError/ledgerChanged(_:)``.
     func post(_ writes: [LedgerWrite]) async throws(StoreError)
 
     // MARK: Runs
 
-    /// Claims instants and triggers; one outcome per item, in order.
+    /// Claims scheduled times and triggers, and returns one outcome per item, in order.
     ///
-    /// A claim that wins anything is a renewal too. A plan whose instants lie outside of what its
-    /// cursor passes, or out of order, traps.
+    /// A claim that wins anything also renews the session. Traps if a plan's scheduled times are
+    /// out of order, or outside the range that its cursor advances over.
     func claim(
         _ session: SessionID,
         id: RequestID,
         items: [ClaimItem]
     ) async throws(StoreError) -> [ClaimOutcome]
-    /// Where the cursors of `jobs` stand; jobs the store does not know are left out.
+    /// Returns the cursors of `jobs`, omitting jobs that are not in the store.
     func cursors(of jobs: [UID]) async throws(StoreError) -> [UID: Instant]
-    /// Closes runs, writes their verdicts and the triggers they cause, all in one commit.
+    /// Closes runs, and writes their outcomes and the resulting triggers in one commit.
     ///
-    /// The same report again has the same answer. Failures and losses are counted apart, each
-    /// against its own limit. A run with a kill order has no next attempt, however it ended.
+    /// Repeating a report returns the same result. Failures and losses count against separate
+    /// limits. A run with a kill order is never retried, however it ended.
     func finish(
         _ session: SessionID,
         completions: [Completion]
     ) async throws(StoreError) -> [FinishOutcome]
-    /// Adds a trigger for a run by hand.
+    /// Adds a trigger for a manual run.
     ///
-    /// Works for a paused job as well, since whoever asks does so after the pause and by name; all
-    /// other triggers of a paused job, retries included, wait until it is resumed. Waits for room
-    /// under `queue` and `allow(limit)`; under `replace` the open runs are killed. The instant is
-    /// the store's clock, moved on to one that neither a schedule nor another run can have.
+    /// This works even for a paused job, since the user asks explicitly after the pause; all its
+    /// other triggers, including retries, wait until it is resumed. The run waits for capacity
+    /// under `queue` and `allow(limit)`; under `replace` the open runs are killed. Its scheduled
+    /// time is the store's clock, advanced to a value that no schedule or other run can have.
     ///
-    /// - Throws: ``StoreError/jobBusy(_:)`` if the job forbids overlap and a run is under way,
+    /// - Throws: ``StoreError/jobBusy(_:)`` if the job forbids overlap and a run is in progress, or
     ///   ``StoreError/noSuchJob(_:)``.
     func trigger(
         _ job: ObjectKey,
@@ -214,16 +216,16 @@ package protocol LeaseStore: Sendable {
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> FlowOutcome
-    /// Gives past instants of a job a run after all: one trigger each, in their order, all in one
-    /// commit; answers what becomes of each instant, in the same order.
+    /// Creates one trigger for each past scheduled time, in order and in one commit, and returns a
+    /// verdict for each time in the same order.
     ///
-    /// An instant that has run, is under way, waits, or has not had its verdict yet is left out;
-    /// so is one that nobody can tell of, since what it left behind was pruned. `isAgain` takes in
-    /// what has run or may have, as that instant's next attempt. The triggers wait for room as any
-    /// others do, and for as long as the job is paused. A plan alone writes nothing. In a chain
-    /// they also wait until the instant before is over in all its jobs, unless they are parallel.
+    /// A time is left out if it has run, is running or waiting, is not yet decided, or is unknown
+    /// because its records were pruned. `isAgain` includes times that ran or may have, as their
+    /// next attempt. The triggers wait for capacity like any others, and while the job is paused.
+    /// In a chain they also wait until the previous time has finished in all jobs, unless they are
+    /// parallel. A dry run writes nothing.
     ///
-    /// Traps on instants out of order and on more than ``BackfillOrder/limit`` of them.
+    /// Traps if the times are out of order or number more than ``BackfillOrder/limit``.
     ///
     /// - Throws: ``StoreError/noSuchJob(_:)``.
     func backfill(
@@ -234,15 +236,14 @@ package protocol LeaseStore: Sendable {
     ) async throws(StoreError) -> [BackfillVerdict]
     /// The first triggers of every job that may be claimed now, and when the next one comes due.
     func triggerOutlook(perJob limit: Int) async throws(StoreError) -> TriggerOutlook
-    /// Every trigger of `job` that nobody has claimed, oldest instant first, due or not.
+    /// Returns all unclaimed triggers of `job`, due or not, oldest scheduled time first.
     func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger]
-    /// Triggers that nobody has claimed, those that may start soonest first.
-    ///
-    /// `tenant`: `nil` for everybody's.
+    /// Returns the unclaimed triggers of `tenant`, or of all tenants if `nil`, earliest start
+    /// first.
     func waitingTriggers(in tenant: String?, limit: Int) async throws(StoreError) -> [Trigger]
-    /// Takes back a trigger of `job` that nobody has claimed; `nil`: there is none.
+    /// Cancels and returns an unclaimed trigger of `job`, or returns `nil` if there is none.
     ///
-    /// An instant of the schedule that waited keeps the verdict `overlap`: that is why it had to.
+    /// A waiting scheduled time is recorded as skipped for `overlap`, the reason it had to wait.
     func cancel(
         _ trigger: TriggerID,
         of job: UID,
@@ -251,12 +252,12 @@ package protocol LeaseStore: Sendable {
 
     // MARK: Timers
 
-    /// Carries out `order` on timers of one job.
+    /// Executes `order` on the timers of one job.
     ///
-    /// Each timer is linearizable, so a cancel and a claim of it exclude each other. Rules 3, 4 and
-    /// 6 hold for each key. Any order but a claim may be sent again after an unknown outcome. What
-    /// such a claim has won is found among the running timers, by its nonce. etcd takes a large
-    /// order in several commits; if it meets an obstacle in between, the answers are of its first
+    /// Each timer is linearizable, so cancelling and claiming it are mutually exclusive. Rules 3, 4
+    /// and 6 hold for each key. Any order except a claim may be retried after an unknown outcome;
+    /// the timers that such a claim won are found among the running ones by its nonce. etcd splits
+    /// a large order into several commits; if one is blocked, the results cover only the first
     /// items.
     ///
     /// - Throws: ``StoreError/sessionLost`` for a claim.
@@ -265,19 +266,19 @@ package protocol LeaseStore: Sendable {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome
     func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord]
-    /// Its cost grows with the jobs that have timers; on etcd also with the timers.
+    /// Summarizes timers, at a cost that grows with their jobs, and on etcd also with the timers.
     func timerSummary() async throws(StoreError) -> TimerSummary
     /// How many timers a tenant may keep unless its quota says otherwise; `nil`: any number.
     var timerLimit: Int? { get }
 
     // MARK: Kills and records
 
-    /// How the runs, starts, timers and events that are read get the names of their jobs.
+    /// Resolves the job names in the runs, starts, timers and events that reads return.
     var jobNames: JobNames { get }
 
-    /// Records an order to end `run`; a trigger that waits to retry it is removed as well.
+    /// Records an order to kill a run, and removes any trigger waiting to retry it.
     ///
-    /// Repeating the order changes nothing. Answers the run as it stands; `nil`: there is none.
+    /// The call is idempotent. It returns the run's current record, or `nil` if there is none.
     func kill(
         _ order: KillOrder,
         posting writes: [LedgerWrite]
@@ -285,43 +286,43 @@ package protocol LeaseStore: Sendable {
     func run(_ id: RunID) async throws(StoreError) -> RunRecord?
     /// Run records, newest first.
     func runs(_ filter: RunFilter) async throws(StoreError) -> [RunRecord]
-    /// Of each job its open runs and its newest `count` closed ones, in one question.
+    /// Returns each job's open runs and latest `count` closed ones, in one request.
     func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns
 
-    /// The newest run of each job of `tenant` that has ended, where it ended as one of
-    /// ``RunState/troubles``; newest first, deleted jobs left out.
+    /// Returns the latest finished run of each job of `tenant` if its state is in
+    /// ``RunState/troubles``, newest first and excluding deleted jobs.
     ///
-    /// However old a run is, it is found: the cost grows with the jobs, not with their runs.
+    /// Runs of any age are found, and the cost grows with the number of jobs, not of runs.
     func lastFailures(in tenant: String) async throws(StoreError) -> [RunRecord]
     /// Skip ranges of one job that touch `[from, through]`, oldest first.
     ///
-    /// A single skipped instant is a range of one millisecond.
+    /// A single skipped scheduled time is a range of one millisecond.
     func skips(
         of job: UID,
         from: Instant,
         through: Instant,
         limit: Int
     ) async throws(StoreError) -> [SkipRange]
-    /// The place behind the newest event: ``events(after:limit:)`` goes on from there.
+    /// The position after the newest event, from which ``events(after:limit:)`` can continue.
     func eventHead() async throws(StoreError) -> EventPosition
-    /// What became of runs and instants behind `position`: each once, in the order of the commits
-    /// that did it, at most `limit` commits.
+    /// Returns the run and skip events after `position`, each once and in commit order, for at most
+    /// `limit` commits.
     ///
     /// Events are written in the transaction that causes them. A run is claimed once and ends once,
-    /// in this order. Answers `nil` if what came right behind `position` is no longer kept, or if a
-    /// restored store was accepted since: then list the runs, and go on from ``eventHead()``.
+    /// in this order. Returns `nil` if the events right after `position` were pruned, or a restored
+    /// store has been accepted since; in that case list the runs and resume from ``eventHead()``.
     func events(
         after position: EventPosition,
         limit: Int
     ) async throws(StoreError) -> [RunEventBatch]?
 
-    /// The same store for periodic upkeep, whose calls then do not queue up with claims.
+    /// A handle to this store for periodic maintenance, whose calls do not queue with claims.
     var forUpkeep: any LeaseStore { get }
 
     /// Removes closed runs, skips, dead sessions, tombstones and commits beyond `retention`.
     ///
-    /// Never removes an open run, re-opens an instant or lets a fence go back. Answers about how
-    /// many things went.
+    /// Never removes an open run, reopens a scheduled time or lowers a fencing token. Returns the
+    /// approximate number of items removed.
     func prune(_ retention: StoreRetention) async throws(StoreError) -> Int
 }
 
@@ -348,7 +349,7 @@ extension LeaseStore {
         try await takeOver(dead, by: session, limit: limit, sparing: [])
     }
 
-    /// For a store in which a session is nothing but a row with a beat.
+    /// Checks and renews the session, which suffices if a session is only a row with a beat.
     package func resumeSession(
         _ session: SessionID,
         of node: NodeName
@@ -359,23 +360,23 @@ extension LeaseStore {
         _ = try await renew(session)
     }
 
-    /// For a store that grows with its disk.
+    /// No limit, the default for a store that is bounded only by its disk.
     package var timerLimit: Int? { nil }
 
     package var jobNames: JobNames { .stored }
 
-    /// For a store that keeps upkeep out of the way by itself.
+    /// The store itself, the default if maintenance already stays out of the way of claims.
     package var forUpkeep: any LeaseStore { self }
 
-    /// For a store that knows nothing of processes.
+    /// Returns `nil`, the default for a store that does not track processes.
     package func holdFile(of session: SessionID) async -> String? { nil }
 
-    /// For a store whose health is somebody else's business.
+    /// Returns no findings, the default for a store whose health is monitored externally.
     package func examine() async throws(StoreError) -> [Reason] { [] }
 
     package func connectionBudget() async throws(StoreError) -> ConnectionBudget? { nil }
 
-    /// For a store that cannot tell when something moves.
+    /// Polls for a change, the default for a store without change notifications.
     package func pulse(
         after seen: StorePulse,
         within limit: Duration
@@ -383,7 +384,7 @@ extension LeaseStore {
         try await poll(after: seen, within: limit) { await Task.pause(for: $0) }
     }
 
-    /// Asks again and again, the more often the shorter `limit` is.
+    /// Polls until the pulse changes or `limit` elapses; a shorter `limit` polls more often.
     package func poll(
         after seen: StorePulse,
         within limit: Duration,

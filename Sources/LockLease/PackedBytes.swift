@@ -1,8 +1,8 @@
-// Numbers and texts as bytes without ambiguity, for digests and for what the store remembers.
+// An unambiguous encoding of numbers and strings, for digests and remembered requests.
 
 package import Vocabulary
 
-/// Writes fixed-width big-endian numbers, and texts behind their length.
+/// Writes fixed-width big-endian numbers and length-prefixed strings.
 package struct PackedBytes {
     package private(set) var bytes: [UInt8]
 
@@ -34,7 +34,7 @@ package struct PackedBytes {
     }
 }
 
-/// Reads what ``PackedBytes`` wrote; answers `nil` past the end.
+/// Decodes the output of ``PackedBytes``, returning `nil` past the end.
 package struct PackedReader {
     private var rest: ArraySlice<UInt8>
 

@@ -2,11 +2,11 @@
 
 internal import Synchronization
 
-/// The read-only request that the current task answers.
+/// The read-only request that the current task is serving.
 ///
-/// Its task is not cancelled, since that would break off a call to the store and put the store in
-/// doubt. Instead its next read is refused. Tasks that it starts are not affected, because their
-/// results may be shared with other requests.
+/// When it is abandoned, its next read is refused. Cancelling the task instead would interrupt a
+/// store call and force a history check. Child tasks are unaffected, because their results may be
+/// shared with other requests.
 package final class ReadRequest: Sendable {
     private static let current = TaskLocal<ReadRequest?>(wrappedValue: nil)
     private static var taskID: Int? { unsafe withUnsafeCurrentTask { unsafe $0?.hashValue } }
@@ -33,10 +33,10 @@ package final class ReadRequest: Sendable {
         return try result.get()
     }
 
-    /// Lets the current request run to its end, because it writes after all.
+    /// Lets the current request run to completion, because it has turned out to write.
     static func noteWrite() { own?.mustFinish.store(true, ordering: .relaxed) }
 
-    /// Throws if nobody waits for the current task's answer any more.
+    /// Throws if the caller is no longer waiting for the current task's response.
     package static func check() throws(StoreError) {
         guard let own, !own.mustFinish.load(ordering: .relaxed), own.isAbandoned() else { return }
         throw .abandoned
@@ -44,6 +44,6 @@ package final class ReadRequest: Sendable {
 }
 
 extension StoreError {
-    /// Ends an abandoned request, and says nothing about the store.
+    /// The error that ends an abandoned request, which implies no problem with the store.
     static let abandoned = Self.unavailable("the caller has disconnected")
 }

@@ -1,16 +1,16 @@
-// Remembers how far the store's history went, over restarts, and notices when it went back.
+// Tracks the extent of the store's history across restarts, and detects rollbacks.
 
 package import Platform
 internal import Synchronization
 package import Vocabulary
 
-/// What one member has seen of its store's history.
+/// The store history that one member has observed.
 ///
-/// A restored backup, or a failover that lost its tail, would let runs start again that have run.
-/// Whoever has seen more than the store now knows refuses it, until its history is accepted.
+/// A restored backup, or a failover that lost recent writes, would let past runs start again. A
+/// member that has seen more than the store now holds refuses it until its history is accepted.
 package final class HistoryWitness: Sendable {
-    /// What was known when a question was sent: answers may overtake each other, so each is
-    /// compared with that.
+    /// The state when a request was sent, which its response is compared with, since responses may
+    /// arrive out of order.
     package struct View: Equatable, Sendable {
         package let seen: HistoryCheckpoint?
         fileprivate let looks: Int
@@ -18,17 +18,17 @@ package final class HistoryWitness: Sendable {
 
     private struct State {
         var seen: HistoryCheckpoint?
-        /// How often the store has been looked at.
+        /// The number of times the store's history has been checked.
         var looks = 0
         var refusal: StoreError?
-        /// Whether somebody must look at the store before it is used.
+        /// Whether the store's history must be checked before the store is used.
         var isInDoubt = true
-        /// The latest requests that the store has counted or may have, and those before them.
+        /// Two generations of recent requests that the store has counted, or may have.
         private var sent: (newer: Set<RequestID>, older: Set<RequestID>) = ([], [])
 
         init(seen: HistoryCheckpoint?) { self.seen = seen }
 
-        /// Returns whether this is the first sending of `request`.
+        /// Records `request`, and returns whether it was sent for the first time.
         mutating func remember(_ request: RequestID) -> Bool {
             if sent.newer.count >= 5_000 { sent = ([], sent.newer) }
             return sent.newer.insert(request).inserted && !sent.older.contains(request)
@@ -39,9 +39,9 @@ package final class HistoryWitness: Sendable {
     private let log: DaemonLog?
     private let state: Mutex<State>
 
-    /// A witness that remembers in the file at `path`, or only in memory.
+    /// Creates a witness that persists to the file at `path`, or keeps its state only in memory.
     ///
-    /// If the file fails, that goes to `log`: a full disk must not cost a node its session.
+    /// File errors only go to `log`, because a full disk must not cost a node its session.
     package init(path: String? = nil, log: DaemonLog? = nil) {
         self.path = path
         self.log = log
@@ -53,21 +53,21 @@ package final class HistoryWitness: Sendable {
         state = Mutex(State(seen: seen))
     }
 
-    /// A witness whose past is known; it remembers in memory only.
+    /// Creates an in-memory witness that starts from the checkpoint `seen`.
     package init(seen: HistoryCheckpoint?) {
         log = nil
         path = nil
         state = Mutex(State(seen: seen))
     }
 
-    /// To be taken before a question is sent.
+    /// The current state, which must be captured before a request is sent.
     package var view: View { state.withLock { View(seen: $0.seen, looks: $0.looks) } }
 
     package var isInDoubt: Bool { state.withLock { $0.isInDoubt } }
 
-    /// Has the next caller look at the store's history first.
+    /// Makes the next caller check the store's history first.
     ///
-    /// - Parameter request: Whose answer was lost, if it may have been applied.
+    /// - Parameter request: The request whose response was lost, if it may have been applied.
     package func doubt(_ request: RequestID? = nil) {
         state.withLock { state in
             state.isInDoubt = true
@@ -75,12 +75,12 @@ package final class HistoryWitness: Sendable {
         }
     }
 
-    /// Throws why the store is refused, if it is.
+    /// Throws the reason that the store is refused, if there is one.
     package func check() throws(StoreError) {
         if let refusal = state.withLock({ $0.refusal }) { throw refusal }
     }
 
-    /// Takes note of a commit that the store has acknowledged.
+    /// Records a commit that the store has acknowledged.
     func saw(_ revision: Revision) {
         state.withLock { state in
             guard let seen = state.seen else { return }
@@ -90,10 +90,11 @@ package final class HistoryWitness: Sendable {
         }
     }
 
-    /// Counts a write that the store has acknowledged to us, as it counted it itself.
+    /// Counts an acknowledged write as the store does, to detect the loss of even the latest
+    /// claims.
     ///
-    /// So the very last claims are missed as well. One that was sent before the latest look may be
-    /// in what that saw, and one that was sent twice was counted once; neither is counted here.
+    /// Writes sent before the latest check are skipped, since it may include them. So are resent
+    /// requests, which the store counted only once.
     package func wrote(_ request: RequestID, since view: View) {
         state.withLock { state in
             guard state.remember(request), state.looks == view.looks,
@@ -107,9 +108,10 @@ package final class HistoryWitness: Sendable {
         }
     }
 
-    /// Takes note of where the store says it is, in answer to a question sent at `view`.
+    /// Verifies and records the checkpoint that the store returned to a request sent at `view`.
     ///
-    /// The question itself may have been one or more `writes`. Throws why the store is refused.
+    /// `writes` is the number of writes that the request itself made. Throws if the store is
+    /// refused.
     package func admit(
         _ found: HistoryCheckpoint,
         since view: View,
@@ -117,7 +119,7 @@ package final class HistoryWitness: Sendable {
     ) throws(StoreError) {
         guard MoveTicket(found.storeID) == nil else { throw .unfinishedMove }
         do throws(StoreError) {
-            // Its own write must not make up for one that is gone.
+            // The request's own write must not mask a lost one.
             let before = HistoryCheckpoint(
                 storeID: found.storeID,
                 revision: found.revision,
@@ -126,7 +128,7 @@ package final class HistoryWitness: Sendable {
             try view.seen?.check(before)
         } catch {
             throw state.withLock { state in
-                // Until its history is accepted every caller looks: nobody else would notice.
+                // Every caller must recheck, or the acceptance of the history would go unnoticed.
                 state.isInDoubt = true
                 let first = state.refusal ?? error
                 state.refusal = first

@@ -1,13 +1,12 @@
-// A store with somebody who watches that its history does not go back.
+// A store wrapper that detects rollbacks of the store's history.
 
 package import Platform
 package import Vocabulary
 
-/// Any store, refused as soon as its history is behind what its ``HistoryWitness`` has seen.
+/// Wraps a store, and refuses it once its history is behind what its ``HistoryWitness`` has seen.
 ///
-/// The history is looked at before the first call, again after any call that did not reach the
-/// store, and with every renewal. What only reads is answered by a refused store too, so that
-/// people can see what there is.
+/// The history is checked before the first call, after any call that did not reach the store, and
+/// with every renewal. A refused store still serves reads, so that users can inspect it.
 package struct WitnessedStore: LeaseStore {
     package let unreadableEntries: UnreadableEntries? = UnreadableEntries()
     package fileprivate(set) var jobNames = JobNames.stored
@@ -15,7 +14,7 @@ package struct WitnessedStore: LeaseStore {
     private let witness: HistoryWitness
     private let monitor: ActivityMonitor?
 
-    /// `monitor` is told how each call fares.
+    /// Wraps `store`, and reports the outcome of each call to `monitor`.
     package init(_ store: any LeaseStore, witness: HistoryWitness, monitor: ActivityMonitor? = nil)
     {
         self.monitor = monitor
@@ -46,7 +45,7 @@ package struct WitnessedStore: LeaseStore {
         return try await noticing(name, isSlow: isSlow, call)
     }
 
-    /// The same for records of jobs, which get their current names.
+    /// Makes a read-only call, and updates the returned records to their jobs' current names.
     private func readingNamed<Answer: NamedAfterJobs>(
         _ name: String = #function,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
@@ -54,7 +53,7 @@ package struct WitnessedStore: LeaseStore {
         try await jobNames.applied(to: reading(name, call))
     }
 
-    /// Makes a call that a refused store must not answer.
+    /// Makes a call that must fail if the store is refused.
     private func writing<Answer>(
         _ name: String = #function,
         isSlow: Bool = false,
@@ -83,7 +82,7 @@ package struct WitnessedStore: LeaseStore {
         isOfFlows: Bool = false,
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
-        // Flows may have connections of their own, whose failures plain jobs must not hide.
+        // Flows may use separate connections, whose failures plain jobs' successes must not mask.
         let activity = Activity.storeCall(
             isOfFlows ? "\(name.prefix { $0 != "(" }) of flows" : name
         )
@@ -112,9 +111,9 @@ package struct WitnessedStore: LeaseStore {
 }
 
 extension LeaseStore {
-    /// This store, whose reads call jobs by `names`; it gets a witness if it has none.
+    /// Returns this store with reads that name jobs by `names`, adding a witness if it has none.
     ///
-    /// Claims, finishes and ``triggerOutlook(perJob:)`` go by uid, and never wait for a name.
+    /// Claims, finishes and ``triggerOutlook(perJob:)`` use uids, and never wait for a name lookup.
     package func namingJobs(by names: JobNames) -> any LeaseStore {
         var store = self as? WitnessedStore ?? WitnessedStore(self, witness: HistoryWitness())
         store.jobNames = names
@@ -133,7 +132,7 @@ extension StoreError {
         }
     }
 
-    /// Whether the store could not be reached, so that it may be another when it is back.
+    /// Whether the store was unreachable, in which case it may have been replaced when it returns.
     fileprivate var isOfReach: Bool {
         switch self {
         case .unavailable, .unknown: self != .abandoned
@@ -152,7 +151,7 @@ extension WitnessedStore {
 
     package func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity {
         let view = witness.view
-        // Another store altogether is not accepted by accepting its history.
+        // Accepting a history must not accept an entirely different store.
         let found = HistoryCheckpoint(try await store.identify())
         if let seen = view.seen, seen.storeID != found.storeID {
             throw .anotherStore(seen: seen, found: found)

@@ -2,12 +2,12 @@
 
 package import Vocabulary
 
-/// Who did something, and how the request came.
+/// The actor behind an audited action, and how the request arrived.
 package struct AuditSource: Equatable, Sendable {
     package var name: String
     /// The client's address; empty for a command on a member's host.
     package var address: String
-    /// How the caller was recognised, as in `token 5f0c0f1e9a3b` or `session`.
+    /// How the caller was authenticated, as in `token 5f0c0f1e9a3b` or `session`.
     package var via: String
     /// The master that took the request.
     package var master: String
@@ -20,22 +20,22 @@ package struct AuditSource: Equatable, Sendable {
     }
 }
 
-/// One thing that somebody did.
+/// One action in the audit log.
 package struct AuditEntry: Equatable, Sendable {
-    /// The tenant of what belongs to the whole cluster.
+    /// The tenant name used for actions on the whole cluster.
     package static let cluster = "*"
 
     package let source: AuditSource
     /// Noun and verb, as in `job.pause`.
     package let action: String
-    /// The name of what it was done to.
+    /// The name of the action's target.
     package let subject: String
     package let tenant: String
     package let at: Instant
-    /// What it changed, a line for each field.
+    /// The changes that the action made, one line per field.
     package let diff: [String]
 
-    /// An entry; of `diff` it keeps 50 lines, and of each line 500 characters.
+    /// Creates an entry, truncating `diff` to 50 lines of 500 characters each.
     package init(
         _ action: String,
         _ subject: String,
@@ -58,16 +58,16 @@ package struct AuditEntry: Equatable, Sendable {
 
 extension AuditEntry {
     static let prefix = "audit/"
-    /// Holds the newest entry's number.
+    /// The ledger key that holds the newest entry's number.
     static let counter = "local/audit"
 
-    /// The number of the first entry of a moment.
+    /// The lowest entry number for `moment`.
     ///
-    /// Numbers follow the store's clock and never go back. So they are in the order of commits, old
-    /// entries are a range, and those of a backup sort before those of the new cluster.
+    /// Numbers follow the store's clock and never decrease. So they are in commit order, old
+    /// entries form a range, and a backup's entries sort before those of the new cluster.
     package static func firstNumber(at moment: Instant) -> Int64 { moment.unixMilliseconds * 1_000 }
 
-    /// Counts down, since etcd pages upwards only.
+    /// The ledger key for entry `number`, inverted because etcd pages only in ascending order.
     static func key(_ number: Int64) -> String { prefix + (.max - max(0, number)).ledgerKey }
 
     var bytes: [UInt8] {
@@ -95,7 +95,7 @@ extension AuditEntry {
 }
 
 extension LeaseStore {
-    /// The newest entries whose numbers lie between two, newest first.
+    /// The newest entries numbered between `after` and `before`, newest first.
     ///
     /// An entry never appears later than one with a higher number.
     package func audit(

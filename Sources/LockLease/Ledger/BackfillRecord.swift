@@ -1,13 +1,13 @@
-// A backfill as a thing that can be listed.
+// The records by which backfills are listed.
 
 package import Vocabulary
 
-/// Which starts one backfill has asked for.
+/// The starts that one backfill requested.
 ///
-/// The ledger has an entry for each of its orders, written in that order's commit.
+/// The ledger has one entry for each of the backfill's orders, written in that order's commit.
 package struct BackfillRecord: Equatable, Sendable {
     package static let prefix = "local/backfill/"
-    /// For so long after it was asked for, a backfill is listed.
+    /// How long a backfill stays listed after it was requested.
     package static let term = Duration.seconds(30 * 86_400)
 
     package let id: String
@@ -15,9 +15,9 @@ package struct BackfillRecord: Equatable, Sendable {
     package let job: UID
     package let author: String
     package let created: Instant
-    /// Whether its chain has one of its instants at a time.
+    /// Whether the job's chain runs the backfill's scheduled times one by one.
     package let isSerial: Bool
-    /// Oldest first; never empty.
+    /// The requested starts, oldest first; never empty.
     package private(set) var starts: [RunKey]
     package private(set) var cancelledBy: String?
 
@@ -62,7 +62,7 @@ package struct BackfillRecord: Equatable, Sendable {
         ]
     }
 
-    /// Notes who has cancelled it.
+    /// The write that records who cancelled the backfill.
     package func cancelling(by author: String) -> LedgerWrite {
         .put(place + Self.cancellation, Array(author.utf8))
     }
@@ -82,7 +82,7 @@ package struct BackfillRecord: Equatable, Sendable {
         guard !starts.isEmpty else { throw UnreadableValue() }
     }
 
-    /// The backfills that `entries` are the pieces of, the newest first.
+    /// Assembles backfills from their ledger `entries`, newest first.
     fileprivate static func all(in entries: [LedgerEntry], of store: some LeaseStore) -> [Self] {
         let values = Dictionary(entries.map { ($0.key, $0.value) }) { $1 }
         let pieces = entries.filter { !$0.key.hasSuffix(cancellation) }
@@ -100,7 +100,7 @@ package struct BackfillRecord: Equatable, Sendable {
 }
 
 extension LeaseStore {
-    /// The backfills of `tenant` that are listed, the newest first; or only the one with `id`.
+    /// Returns the listed backfills of `tenant`, newest first, or only the one with `id`.
     package func backfills(
         in tenant: String,
         id: String? = nil

@@ -1,10 +1,10 @@
-// What the store keeps beside the list, and gossip does not carry: values under ordered keys.
+// The ledger: ordered key-value data that the store keeps beside the job list, outside gossip.
 
 package import Vocabulary
 
-/// One step of a change to the ledger; the steps of one call happen together or not at all.
+/// One operation on the ledger; all operations of one call are applied atomically.
 ///
-/// Keys are text without NUL, in the order of their bytes. The first word names the owner, as in
+/// Keys are strings without NUL, ordered bytewise. The first segment names the owner, as in
 /// `user/ada`.
 package enum LedgerWrite: Equatable, Sendable {
     /// The call fails with ``StoreError/ledgerChanged(_:)`` unless the key has this value, or none.
@@ -18,7 +18,7 @@ package enum LedgerWrite: Equatable, Sendable {
 
     static let expiries = "expiry/"
 
-    /// Has upkeep remove every key that begins with `prefix`, from `end` on.
+    /// Schedules the removal of every key that begins with `prefix`, at or after `end`.
     package static func expire(_ prefix: String, at end: Instant) -> Self {
         .put("\(expiries)\(end.unixMilliseconds.ledgerKey)/\(prefix)", Array(prefix.utf8))
     }
@@ -35,12 +35,12 @@ package struct LedgerEntry: Equatable, Sendable {
     }
 }
 
-/// The keys of the ledger between two texts, which are both left out.
+/// A range of ledger keys, exclusive at both ends.
 package struct LedgerRange: Equatable, Sendable {
     package var after: String
     package var before: String
 
-    /// The keys that go on from `prefix`.
+    /// Creates the range of all keys that extend `prefix`.
     package init(under prefix: String) {
         after = prefix
         before = prefix + "\u{10FFFF}"
@@ -48,7 +48,7 @@ package struct LedgerRange: Equatable, Sendable {
 }
 
 extension Int64 {
-    /// Digits that sort as the numbers from zero on do.
+    /// The number zero-padded, so that non-negative values sort correctly as strings.
     package var ledgerKey: String { Swift.max(0, self).padded(to: 19) }
 }
 
@@ -58,7 +58,7 @@ extension LeaseStore {
         try await ledger(keys: [key])[key]
     }
 
-    /// Every entry under `prefix`, in order; read page by page, and so not of one moment.
+    /// Returns all entries under `prefix` in order; the paged read is not a consistent snapshot.
     package func ledger(under prefix: String) async throws(StoreError) -> [LedgerEntry] {
         var range = LedgerRange(under: prefix)
         var found: [LedgerEntry] = []
@@ -82,7 +82,7 @@ extension LeaseStore {
         if expired.count == 500, !Task.isCancelled { try await pruneLedger(at: now) }
     }
 
-    /// Removes the keys of `range` in small commits, between which others get on.
+    /// Removes the keys in `range` in small commits, so that other calls can proceed in between.
     func clear(_ range: LedgerRange) async throws(StoreError) {
         while case let page = try await ledger(in: range, limit: 250), !page.isEmpty {
             try await post(page.map { .remove($0.key) })

@@ -1,4 +1,4 @@
-// The quotas of a tenant that claims are decided by.
+// The tenant quotas that claims enforce.
 
 package import Vocabulary
 
@@ -6,9 +6,9 @@ package import Vocabulary
 package struct RunQuota: Equatable, Sendable {
     package static let prefix = "quota/"
 
-    /// Open runs.
+    /// The maximum number of open runs.
     let running: Int?
-    /// Starts in any hour.
+    /// The maximum number of starts in any hour.
     let starts: Int?
 
     package init(running: Int?, starts: Int?) {
@@ -24,12 +24,12 @@ package struct RunQuota: Equatable, Sendable {
 
     package static func key(_ tenant: String) -> String { prefix + tenant }
 
-    /// The keys that say how much of it is used, besides the tenant's open runs.
+    /// The ledger keys that record the tenant's quota usage, apart from its open runs.
     package static func useKeys(_ tenant: String) -> [String] {
         [StartWindow.key(tenant), TimerUse.key(tenant: tenant)]
     }
 
-    /// The write that makes this the quota of `tenant`; runs under way go on.
+    /// The write that sets this quota for `tenant`; runs in progress are unaffected.
     package func write(for tenant: String) -> LedgerWrite {
         guard running != nil || starts != nil else { return .remove(Self.key(tenant)) }
         var writer = CompactWriter()
@@ -45,7 +45,7 @@ package struct StartWindow {
 
     package static func key(_ tenant: String) -> String { "local/starts/" + tenant }
 
-    /// A minute counts until all of it is an hour old.
+    /// Decodes the counts, keeping each minute until all of it is an hour old.
     init(_ bytes: [UInt8]?, at now: Instant) {
         var reader = CompactReader(bytes ?? [0])
         let kept = ifValid {
@@ -55,7 +55,7 @@ package struct StartWindow {
         }
         let minute = now.unixSeconds / 60
         self.minute = minute
-        // What a clock has counted that was far ahead must not hold a tenant up for days.
+        // Counts written by a clock that was far ahead must not block a tenant for days.
         counts = (kept ?? []).filter { (minute - 60...minute + 60).contains($0.minute) }
     }
 

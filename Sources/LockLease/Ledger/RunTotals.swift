@@ -2,12 +2,12 @@
 
 package import Vocabulary
 
-/// What ended or was skipped on one day, in UTC.
+/// The totals of the runs that finished or were skipped on one UTC day.
 package struct RunTotals: Equatable, Sendable {
     /// For how many days sums are kept.
     package static let keptDays = 90
 
-    /// Some times, in milliseconds.
+    /// The count, sum and maximum of a set of durations, in milliseconds.
     package struct Times: Equatable, Sendable {
         package fileprivate(set) var count: Int64 = 0
         package fileprivate(set) var sum: Int64 = 0
@@ -28,11 +28,11 @@ package struct RunTotals: Equatable, Sendable {
     /// Runs that failed, took too long or were lost.
     package private(set) var failures: Int64 = 0
     package private(set) var skipped: Int64 = 0
-    /// From claim to end, of every run.
+    /// The time from claim to completion, over all runs.
     package private(set) var duration = Times()
-    /// From instant to claim, of the runs that the schedule called for.
+    /// The delay from scheduled time to claim, over the runs that a schedule started.
     package private(set) var lateness = Times()
-    /// From claim to end, of the runs that succeeded; members before 0.3.0 drop it.
+    /// The time from claim to completion of successful runs; members before 0.3.0 drop it.
     package private(set) var successes = Times()
 
     private static var fields: [WritableKeyPath<Self, Int64>] {
@@ -43,18 +43,18 @@ package struct RunTotals: Equatable, Sendable {
         ]
     }
 
-    /// Reads a value of the ledger; a day without one has seen nothing.
+    /// Decodes a ledger value; a missing value means that all totals are zero.
     package init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
         for field in Self.fields { self[keyPath: field] = ifValid { try reader.number() } ?? 0 }
     }
 
-    /// The key of a tenant's sums, or of one job's; those of its jobs begin with that of job "".
+    /// The key of a tenant's or a job's totals; the key for job "" is the prefix of all job keys.
     package static func key(on day: CivilDate, tenant: String, job: String? = nil) -> String {
         "totals/\(day)/\(tenant)" + (job.map { ":\($0)" } ?? "")
     }
 
-    /// The day to which a moment counts.
+    /// The UTC day that contains `moment`.
     package static func day(of moment: Instant) -> CivilDate {
         CivilDate(daysSinceEpoch: moment.unixSeconds.floorDivided(by: 86_400))
     }
@@ -79,10 +79,10 @@ package struct RunTotals: Equatable, Sendable {
         case .claimed: break
         case .skipped(_, _, let range): skipped &+= Int64(range.count)
         case .ended(let run, _):
-            // A mark has not run; its event has no values to say so.
+            // Skip marks, which never ran; in an event, only the empty node name identifies them.
             guard !run.node.text.isEmpty else { return }
             let length = run.claimedAt.duration(to: run.finishedAt ?? run.claimedAt)
-            // The next attempt stands for one that was returned.
+            // A returned run is counted through its next attempt.
             if run.state != .returned { duration.add(length) }
             if run.state == .succeeded { successes.add(length) }
             if RunState.troubles.contains(run.state) { failures &+= 1 }
@@ -95,9 +95,9 @@ package struct RunTotals: Equatable, Sendable {
 private struct TotalsCheckpoint: Equatable {
     static let key = "local/totals"
 
-    /// Behind the last event that was added.
+    /// The position after the last event that was added.
     var added: EventPosition
-    /// The head at the last look: where to go on if the feed has forgotten `added`.
+    /// The feed's head at the last pass, used to resume if the events at `added` were pruned.
     var head: EventPosition
 
     init(_ bytes: [UInt8]?, epoch: UInt32) {
@@ -135,20 +135,20 @@ extension LedgerFeedReader {
 }
 
 extension LeaseStore {
-    /// Adds the events since the last call to the sums, each once, however many members call.
+    /// Adds new events to the totals exactly once, even if several members call this.
     ///
-    /// Call it more often than events are pruned. Claims and finishes pay nothing for the sums.
+    /// Call it more often than events are pruned. The totals add no cost to claims and finishes.
     package func addUpRuns() async throws(StoreError) {
         let head = try await eventHead()
         do throws(StoreError) {
             while try await addUpPage(towards: head) {}
         } catch {
-            // Otherwise another member is at it.
+            // A conflict only means that another member is doing the same work.
             guard case .ledgerChanged = error else { throw error }
         }
     }
 
-    /// The usual retention, extended to the events that the sums or a reader at `position` lack.
+    /// The default retention, extended to events unread by the totals or a reader at `position`.
     package func retention(
         sparing position: EventPosition?,
         at now: Instant
@@ -174,7 +174,7 @@ extension LeaseStore {
         try await clear(range)
     }
 
-    /// Answers whether there may be more.
+    /// Adds one page of events to the totals, and returns whether there may be more.
     private func addUpPage(towards head: EventPosition) async throws(StoreError) -> Bool {
         let stored = try await ledger(TotalsCheckpoint.key)
         var mark = TotalsCheckpoint(stored, epoch: head.epoch)

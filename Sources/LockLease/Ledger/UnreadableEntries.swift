@@ -1,10 +1,10 @@
-// Entries of the ledger that were passed over because they cannot be decoded.
+// Ledger entries that were skipped because they cannot be decoded.
 
 internal import Synchronization
 
-/// The unreadable entries that one member has met; those that are readable cost nothing.
+/// Tracks the unreadable entries that one member has encountered, at no cost for readable ones.
 package final class UnreadableEntries: Sendable {
-    /// So many are remembered, and read again in one call.
+    /// The maximum number of entries tracked, all of which are reread in one call.
     private static let limit = 20
 
     fileprivate let values = Mutex<[String: [UInt8]]>([:])
@@ -19,7 +19,7 @@ package final class UnreadableEntries: Sendable {
 extension LeaseStore {
     package var unreadableEntries: UnreadableEntries? { nil }
 
-    /// What `decode` makes of the `bytes` under `key`; `nil` is noted in ``unreadableEntries``.
+    /// Decodes the `bytes` of `key`; a failure returns `nil` and is added to ``unreadableEntries``.
     package func decoded<Decoded>(
         _ bytes: [UInt8]?,
         at key: String,
@@ -40,7 +40,7 @@ extension LeaseStore {
         entries.values.withLock { values in
             for key in keys where values[key] != stored[key] { values[key] = nil }
         }
-        // Only the store's rules read these, and they have nobody to tell.
+        // Otherwise only the store's rules read quotas, and they cannot report errors.
         for entry in try await ledger(under: RunQuota.prefix) {
             _ = decoded(entry.value, at: entry.key) { try RunQuota($0) }
         }

@@ -16,7 +16,7 @@ package struct MoveTicket: Equatable, Sendable {
         attempt = String(SecureRandom.seed(), radix: 16)
     }
 
-    /// Reads a ``text``; `nil` for the id of an ordinary store.
+    /// Parses a ``text``, or returns `nil` for the id of an ordinary store.
     package init?(_ text: String) {
         let parts = text.split(separator: ":")
         guard text.hasPrefix(Self.prefix), parts.count == 3 else { return nil }
@@ -50,7 +50,7 @@ package struct MoveHeader: Sendable {
 
 /// A store that a cluster leaves; no other process can use it while this value lives.
 package protocol MoveSource {
-    /// The attempt for which it was retired, if it was.
+    /// The move attempt for which this store was retired, if any.
     func retirement() throws(StoreError) -> MoveTicket?
     func header() throws(StoreError) -> MoveHeader
     func count(_ kind: MovedKind) throws(StoreError) -> Int
@@ -68,7 +68,7 @@ package protocol MoveSource {
 /// Each write commits only while the store has the id that the caller expects, so a late write of
 /// an earlier attempt changes nothing.
 package protocol MoveTarget: LeaseStore {
-    /// Empties the store whose id is `id`, and writes `header`; no node can open a session then.
+    /// Empties the store whose id is `id`, writes `header`, and blocks nodes from opening sessions.
     func beginMove(_ header: MoveHeader, replacing id: String) async throws(StoreError)
     /// Writes `items`, which are all of one kind.
     func insert(moved items: [MovedItem], for ticket: MoveTicket) async throws(StoreError)

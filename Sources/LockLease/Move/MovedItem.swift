@@ -7,7 +7,7 @@ package enum MovedKind: String, CaseIterable, Sendable {
     case objects, jobs, records, runs, starts, skips, timers, requests
 }
 
-/// One record with everything that the store knows of it.
+/// One record to move, with all of its stored data.
 package enum MovedItem: Sendable {
     case object(ObjectRecord)
     case job(JobCursor)
@@ -18,7 +18,7 @@ package enum MovedItem: Sendable {
     case timer(TimerRecord)
     /// The outcome of a recent request as ``PackedBytes``, for a caller who repeats it.
     case request(RequestID, outcome: [UInt8])
-    /// A commit of the feed, which is always written by itself.
+    /// One commit of the event feed, which is always written separately.
     case events(RunEventBatch)
 
     /// The job that a slice must hold before the item is inserted.
@@ -49,7 +49,7 @@ package enum MovedItem: Sendable {
 }
 
 extension StoreModel {
-    /// Adds `items` unchanged, so that a back end can write them as any other difference.
+    /// Adds `items` unchanged, so that a back end can write them like any other delta.
     package mutating func insert(moved items: [MovedItem]) throws(StoreError) {
         for item in items {
             if let job = item.neededJob, jobs[job] == nil {

@@ -8,7 +8,7 @@ package struct LedgerFeedReader: Sendable {
     let position: @Sendable ([UInt8]?, _ epoch: UInt32) -> EventPosition?
     let moved: @Sendable ([UInt8]?, EventPosition) -> [UInt8]
 
-    /// `position` reads the value of `key`, and `moved` gives that value another position.
+    /// Creates a reader; `position` decodes the value of `key`, and `moved` replaces its position.
     package init(
         key: String,
         position: @escaping @Sendable ([UInt8]?, _ epoch: UInt32) -> EventPosition?,
@@ -37,7 +37,7 @@ package struct StoreMove {
     private let readers: [LedgerFeedReader]
     private let report: (Progress) -> Void
 
-    /// `readers` continue in the target's feed with the first event that they have not read.
+    /// Prepares a move, after which `readers` resume in the target at their first unread event.
     package init(
         from source: any MoveSource,
         to target: any MoveTarget,
@@ -50,9 +50,10 @@ package struct StoreMove {
         self.report = report
     }
 
-    /// Does whatever earlier attempts have left to do.
+    /// Performs the steps of the move that earlier attempts have not completed.
     ///
-    /// `isFormerTargetLost`: A person says that the copy for which the source was retired is gone.
+    /// `isFormerTargetLost` is the user's assertion that the copy the source was retired for is
+    /// gone.
     package func run(isFormerTargetLost: Bool) async throws(StoreError) {
         if try source.retirement() == nil || isFormerTargetLost {
             try source.retire(for: try await copy())
@@ -74,7 +75,7 @@ package struct StoreMove {
         report(.activated)
     }
 
-    /// A failover may have cut the copy short since an earlier attempt has counted it.
+    /// Recounts the copy, which a failover may have truncated since an earlier attempt verified it.
     private func countAgain() async throws(StoreError) {
         for kind in MovedKind.allCases
         where try await target.count(moved: kind) < source.count(kind) {
@@ -89,8 +90,8 @@ package struct StoreMove {
         let found = try await target.identify()
         if MoveTicket(found.id)?.storeID != header.ticket.storeID { try await demandUnused(found) }
         try await target.beginMove(header, replacing: found.id)
-        // The fencing tokens of timers count from the accepted epoch, and within it by a counter
-        // that each store keeps for itself. The time stays, because no history is lost.
+        // Timers' fencing tokens combine the accepted epoch with a counter local to each store, so
+        // the epoch must advance. The acceptance time is kept, because no history is lost.
         let accepted = Acceptance(try source.ledger(Acceptance.key))
         let renewed = Acceptance(ofEpoch: header.head.revision.epoch, at: accepted.at)
         for kind in MovedKind.allCases { try await copy(kind, header, accepted) }
@@ -145,7 +146,7 @@ package struct StoreMove {
         report(.copied(kind, count: total, of: total))
     }
 
-    /// Each store numbers its events itself, so a reader gets its position when the copy passes it.
+    /// Copies unread events and remaps each reader's position, since each store numbers its own.
     private func copyUnreadEvents(_ header: MoveHeader) async throws(StoreError) {
         let epoch = header.head.revision.epoch - 1
         var waiting: [(reader: LedgerFeedReader, position: EventPosition)] = []

@@ -1,24 +1,24 @@
-// Runs for past instants: what is asked for, and what each instant gets.
+// Backfills of past scheduled times: the request, and the verdict for each time.
 
 package import Vocabulary
 
-/// A wish to run past instants of a job after all.
+/// A request to run a job for past scheduled times.
 package struct BackfillOrder: Equatable, Sendable {
-    /// Instants in one order; more take several.
+    /// The maximum number of scheduled times per order; larger backfills use several orders.
     package static let limit = 500
 
     package let job: ObjectKey
-    /// In rising order.
+    /// The scheduled times to run, in ascending order.
     package let instants: [Instant]
-    /// Whether what has run already, or may have, runs once more.
+    /// Whether to rerun scheduled times that have already run, or may have.
     package let isAgain: Bool
-    /// Whether nothing is written: the answer is what would become of each instant.
+    /// Whether this is a dry run, which returns the verdicts without writing anything.
     package let isPlan: Bool
-    /// Whether several of the instants may be in the job's chain at once.
+    /// Whether the job's chain may run several of the scheduled times at once.
     package var isParallel = false
-    /// The backfill that it is a piece of; `nil`: it is listed nowhere.
+    /// The id of the backfill that this order belongs to, or `nil` if it is not to be listed.
     package var id: String?
-    /// Where an earlier backfill may have had runs that are no longer found.
+    /// The ranges in which an earlier backfill may have had runs whose records are gone.
     package var doubted: [ClosedRange<Instant>] = []
 
     package init(job: ObjectKey, instants: [Instant], isAgain: Bool = false, isPlan: Bool = false) {
@@ -28,7 +28,8 @@ package struct BackfillOrder: Equatable, Sendable {
         self.isPlan = isPlan
     }
 
-    /// Traps on what no master may ask for.
+    /// Traps if the scheduled times exceed `limit` or are out of order, which no master may
+    /// request.
     package func check() {
         precondition(
             instants.count <= Self.limit && zip(instants, instants.dropFirst()).allSatisfy(<),
@@ -37,29 +38,29 @@ package struct BackfillOrder: Equatable, Sendable {
     }
 }
 
-/// What becomes of one instant of a backfill.
+/// The decision for one scheduled time of a backfill.
 package enum BackfillVerdict: Int64, CaseIterable, Hashable, Sendable {
-    /// It never ran, and gets a trigger.
+    /// The scheduled time never ran, and gets a trigger.
     case starts
-    /// It ran, or may have, and gets a trigger all the same.
+    /// The scheduled time ran or may have run, but gets a trigger anyway.
     case startsAgain
-    /// Left out: it has run.
+    /// Left out because it has already run.
     case hasRun
-    /// Left out: a run of it is under way, or waits to start.
+    /// Left out because a run for it is in progress or waiting to start.
     case isUnderWay
-    /// Left out: the nodes have not decided about it yet.
+    /// Left out because the nodes have not yet run or skipped it.
     case isToCome
-    /// Left out: neither a run nor a skip is kept of it, so it may have run.
+    /// Left out because it may have run: neither a run nor a skip is on record.
     case isUnknown
 
-    /// Whether the instant gets a trigger.
+    /// Whether the scheduled time gets a trigger.
     package var isStart: Bool { self == .starts || self == .startsAgain }
 }
 
-/// Decides about each instant of a backfill by what is recorded of it.
+/// Decides each scheduled time of a backfill from its recorded runs and skips.
 struct BackfillPlan: Equatable {
     private(set) var verdicts: [BackfillVerdict] = []
-    /// The attempt that each instant's trigger would be.
+    /// The attempt number that each scheduled time's trigger would have.
     private(set) var attempts: [Int] = []
 
     private struct Record {
@@ -67,10 +68,10 @@ struct BackfillPlan: Equatable {
         var lastAttempt = 0
     }
 
-    /// Decides by records that hold at least all there is about the order's instants.
+    /// Computes the verdicts from records that must cover all of the order's scheduled times.
     ///
-    /// `skips` come oldest first. Only a backfill can have run what was before `createdAt`.
-    /// `inChain`: The instants that the jobs after it are still busy with.
+    /// `skips` are oldest first. Times before `createdAt` can only have been run by a backfill.
+    /// `inChain` lists the times that downstream jobs are still running.
     init(
         _ order: BackfillOrder,
         cursor: Instant,
@@ -90,7 +91,7 @@ struct BackfillPlan: Equatable {
         for instant in waiting.map(\.key.instant) + inChain {
             records[instant, default: Record()].isUnderWay = true
         }
-        // What was restored away may have run before: such a skip proves nothing.
+        // A `history` skip proves nothing, since the time may have run before the restore.
         var proofs = skips.filter { $0.reason != .history }[...]
         for instant in order.instants {
             while let skip = proofs.first, skip.through < instant { proofs.removeFirst() }
@@ -121,7 +122,7 @@ struct BackfillPlan: Equatable {
 }
 
 extension PackedBytes {
-    /// What is remembered of a backfill.
+    /// Encodes a backfill's verdicts, to be returned if the request is repeated.
     init(_ verdicts: [BackfillVerdict]) {
         self.init()
         for verdict in verdicts { put(verdict.rawValue) }
@@ -129,7 +130,7 @@ extension PackedBytes {
 }
 
 extension PackedReader {
-    /// The verdicts of a backfill that is sent again; `nil`: that was something else.
+    /// Decodes the verdicts of a repeated backfill; `nil` if the bytes are from another request.
     package mutating func backfill(of order: BackfillOrder) -> [BackfillVerdict]? {
         var verdicts: [BackfillVerdict] = []
         while !isAtEnd {
