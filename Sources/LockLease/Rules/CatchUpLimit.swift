@@ -2,9 +2,9 @@
 
 package import Vocabulary
 
-/// What a claim says about the missed times that it catches up.
+/// The limit that a claim sets on the missed scheduled times that it catches up.
 package struct CatchUpLimit: Equatable, Sendable {
-    /// The runs that an unfinished catch-up has had, which count for the times up to `through`.
+    /// The runs used by an unfinished catch-up, which count against times up to `through`.
     package struct Progress: Equatable, Sendable {
         let runs: Int
         let through: Instant
@@ -13,7 +13,7 @@ package struct CatchUpLimit: Equatable, Sendable {
     private let limit: Int
     private let continuesThrough: Instant?
 
-    /// `continuesThrough`: The claimant's clock, if it leaves due times for a later claim.
+    /// Creates a limit; `continuesThrough` is the claimant's clock if due times remain unclaimed.
     package init(_ limit: Int, continuesThrough: Instant?) {
         self.limit = limit
         self.continuesThrough = continuesThrough
@@ -36,7 +36,7 @@ package struct CatchUpLimit: Equatable, Sendable {
 }
 
 extension StoreModel {
-    /// `nil` unless a catch-up of `job` is unfinished.
+    /// The progress of an unfinished catch-up of `job`, or `nil` if there is none.
     mutating func catchUpProgress(of job: UID) -> CatchUpLimit.Progress? {
         var reader = CompactReader(value(Self.catchUpKey(job)) ?? [])
         return ifValid {

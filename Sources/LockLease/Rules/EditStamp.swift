@@ -1,9 +1,9 @@
-// What an edit makes of an object, and of the row of its job.
+// Applies an edit to an object and to its job's cursor row.
 
 internal import Sealing
 package import Vocabulary
 
-/// What all edits of one commit have in common.
+/// The revision, time and author shared by all edits of one commit.
 package struct EditStamp {
     let revision: Revision
     let at: Instant
@@ -15,10 +15,10 @@ package struct EditStamp {
         self.author = author
     }
 
-    /// The state after `edit`.
+    /// Returns the object's record after `edit`.
     ///
-    /// Versions count on over a deletion, so that no reader takes the new object for the old one;
-    /// its uid is new. Deleting what is not there is a conflict.
+    /// A re-created object gets a new uid, and its version keeps counting so that no reader
+    /// mistakes it for the old one. Deleting a missing object is a conflict.
     package func apply(
         _ edit: ObjectEdit,
         to current: ObjectRecord?
@@ -58,11 +58,11 @@ package struct EditStamp {
 }
 
 extension JobCursor {
-    /// The hot row after an edit of its job.
+    /// Returns a job's cursor row after an edit.
     ///
-    /// A new job's cursor stands at its commit: nothing before it was ever due. Its fences go on
-    /// from those of whoever had its name before. `nil`: a deleted job has no hot row, which a
-    /// sound store never shows.
+    /// A new job's cursor starts at its commit time, since nothing was due before. Its fencing
+    /// tokens continue from the previous job of that name. Returns `nil` if the job being deleted
+    /// has no row, which never happens in a consistent store.
     static func after(
         _ edit: ObjectEdit,
         _ record: ObjectRecord,

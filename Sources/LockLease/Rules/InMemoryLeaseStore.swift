@@ -1,21 +1,21 @@
-// The model behind the protocol: for tests and simulations of everything above the store.
+// A `LeaseStore` backed by the model, for tests and simulations of the layers above the store.
 
 package import Vocabulary
 
-/// A store in memory, with the same rules as every other and a clock the caller hands in.
+/// An in-memory store with the same rules as every other, and a caller-supplied clock.
 ///
-/// Nothing in it waits, fails or lasts. Several users of one object are several nodes of one
-/// cluster; ``loseProcess(of:)`` stands for the kernel's word that one of them is gone.
+/// It never blocks, fails or persists. Users of one instance act as nodes of one cluster, and
+/// ``loseProcess(of:)`` simulates the kernel reporting that one of them has exited.
 package actor InMemoryLeaseStore: LeaseStore {
     private var model: StoreModel
     private let clock: @Sendable () -> Instant
     private var losesClaimAnswer = false
 
-    /// An empty store.
+    /// Creates an empty store.
     ///
     /// - Parameters:
-    ///   - id: The store's name for itself.
-    ///   - tolerance: How far ahead of the clock a claimed instant may lie.
+    ///   - id: The store's identifier.
+    ///   - tolerance: How far ahead of the clock a claimed scheduled time may be.
     ///   - requestMemory: How long the outcome of a request is remembered.
     ///   - clock: The store's clock.
     package init(
@@ -28,25 +28,25 @@ package actor InMemoryLeaseStore: LeaseStore {
         self.clock = clock
     }
 
-    /// What is there now, for ``restore(_:)``.
+    /// A snapshot of the store's state, for ``restore(_:)``.
     package struct Backup: Sendable {
         fileprivate let model: StoreModel
     }
 
-    /// Keeps what is there now.
+    /// Returns a snapshot of the current state.
     package func backUp() -> Backup { Backup(model: model) }
 
-    /// Takes the store back to what was kept, as a restored file or a lost tail would.
+    /// Rolls the store back to `backup`, as a restored file or lost writes would.
     package func restore(_ backup: Backup) {
         model = backup.model
     }
 
-    /// Has the next claim be made and its answer be lost.
+    /// Makes the next claim take effect but lose its response.
     package func loseNextClaimAnswer() {
         losesClaimAnswer = true
     }
 
-    /// Has everybody know that the process behind `session` is gone.
+    /// Marks the process that owns `session` as known to be gone.
     package func loseProcess(of session: SessionID) {
         model.gone.insert(session)
     }

@@ -1,4 +1,4 @@
-// What a store knows about one job besides its body: the hot row that claims read and write.
+// A job's state in the store apart from its body: the hot row that claims read and write.
 
 package import Vocabulary
 
@@ -10,13 +10,13 @@ package struct JobCursor: Equatable, Sendable {
     package var gate: JobGate
     /// The digest of the body a grant may run.
     package var digest: Digest
-    /// Every instant up to here has its verdict.
+    /// The time up to which every scheduled time has been run or skipped.
     package var at: Instant
-    /// The fence of the newest claim.
+    /// The fencing token of the latest claim.
     package var fence: Fence
     /// How many of its runs are open.
     package var open: Int
-    /// When the job was deleted; its fence is kept for whoever takes its name.
+    /// When the job was deleted; its fencing token is kept for the next job of the same name.
     package var deletedAt: Instant?
 
     package init(
@@ -53,11 +53,11 @@ package struct JobCursor: Equatable, Sendable {
 
     var hasRoom: Bool { open < capacity }
 
-    /// Whether a trigger of `lineage` may start now, as far as pausing goes.
+    /// Whether the job's pause state allows a trigger with this `cause` to start now.
     ///
-    /// What somebody starts by hand runs even while the job is paused: it was asked for after the
-    /// pause, by name. Everything else waits until the job is resumed, its retries included, and so
-    /// does a backfill: that is many runs, and a pause says that none are wanted.
+    /// Manual starts run even while the job is paused, since they were requested explicitly after
+    /// the pause, and so do shards. Everything else waits until the job is resumed, including
+    /// retries and backfills: a backfill is many runs, and a pause means that none are wanted.
     func admits(_ cause: Cause) -> Bool { gate.isEnabled || !cause.waitsInPause }
 
     mutating func takeFence() -> Fence {
@@ -67,7 +67,7 @@ package struct JobCursor: Equatable, Sendable {
     }
 }
 
-/// Where a run comes from: carried from attempt to attempt, so that each policy counts its own.
+/// A run's history across attempts, so that each retry policy counts its own attempts.
 package struct Lineage: Equatable, Sendable {
     /// Whether the first attempt was started by hand.
     package var isByHand: Bool
@@ -84,7 +84,7 @@ package struct Lineage: Equatable, Sendable {
 
     /// The next attempt after a run of this lineage ended as `state`, or `nil` if it was the last.
     ///
-    /// A run with a kill order has no next attempt, however it ended: somebody wanted it over.
+    /// A run with a kill order is never retried, however it ended, because it was meant to stop.
     func next(
         after state: RunState,
         of run: RunID,
@@ -110,7 +110,7 @@ package struct Lineage: Equatable, Sendable {
 }
 
 extension Cause {
-    /// Whether its start waits while its job is paused.
+    /// Whether a start with this cause waits while its job is paused.
     package var waitsInPause: Bool {
         switch self {
         case .manual, .part: false

@@ -1,19 +1,19 @@
-// The model as a plain value, for whoever drives a whole cluster in one thread.
+// The store model as a plain value, for simulating a whole cluster in one thread.
 
 package import Vocabulary
 
-/// A store in memory whose calls return at once, with the clock's reading as an argument.
+/// A synchronous in-memory store that takes the current time as an argument.
 ///
-/// The same rules as ``InMemoryLeaseStore``, without an actor around them: a simulator decides
-/// itself when a call arrives and what becomes of its answer. A copy is a backup.
+/// It has the rules of ``InMemoryLeaseStore`` without the actor, so a simulator controls when a
+/// call arrives and what happens to its response. Copying the value makes a backup.
 package struct ModelStore: Sendable {
     private var model: StoreModel
 
-    /// An empty store.
+    /// Creates an empty store.
     ///
     /// - Parameters:
-    ///   - id: The store's name for itself.
-    ///   - tolerance: How far ahead of the clock a claimed instant may lie.
+    ///   - id: The store's identifier.
+    ///   - tolerance: How far ahead of the clock a claimed scheduled time may be.
     ///   - requestMemory: How long the outcome of a request is remembered.
     package init(
         id: String = "model",
@@ -82,7 +82,7 @@ package struct ModelStore: Sendable {
         try model.takeOver(dead, by: session, limit: limit, sparing: spared, at: now)
     }
 
-    /// Has everybody know that the process behind `session` is gone.
+    /// Marks the process that owns `session` as known to be gone.
     package mutating func loseProcess(of session: SessionID) {
         model.gone.insert(session)
     }
@@ -132,7 +132,7 @@ package struct ModelStore: Sendable {
         try model.claim(session, id: id, items: items, at: now)
     }
 
-    /// Where the job's cursor stands; `nil` if there is no such job.
+    /// The job's cursor, or `nil` if there is no such job.
     package func cursor(of job: UID) -> Instant? {
         guard let cursor = model.jobs[job]?.cursor, !cursor.isDeleted else { return nil }
         return cursor.at
@@ -217,7 +217,7 @@ package struct ModelStore: Sendable {
         (model.jobs[job]?.skips ?? [:]).values.map(\.range).sorted { $0.through < $1.through }
     }
 
-    /// Everything that waits to be claimed, oldest first.
+    /// All unclaimed triggers, oldest first.
     package var waiting: [Trigger] {
         model.pending.values.map(\.trigger).sorted { $0.id < $1.id }
     }
@@ -225,13 +225,13 @@ package struct ModelStore: Sendable {
 
 // MARK: Doing what no store may
 
-/// For tests of tests: what a broken store would hold.
+/// Corrupts the store on purpose, to verify that tests detect a broken store.
 extension ModelStore {
     package mutating func forgeCursor(of job: UID, at instant: Instant) {
         model.jobs[job]?.cursor.at = instant
     }
 
-    /// The job's next claim gets `fence`.
+    /// Makes the job's next claim receive the fencing token `fence`.
     package mutating func forgeFence(of job: UID, next fence: Fence) {
         model.jobs[job]?.cursor.fence = Fence(fence.rawValue - 1)
     }
@@ -249,17 +249,17 @@ extension ModelStore {
         model.jobs[job]?.cursor.open += 1
     }
 
-    /// Counts a part as done that is not.
+    /// Marks an unfinished shard as succeeded.
     package mutating func forgeEnd(ofPart key: RunKey, at now: Instant) {
         model.conclude(key, .part(on: nil), as: .succeeded, at: now)
     }
 
-    /// Forgets something that waits.
+    /// Drops a waiting trigger.
     package mutating func forgeWaiting(_ trigger: TriggerID) {
         model.pending[trigger] = nil
     }
 
-    /// The job takes any number of runs at a time, whatever its policy.
+    /// Lets the job have any number of concurrent runs, regardless of its overlap policy.
     package mutating func forgeRoom(of job: UID) {
         model.jobs[job]?.cursor.gate.overlap = .allow(limit: nil)
     }

@@ -1,19 +1,19 @@
-// What a job's overlap policy makes of the runs one claim item plans.
+// Applies a job's overlap policy to the runs planned by one claim item.
 
 package import Vocabulary
 
-/// One verdict per planned run, and what happens to the runs that are in the way.
+/// One verdict per planned run, and the effect on the runs that block them.
 ///
 /// The rules, for the planned runs in order:
-/// - A run starts while fewer runs are open than the policy allows. Under `queue` a run that waits
-///   already goes first.
+/// - A run starts while fewer runs are open than the policy allows. Under `queue` a run that is
+///   already waiting goes first.
 /// - A scheduled run that cannot start is skipped; under `queue` one of them waits instead.
-/// - Catch-up runs never overlap with each other, and none is lost to that: those that only runs of
-///   the same item stand in the way of wait. What was open before the item is in the way as it
-///   would have been at the time, so there the policy decides as for a scheduled run; but under
-///   `queue` every catch-up run waits.
-/// - Under `replace` only the newest planned run counts. It takes the place of one that waits, and
-///   the open ones are killed.
+/// - Catch-up runs never overlap each other, and none is lost for that reason: those blocked only
+///   by runs of the same item wait. A run that was open before the item would also have blocked
+///   them at their scheduled times, so the policy treats them like scheduled runs, except that
+///   under `queue` every catch-up run waits.
+/// - Under `replace` only the newest planned run counts. It replaces any waiting run, and the open
+///   ones are killed.
 struct OverlapPlan: Equatable {
     enum Verdict: Equatable {
         case start
@@ -64,12 +64,12 @@ struct OverlapPlan: Equatable {
 }
 
 extension KillOrder {
-    /// In the place of a person's name, on the orders that overlap `replace` gives.
+    /// The author recorded on kill orders issued by the overlap policy `replace`.
     package static let replacer = "overlap: replace"
 }
 
 extension SkipRange {
-    /// One instant as a range of its own.
+    /// Returns a range that covers a single scheduled time.
     package static func single(_ instant: Instant, because reason: SkipReason) -> Self {
         let before = Instant(unixMilliseconds: instant.unixMilliseconds - 1)
         return Self(from: before, through: instant, count: 1, reason: reason)
@@ -77,7 +77,7 @@ extension SkipRange {
 }
 
 extension ClaimItem {
-    /// Traps on a plan that no scheduler may make: instants outside of what the cursor passes.
+    /// Traps on an invalid plan, with scheduled times outside the range the cursor advances over.
     package func checkPlan() {
         guard case .instants(let from, let to, let runs, let skips) = subject else { return }
         precondition(from < to, "claim of \(job) moves its cursor from \(from) to \(to)")

@@ -1,17 +1,17 @@
-// What is remembered of a request, in few bytes, for a repetition of it.
+// Compact records of request outcomes, which make retries idempotent.
 
 package import Vocabulary
 
-/// What is remembered of one claim item's outcome.
+/// The stored outcome of one claim item.
 ///
-/// The run ids and keys are not in it: whoever repeats a claim sends them again.
+/// Run ids and keys are omitted, because a repeated claim sends them again.
 package enum RememberedOutcome: Equatable {
-    /// The digest of what may run, and which planned runs were granted under which fences.
+    /// The digest of the body that may run, and the granted runs with their fencing tokens.
     case won(Digest, [Granted])
     case other(ClaimOutcome)
 
     package struct Granted: Equatable {
-        /// Place among the item's planned runs; 0 for a trigger.
+        /// The index among the item's planned runs; 0 for a trigger.
         package let place: Int
         package let fence: Fence
 
@@ -50,7 +50,7 @@ extension PackedBytes {
 }
 
 extension PackedReader {
-    /// The next outcome, or `nil` if the bytes are none.
+    /// Decodes the next outcome, or returns `nil` if the bytes do not hold one.
     mutating func outcome() -> RememberedOutcome? {
         switch number() {
         case 0:
@@ -81,7 +81,7 @@ extension ClaimItem {
         }
     }
 
-    /// The ids of the runs that the item asks for, by place.
+    /// The ids of the runs that the item requests, in planned order.
     package var runIDs: [RunID] {
         switch subject {
         case .instants(from: _, to: _, let runs, skips: _): runs.map(\.run)
@@ -91,7 +91,7 @@ extension ClaimItem {
 }
 
 extension PackedBytes {
-    /// What is remembered of a request; `items` are those of a claim.
+    /// Encodes a request's outcome for retries; `items` are needed only for a claim.
     package init(_ outcome: StoreModel.Remembered, of items: [ClaimItem]) {
         self.init()
         switch outcome {
@@ -106,7 +106,7 @@ extension PackedBytes {
 }
 
 extension PackedBytes {
-    /// What is remembered of a trigger by hand; whose it is, a repetition says again.
+    /// Encodes a manual trigger without its author, which a repeated request supplies again.
     init(_ trigger: Trigger) {
         self.init()
         put(trigger.id.rawValue)
@@ -134,9 +134,9 @@ extension PackedReader {
 }
 
 extension PackedReader {
-    /// The outcomes of a claim whose items are sent again; `nil` if there are fewer of them.
+    /// Decodes the outcomes of a repeated claim; `nil` if there are fewer outcomes than `items`.
     ///
-    /// A run that is closed and pruned needs no second start.
+    /// A run that is already closed and pruned is omitted, since it needs no second start.
     package mutating func outcomes(
         of items: [ClaimItem],
         runs: [RunID: RunRecord]
@@ -170,9 +170,9 @@ extension PackedReader {
 // MARK: - Claims that are told by their runs
 
 extension StoreModel {
-    /// Whether the cursor stands, or the trigger waits, where `item` has seen it.
+    /// Whether the cursor or trigger is still in the state that `item` expects.
     ///
-    /// Whatever won has left its place. So a claim whose items are all in theirs is no repetition.
+    /// Winning changes that state, so a claim whose items all match is not a repeated one.
     package func isInPlace(_ item: ClaimItem) -> Bool {
         switch item.subject {
         case .instants(let from, to: _, runs: _, skips: _): jobs[item.job]?.cursor.at == from
@@ -180,7 +180,7 @@ extension StoreModel {
         }
     }
 
-    /// What `run` was to do, unless its job was edited since it was claimed.
+    /// The digest of the job body for `run`, or `nil` if the job was edited since the claim.
     package func digest(of run: RunRecord) -> Digest? {
         guard let job = jobs[run.key.job]?.cursor, job.revision == run.revision else { return nil }
         return job.digest
@@ -188,9 +188,10 @@ extension StoreModel {
 }
 
 extension [ClaimItem] {
-    /// The outcomes of a claim that is sent again, told by its runs; `nil`: it has none.
+    /// Reconstructs a repeated claim's outcomes from its runs, or returns `nil` if it has none.
     ///
-    /// `digests` say what each run was to do; one of which nobody can tell any longer is left out.
+    /// `digests` holds each run's job body digest; a run whose digest is no longer known is
+    /// omitted.
     package func outcomes(
         of runs: [RunID: RunRecord],
         by session: SessionID,

@@ -2,10 +2,10 @@
 
 package import Vocabulary
 
-/// Is shown the closed runs of one job, the newest first, and says which of them go.
+/// Decides which closed runs of one job to prune, when given them newest first.
 package struct RunTrim {
-    /// How many runs that did not succeed stay beyond `keep.runs`: a job of every minute has
-    /// forgotten its last failure after two hours otherwise.
+    /// The number of unsuccessful runs kept beyond `keep.runs`, without which a job that runs every
+    /// minute would lose its last failure after two hours.
     package static let keptFailures = 20
 
     private let keptRuns: Int
@@ -18,7 +18,7 @@ package struct RunTrim {
         oldest = now.advanced(by: .zero - age)
     }
 
-    /// Whether the next run goes.
+    /// Counts the next run, and returns whether to prune it.
     package mutating func drops(finishedAt: Instant, isFailure: Bool) -> Bool {
         runs += 1
         if isFailure { failures += 1 }

@@ -1,4 +1,4 @@
-// What one call has changed, for a back end to write down.
+// The changes made by one call, for a back end to persist.
 
 package import Vocabulary
 
@@ -29,7 +29,7 @@ package struct StoreDelta: Equatable {
     package let runs: Changes<RunID, StoredRun>
     package let triggers: Changes<TriggerID, PendingTrigger>
     package let timers: Changes<TimerID, TimerRecord>
-    /// What was made of runs, in order.
+    /// The run events that were added, in order.
     package let events: [RunEvent]
     /// Requests that are to be remembered.
     package let requests: [Request]
@@ -62,8 +62,7 @@ package struct StoreDelta: Equatable {
     /// Whether the call changed nothing at all, so that nothing need be written.
     package var isEmpty: Bool { !counters.isChanged }
 
-    /// By how many the timers in each state have become more; `before` is the slice that it was
-    /// made from.
+    /// The change in the number of timers in each state; `before` is the delta's original slice.
     package func timerCounts(from before: StoreModel) -> [(state: TimerState, change: Int64)] {
         var counts: [TimerState: Int64] = [:]
         for entry in timers.put { counts[entry.value.state, default: 0] += 1 }
@@ -100,7 +99,7 @@ package struct Change<Value: Equatable>: Equatable {
     package var isChanged: Bool { before != after }
 }
 
-/// What was written to a table, and what was taken out, in key order.
+/// The entries written to and removed from a table, in key order.
 package struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable {
     package struct Entry: Equatable {
         package let key: Key
@@ -123,7 +122,7 @@ package struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable 
             (put, removed) = ([], [])
             return
         }
-        // Each key is hashed once, and each value copied once: keys are long texts, values large.
+        // Hash each key and copy each value only once, since keys are long and values large.
         var changed: [(key: Key, place: [Key: Whole].Index, isNew: Bool)] = []
         changed.reserveCapacity(after.count)
         for place in after.indices {
@@ -136,7 +135,7 @@ package struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable 
         put = changed.map {
             Entry(key: $0.key, value: part(after.values[$0.place]), isNew: $0.isNew)
         }
-        // A call that only adds, which is nearly every one, need not look for what is gone.
+        // Nearly every call only adds entries, and can skip the search for removed keys.
         let old = put.count { !$0.isNew }
         removed =
             after.count == before.count + put.count - old

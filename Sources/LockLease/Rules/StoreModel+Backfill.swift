@@ -1,4 +1,4 @@
-// The model's backfill.
+// Backfills in the store model.
 
 package import Vocabulary
 
