@@ -5,11 +5,11 @@
 /// A slow store therefore blocks nothing else and is queried no faster than it responds, and
 /// responses stay in order.
 struct CoalescingTask<Request: Sendable>: Sendable {
-    private let options: AsyncStream<Request>
+    private let requests: AsyncStream<Request>
     private let queue: AsyncStream<Request>.Continuation
 
     init() {
-        (options, queue) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (requests, queue) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
     func request(_ request: Request) {
@@ -23,6 +23,6 @@ struct CoalescingTask<Request: Sendable>: Sendable {
 
     /// Handles requests until ``end()`` is called or the surrounding task is cancelled.
     func run(_ work: (Request) async -> Void) async {
-        for await request in options { await work(request) }
+        for await request in requests { await work(request) }
     }
 }

@@ -205,7 +205,7 @@ extension NodeParts {
         case .triggered:
             triggerWatch.refresh()
             await gossip.send(.triggers, to: nil)
-        case .refresh: listTask.options(())
+        case .refresh: listTask.request(())
         case .kill(let order): await runner.kill(order)
         case .successor(let run, let time): await runner.expectSuccessor(of: run, at: time)
         // Starts bypass the event queue.
@@ -245,7 +245,7 @@ extension NodeParts {
         case .trusted(let session, let until):
             await runner.rely(on: trust(in: session, until: until))
             await dispatcher.trusted(session, until: until)
-            if let session { noteTask.options(session) }
+            if let session { noteTask.request(session) }
         case .renewal(let renewal):
             for order in renewal.kills { await runner.kill(order) }
         case .tookOver(let lost):

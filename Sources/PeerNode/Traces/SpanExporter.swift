@@ -40,7 +40,7 @@ final class SpanExporter: Sendable {
     private let send: Send
     private let log: DaemonLog
     private let state = Mutex(State())
-    private let errand = CoalescingTask<Void>()
+    private let exportTask = CoalescingTask<Void>()
 
     init(log: DaemonLog, read: @escaping Read, send: @escaping Send) {
         self.log = log
@@ -66,7 +66,7 @@ final class SpanExporter: Sendable {
 
     /// Sends until the surrounding task is cancelled.
     func run(under monitor: ActivityMonitor) async {
-        await errand.run { [self] in
+        await exportTask.run { [self] in
             // Wait briefly, so that runs that end together share one request.
             var pause = Duration.milliseconds(200)
             var isSent = false
@@ -112,7 +112,7 @@ final class SpanExporter: Sendable {
             state.counts.waiting += fitting.count
             state.counts.dropped += items.count - fitting.count
         }
-        errand.options(())
+        exportTask.request(())
     }
 
     /// Returns the next spans and the number of queue items they cover, including runs without a
