@@ -78,4 +78,15 @@ import Vocabulary
         #expect(try admin.run([grant], until: PostgresBench.soon)[0].first?.flag(0) == true)
         #expect(try admin.run([Step("TABLE failure")], until: PostgresBench.soon)[0].count == 2)
     }
+
+    @Test func `that are empty do not make the first round fail`() async throws {
+        let bench = try PostgresBench()
+        let admin = try bench.connection()
+        try await fillPartitions(of: bench, by: admin)
+        let query = Step.once("SELECT \(HistoryTables.isMerged)")
+        try await requireEventually {
+            await #expect(throws: Never.self) { try await bench.other.prune(StoreRetention()) }
+            return try admin.run([query], until: PostgresBench.soon)[0].first?.flag(0) == true
+        }
+    }
 }

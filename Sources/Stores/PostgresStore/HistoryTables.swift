@@ -27,21 +27,21 @@ struct HistoryTables {
     /// Continues the merge, leaving locked tables, as during a dump, to a later round.
     func merge() throws(StoreError) {
         let end = link.deadline(Self.roundLimit)
-        let found = try link.read([
-            Step("SELECT relkind='p' FROM pg_class WHERE oid='closed_run'::regclass"),
-            Step(
-                """
-                SELECT inhrelid::regclass::text, inhparent='skip'::regclass FROM pg_inherits
-                WHERE inhparent IN ('closed_run'::regclass, 'skip'::regclass) ORDER BY 1 DESC
-                """
-            ),
-        ])
-        if found[0].first?.flag(0) == true,
-            try link.sweepUnlessLocked([.once(Self.conversion)]) == nil
+        let kind = try link.read(
+            "SELECT relkind='p' FROM pg_class WHERE oid='closed_run'::regclass"
+        )
+        if kind.first?.flag(0) == true, try link.sweepUnlessLocked([.once(Self.conversion)]) == nil
         {
             return
         }
-        for (name, isOfSkips) in try found[1].all("a table", { ($0.text(), $0.flag()) }) {
+        // The conversion drops empty partitions, so they are listed after it.
+        let partitions = try link.read(
+            """
+            SELECT inhrelid::regclass::text, inhparent='skip'::regclass FROM pg_inherits
+            WHERE inhparent IN ('closed_run'::regclass, 'skip'::regclass) ORDER BY 1 DESC
+            """
+        )
+        for (name, isOfSkips) in try partitions.all("a table", { ($0.text(), $0.flag()) }) {
             let move = Step.once(isOfSkips ? Self.moveSkips(from: name) : Self.moveRuns(from: name))
             repeat {
                 guard ContinuousClock.now < end, !Task.isCancelled else { return }
