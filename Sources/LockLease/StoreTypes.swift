@@ -358,6 +358,8 @@ package struct RunFilter: Equatable, Sendable {
     /// The pagination cursor: selects only runs with a smaller id.
     package var before: RunID?
     package var limit = 50
+    /// Whether no start is decided by the result, so that a store may bound its search by run ids.
+    package var isForDisplay = false
 
     package init() {}
 }

@@ -17,7 +17,7 @@ from growth_meters import MEMBERS, Meter, etcd_keys, postgres_blocks, psql, sqli
 from store_move import Move, server
 
 FULL = {"sqlite": Size(100_000), "postgres": Size(100_000), "etcd": Size(5_000, runs=10)}
-SHORT = {"sqlite": Size(2_000, timers=2), "postgres": Size(2_000, timers=2), "etcd": Size(600, runs=4, timers=2, logs=2)}
+SHORT = {"sqlite": Size(2_000, timers=2), "postgres": Size(2_000, timers=2), "etcd": Size(600, runs=4, timers=2, logs=2, busy_runs=3)}
 UNITS = {"sqlite": "pages", "postgres": "blocks", "etcd": "keys"}
 # Smaller counts are taken as this one, since one poll or one more level of an index would double them.
 FLOOR = 25
@@ -35,9 +35,7 @@ COMMANDS = {
     "incidents": "incident list",
     "log": "run logs {run}",
     "start": "job run job8",
-}
-# These are shown but not judged: this job has ten times the runs within the day that they ask about.
-BUSY_JOB = {
+    # This job has ten times the runs within the day that these ask about.
     "busy-job-runs": "run list --job second",
     "busy-job-failed-runs": "run list --job second --failed --since 1d",
     "busy-job-why": "why second",
@@ -99,7 +97,7 @@ def filled(store: str, size: Size) -> Iterator[tuple[Cluster, Meter]]:
 def command_cost(cluster: Cluster, meter: Meter, name: str, laps: int, smaller: Cost | None) -> Cost:
     """The least count of `laps` calls, or of up to twenty while it is too high, since background work can only add to a count."""
     run = cluster.ask("GET", "runs", job="bad0", limit=1)["items"][0]["id"]
-    line, started = (COMMANDS | BUSY_JOB)[name], cluster.folder / "started"
+    line, started = COMMANDS[name], cluster.folder / "started"
     readers = ["m1", "n1", "logs"] if name in USING_THE_NODE else ["m1"]
     reads, times = [], []
     for lap in range(1, 21):
@@ -113,7 +111,7 @@ def command_cost(cluster: Cluster, meter: Meter, name: str, laps: int, smaller: 
         times.append((time.monotonic() - began) * 1000)
         reads.append(meter(readers) - before)
         assert name != "status" or "bad0" in output, cluster.notes
-        if lap >= laps and (not smaller or name in BUSY_JOB or min(reads) <= smaller.allowance):
+        if lap >= laps and (not smaller or min(reads) <= smaller.allowance):
             break
     return Cost(min(reads), median(times))
 
@@ -137,8 +135,8 @@ def background_costs(cluster: Cluster, meter: Meter, store: str) -> dict[str, Co
 def measure(store: str, size: Size, smaller: dict[str, Cost], is_full: bool) -> dict[str, Cost]:
     with filled(store, size) as (cluster, meter):
         background = background_costs(cluster, meter, store) if is_full else {}
-        names, laps = (COMMANDS | BUSY_JOB, 5) if is_full else (COMMANDS, 2)
-        return {name: command_cost(cluster, meter, name, laps, smaller.get(name)) for name in names} | background
+        laps = 5 if is_full else 2
+        return {name: command_cost(cluster, meter, name, laps, smaller.get(name)) for name in COMMANDS} | background
 
 
 def compare(store: str, size: Size, is_full: bool) -> list[str]:

@@ -22,6 +22,7 @@ class Size(NamedTuple):
     runs: int = 30
     timers: int = 10
     logs: int = 10
+    busy_runs: int = 1
 
 
 def add_jobs(cluster: Cluster, size: Size) -> None:
@@ -45,7 +46,7 @@ def series(count: int) -> str:
 
 
 def insert_runs(table: str, size: Size) -> str:
-    """SQL for the daily runs of each job, and for as many runs of `second` as there are jobs.
+    """SQL for the daily runs of each job, and for as many runs of `second` as there are jobs, times `busy_runs`.
 
     At every size the same jobs have failed last, and only the small tenant's job has run on the node n9.
     """
@@ -58,7 +59,7 @@ def insert_runs(table: str, size: Size) -> str:
             SELECT uid, tenant, name, n, {end} - i * {DAY} - n * 72000 / {size.jobs} * 1000 AS at, i = 0 AND name LIKE 'bad%' AS failed
             FROM (SELECT *, row_number() OVER (ORDER BY name) AS n FROM cursor WHERE name NOT IN ('second', 'later', 'last')) AS job,
                 {series(size.runs)}
-            UNION ALL SELECT uid, tenant, name, 0, {end} - i * 1000, false FROM cursor, {series(size.jobs)} WHERE name = 'second'
+            UNION ALL SELECT uid, tenant, name, 0, {end} - i * 1000, false FROM cursor, {series(size.jobs * size.busy_runs)} WHERE name = 'second'
         ) AS runs ORDER BY at;"""
 
 

@@ -112,6 +112,7 @@ struct HistoryTables {
         CREATE INDEX skip_age ON skip(at);
         ALTER TABLE ONLY closed_run ADD PRIMARY KEY(id);
         CREATE INDEX closed_run_job ON closed_run(uid, id, instant) INCLUDE (finished_at, state);
+        CREATE INDEX closed_run_job_instant ON closed_run(uid, instant);
         CREATE INDEX closed_run_tenant ON closed_run(tenant, id);
         CREATE INDEX closed_run_node ON closed_run(node, id);
         CREATE INDEX closed_run_instant ON closed_run(instant);

@@ -34,7 +34,7 @@ extension PostgresLeaseStore {
         // twice.
         let closed = """
             SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE uid=\(Self.named)
-            AND instant >= \(SliceQuery.clock(4)) - 10000
+            AND instant >= (SELECT \(SliceQuery.clock(4)) - 10000)
             """
         let answers = try link.round(
             [

@@ -16,6 +16,8 @@ internal import Vocabulary
 struct RunRoutes: Sendable {
     /// The allowance for runs beyond a job's retention: old failures, and runs not yet pruned.
     private static let surplus = 100
+    /// The most runs that are read to tell whether a filtered list lacks older ones.
+    private static let countLimit = 1_000
 
     let master: MasterParts
 
@@ -48,17 +50,26 @@ struct RunRoutes: Sendable {
             of: views
         )
         // On the last page, say whether older runs have been pruned.
-        if page.next == nil, let job = finder.job { page.more.setting = try await trimming(job) }
+        if page.next == nil, let job = finder.job {
+            page.more.setting = try await trimming(job, isFiltered: finder.isFiltered)
+        }
         return page
     }
 
     /// The setting that pruned the job's older runs, such as `keep.runs=100`; `nil` if none were.
-    private func trimming(_ record: ObjectRecord) async throws(Problem) -> String? {
+    private func trimming(_ record: ObjectRecord, isFiltered: Bool) async throws(Problem) -> String?
+    {
         guard !record.isDeleted, let keep = ifValid({ try Editor.decode(record) })?.spec.keep else {
             return nil
         }
         var filter = RunFilter()
         filter.job = record.uid
+        if isFiltered, keep.runs > Self.countLimit {
+            // Counting would cost more than the list. The fencing token counts the job's claims.
+            filter.limit = 1
+            let claims = try await master.runs(filter).first?.fence.rawValue ?? 0
+            return claims > keep.runs ? "keep.runs=\(keep.runs)" : nil
+        }
         filter.limit = keep.runs + Self.surplus
         let runs = try await master.runs(filter)
         guard runs.count >= keep.runs, let newest = runs.first, let oldest = runs.last else {

@@ -27,6 +27,7 @@ struct RunFinder {
         self.master = master
         wantsLastLines = query.wantsLastLines
         filter = try RunFilter(query.filter, in: call.listedTenant)
+        filter.isForDisplay = true
         if let name = query.job {
             job = try await master.jobOrTombstone(name, in: call.tenant)
             filter.job = job?.uid
@@ -34,6 +35,11 @@ struct RunFinder {
         guard !query.terms.allSatisfy(\.isWhitespace) else { return }
         let found = try await master.jobs(matching: query.terms, in: call.listedTenant)
         matching = Set(found.map(\.uid).filter { [named = filter.job] in $0 == named ?? $0 })
+    }
+
+    /// Whether the query selects runs by state, node or time.
+    var isFiltered: Bool {
+        !filter.states.isEmpty || filter.node != nil || filter.from != nil || filter.through != nil
     }
 
     /// Returns up to `limit` runs and the run to continue after, which even a short page may have.

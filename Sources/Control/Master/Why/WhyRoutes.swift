@@ -249,6 +249,7 @@ struct WhyRoutes: Sendable {
         filter.job = job
         filter.from = instants.lowerBound
         filter.through = instants.upperBound
+        filter.isForDisplay = true
         let wanted = filter
         return try await master.ask { store async throws(StoreError) in
             try await store.runs(wanted)
@@ -264,6 +265,7 @@ struct WhyRoutes: Sendable {
         var filter = RunFilter()
         filter.job = job
         filter.from = instant.advanced(by: .milliseconds(1))
+        filter.isForDisplay = true
         filter.limit = min(kept, Self.countLimit)
         let count = try await master.runs(filter).count
         return count < filter.limit || filter.limit == kept ? count : nil

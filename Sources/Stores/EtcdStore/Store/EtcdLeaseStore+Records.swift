@@ -58,21 +58,37 @@ extension EtcdLeaseStore {
         var slice = slice()
         try add([job], first.answers, in: &slice)
         var open = try await openRuns(of: job, in: slice, at: first.revision).sorted(by: >)
+        guard filter.states != [.open] else {
+            return Array(try await records(open, filter, at: first.revision).prefix(limit))
+        }
         var found: [RunRecord] = []
+        var examined = 0
+        var mayUseIndex = !filter.states.isEmpty && filter.states.isSubset(of: RunState.troubles)
         try await pages(
             under: keys.closed(of: job),
+            from: filter.before.map { keys.closed($0, of: job) },
             at: first.revision,
-            size: max(50, min(limit, settings.pageSize)),
-            .keysOnly
+            size: max(50, min(limit, settings.pageSize))
         ) { entries throws(StoreError) in
             var ids: [RunID] = []
             for entry in entries {
-                let id = try closedID(entry)
+                let (id, mark) = try closedRun(entry)
                 while let newer = open.first, newer > id { ids.append(open.removeFirst()) }
-                ids.append(id)
+                let time = mark.instant
+                if filter.from ?? time <= time, time <= filter.through ?? time { ids.append(id) }
             }
             found += try await records(ids, filter, at: first.revision)
-            return found.count < limit
+            examined += entries.count
+            guard found.count < limit else { return false }
+            guard examined >= Self.shortHistory else { return true }
+            if exchange(&mayUseIndex, with: false),
+                let indexed = try await indexedRuns(filter, limit)
+            {
+                found = indexed
+                return false
+            }
+            guard filter.isForDisplay, let from = filter.from else { return true }
+            return try mayHaveRuns(since: from, after: entries)
         }
         if found.count < limit { found += try await records(open, filter, at: first.revision) }
         return Array(found.prefix(limit))
@@ -96,6 +112,18 @@ extension EtcdLeaseStore {
             slice.model.runs.values.map(\.record),
             sessions: slice.model.openRuns.isEmpty ? [] : try await sessions()
         )
+    }
+
+    /// The number of a job's closed runs that are always read one by one.
+    static let shortHistory = 150
+
+    /// Whether runs scheduled at `time` or later can follow `page` in a job's index of closed runs.
+    func mayHaveRuns(since time: Instant, after page: [KeyEntry]) throws(StoreError) -> Bool {
+        var filter = RunFilter()
+        filter.from = time
+        guard let last = page.last, let lowest = filter.lowestID else { return true }
+        let (id, mark) = try closedRun(last)
+        return id.text >= lowest || mark.finishedAt >= time
     }
 
     func closedID(_ entry: KeyEntry) throws(StoreError) -> RunID {

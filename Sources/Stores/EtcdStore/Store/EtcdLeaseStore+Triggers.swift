@@ -68,13 +68,13 @@ extension EtcdLeaseStore {
         let reading = try await read([.all(under: keys.job(uid))], at: revision)
         try add([uid], reading.answers, in: &slice)
         var wanted = try await openRuns(of: uid, in: slice, at: revision)
-        try await pages(under: keys.closed(of: uid), at: revision, size: 1_000) {
+        try await pages(under: keys.closed(of: uid), at: revision, size: Self.shortHistory) {
             entries throws(StoreError) in
             for entry in entries {
                 let (id, mark) = try closedRun(entry)
                 if mark.instant >= now { wanted.append(id) }
             }
-            return true
+            return try mayHaveRuns(since: now, after: entries)
         }
         try await load(runs: wanted, at: revision, into: &slice)
         try await load(allWaitingFor: uid, at: revision, into: &slice)
