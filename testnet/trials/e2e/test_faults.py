@@ -87,6 +87,8 @@ def test_work_is_done_or_reported(activity: str, fault: str, faults: Path, monke
         elif activity in loops() or activity in PERIODIC:
             patiently(lambda: judge.alerts() and not judge.is_called_well(), lambda: "the broken loop is not reported")
         assert fault == "hang" or "Problem(" not in tenant.rota("doctor", codes=tuple(ANY_EXIT))
+        if activity == SNAPSHOT:
+            patiently(lambda: not judge.undone(), judge.undone)
         if activity == CLAIM:
             patiently(lambda: {("overdue", "first"), ("overdue", "scheduled")} <= set(tenant.told()), tenant.told)
         (faults / f"{activity}.{fault}").unlink()
