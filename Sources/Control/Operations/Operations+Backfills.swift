@@ -46,7 +46,7 @@ extension Operations {
     ///
     /// - Parameters:
     ///   - name: The job's name.
-    ///   - wish: Which scheduled times to run.
+    ///   - options: Which scheduled times to run.
     ///   - expectation: The precondition on the job.
     ///   - caller: The caller that requests the backfill.
     ///   - intent: Whether to start the runs, or only do a dry run.

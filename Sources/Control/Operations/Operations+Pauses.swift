@@ -73,7 +73,7 @@ extension Operations {
     ///
     /// - Returns: The updated job, unchanged if it was not paused.
     /// - Throws: If the job does not exist or the precondition fails.
-    /// - Complexity: As ``pause(_:reason:until:expecting:as:_:)``.
+    /// - Complexity: As ``pause(_:reason:from:until:expecting:as:_:)``.
     package func resume(
         _ name: String,
         from reason: String? = nil,

@@ -6,7 +6,7 @@ extension Schedule {
     /// A description of the fire times, such as `every 5 minutes` or `at 03:00 every day`.
     ///
     /// It is derived from the schedule's meaning, not its spelling. For the zone and the effects of
-    /// calendars, jitter and clock changes, see ``explanation(at:)``.
+    /// calendars, jitter and clock changes, see ``explanation(at:in:)``.
     package var words: String { words(in: .english) }
 
     /// Describes the fire times in `language`, including the job's `cooldown` if given.

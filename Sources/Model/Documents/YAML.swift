@@ -62,7 +62,7 @@ package enum YAML {
         return clean
     }
 
-    /// The text of `value` in block style, which ``parse(_:limit:)`` reads back as `value`.
+    /// The text of `value` in block style, which ``parse(_:limit:texts:)`` reads back as `value`.
     ///
     /// A number that is not finite is written as `null`.
     package static func text(_ value: Value, keyOrder: KeyOrder = []) -> String {

@@ -280,7 +280,7 @@ package struct SessionSettings: Equatable, Sendable {
     /// How long to wait after a refusal to open; default 1 s.
     package var reopenInterval = Duration.seconds(1)
 
-    /// A quarter of the term: three renewals may be lost before trust ends.
+    /// A quarter of the term, so that the session stays trusted if one renewal is lost.
     package var renewalInterval: Duration { term / 4 }
 
     package init() {}

@@ -7,7 +7,7 @@ internal import Vocabulary
 
 /// Creates and removes a folder for each run with files; called on the manager's loop only.
 ///
-/// All are inside one parent folder, `shelf`, which other users can traverse but not list. A marker
+/// All are inside one parent folder, `root`, which other users can traverse but not list. A marker
 /// file in the data folder names each folder and its owner, so that the next runner process finds
 /// leftovers. Any user can create entries in the parent, so its contents are not trusted.
 final class RunFolders: Sendable {
@@ -17,7 +17,7 @@ final class RunFolders: Sendable {
     private let loop: EventLoop
     private let log: DaemonLog
     private let removals = Atomic(0)
-    private let lastCache = Mutex<String?>(nil)
+    private let lastRoot = Mutex<String?>(nil)
 
     /// Creates the parent folder in `place` when needed; every task user must be able to reach it.
     init(in place: String, dataFolder: String, on loop: EventLoop, log: DaemonLog) {
@@ -29,12 +29,12 @@ final class RunFolders: Sendable {
 
     /// One run's folder.
     struct Folder: Sendable {
-        fileprivate let shelf: String
+        fileprivate let root: String
         fileprivate let name: String
         /// The user with whose permissions the folder is written and removed.
         fileprivate let owner: HostUser
 
-        var path: String { "\(shelf)/\(name)" }
+        var path: String { "\(root)/\(name)" }
     }
 
     /// Whether a folder is being removed.
@@ -46,12 +46,12 @@ final class RunFolders: Sendable {
     func make(with files: [TaskFile], for owner: HostUser) throws(SpawnError) -> Folder {
         var begun: Folder?
         do throws(SystemError) {
-            let shelf = try preparedCache()
-            let folder = Folder(shelf: shelf, name: Self.unguessableName(), owner: owner)
+            let root = try preparedRoot()
+            let folder = Folder(root: root, name: Self.unguessableName(), owner: owner)
             begun = folder
             try FileStore.makeFolder(notes, mode: 0o700)
             try FileStore.rewrite("\(notes)/\(folder.name)", with: folder.note)
-            let parent = try OpenFolder(shelf)
+            let parent = try OpenFolder(root)
             try owner.withFileRights { () throws(SystemError) in
                 try Self.write(files, into: parent.makeFolder(folder.name))
             }
@@ -106,7 +106,7 @@ final class RunFolders: Sendable {
         }
         // Run on the loop, so that the parent cannot vanish between its check and its next use.
         loop.call { [self] in
-            if Self.isOwn(folder.shelf) { OpenFolder.removeIfEmpty(folder.shelf) }
+            if Self.isOwn(folder.root) { OpenFolder.removeIfEmpty(folder.root) }
             removals.subtract(1, ordering: .releasing)
         }
     }
@@ -117,16 +117,16 @@ final class RunFolders: Sendable {
     /// Returns the parent folder, creating a new one unless the last is still ours.
     ///
     /// It is removed when empty, so another user may have taken its name.
-    private func preparedCache() throws(SystemError) -> String {
-        if let shelf = lastCache.withLock({ $0 }), Self.isOwn(shelf) { return shelf }
-        let shelf = "\(place)/rota-runs-\(Self.unguessableName())"
-        try OpenFolder.makeUnlisted(shelf)
-        lastCache.withLock { $0 = shelf }
-        return shelf
+    private func preparedRoot() throws(SystemError) -> String {
+        if let root = lastRoot.withLock({ $0 }), Self.isOwn(root) { return root }
+        let root = "\(place)/rota-runs-\(Self.unguessableName())"
+        try OpenFolder.makeUnlisted(root)
+        lastRoot.withLock { $0 = root }
+        return root
     }
 
-    private static func isOwn(_ shelf: String) -> Bool {
-        ifSuccessful { try OpenFolder(shelf) }?.ownerID == HostUser.ownID
+    private static func isOwn(_ root: String) -> Bool {
+        ifSuccessful { try OpenFolder(root) }?.ownerID == HostUser.ownID
     }
 
     /// Whether `path` is a real folder, rather than a file or a link.
@@ -157,10 +157,10 @@ final class RunFolders: Sendable {
         var failure: SystemError?
         for _ in 1...3 {
             do throws(SystemError) {
-                guard isFolder(folder.shelf) else { return nil }
-                let shelf = try OpenFolder(folder.shelf)
-                guard shelf.ownerID == HostUser.ownID else { return nil }
-                try shelf.remove(folder.name, of: folder.owner)
+                guard isFolder(folder.root) else { return nil }
+                let root = try OpenFolder(folder.root)
+                guard root.ownerID == HostUser.ownID else { return nil }
+                try root.remove(folder.name, of: folder.owner)
                 return nil
             } catch {
                 failure = error
@@ -172,7 +172,7 @@ final class RunFolders: Sendable {
 
 extension RunFolders.Folder {
     /// The marker's contents: the owner's user id, group id and the parent folder, space-separated.
-    fileprivate var note: [UInt8] { Array("\(owner.userID) \(owner.groupID) \(shelf)".utf8) }
+    fileprivate var note: [UInt8] { Array("\(owner.userID) \(owner.groupID) \(root)".utf8) }
 
     /// Parses a marker file; `nil` if it is invalid, as after a power cut.
     fileprivate init?(named name: String, note: [UInt8]) {
@@ -181,6 +181,6 @@ extension RunFolders.Folder {
             return nil
         }
         let owner = HostUser(userID: user, groupID: group)
-        self.init(shelf: String(words[2]), name: name, owner: owner)
+        self.init(root: String(words[2]), name: name, owner: owner)
     }
 }
