@@ -73,9 +73,6 @@ package struct RunMachine: Equatable, Sendable {
         stop.map { (reason(for: $0).text, givenGrace ?? rules.grace) }
     }
 
-    /// Whether the main process has not exited.
-    package var isTaskUnderWay: Bool { ending == nil && phase != .idle && phase != .finished }
-
     package mutating func handle(_ event: Event, at now: MonotonicInstant) -> [Action] {
         guard phase != .finished else { return [] }
         if let actions = leave(at: event) { return actions }
