@@ -50,7 +50,7 @@ struct ChangeRelay: Equatable, Sendable {
     /// The requests for changes received during the current event.
     var wants: [Want] = []
     /// The number of consecutive peers that were asked and had no changes for this member.
-    var barren = 0
+    var emptyResponseCount = 0
     /// A peer that does not respond to datagram requests for changes.
     var mute: PeerAddress?
     /// The peer that failed to help in the last repair.

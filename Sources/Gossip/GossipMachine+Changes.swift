@@ -90,7 +90,7 @@ extension GossipMachine {
     ) {
         guard changes.applied.revision > before else { return turn(from: source, at: now) }
         changes.avoided = nil
-        changes.barren = 0
+        changes.emptyResponseCount = 0
         applyNext()
         if changes.isApplying {
             changes.repair = .settling(from: source, before: changes.applied.revision)
@@ -108,8 +108,8 @@ extension GossipMachine {
             changes.repair = .idle
             return
         }
-        changes.barren += 1
-        guard changes.barren <= Self.turnLimit else { return retry(without: source, at: now) }
+        changes.emptyResponseCount += 1
+        guard changes.emptyResponseCount <= Self.turnLimit else { return retry(without: source, at: now) }
         changes.avoided = source
         let until = now + jitter(below: Self.shortPause)
         changes.repair = .waiting(until: until, prefer: nil)
@@ -128,7 +128,7 @@ extension GossipMachine {
         changes.dropApplied()
         // Any progress gives the members more time before the store is queried.
         changes.storeAsked = 0
-        changes.barren = 0
+        changes.emptyResponseCount = 0
         if !changes.isPoisoned { changes.storeDue = nil }
     }
 

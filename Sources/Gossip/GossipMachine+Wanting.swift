@@ -64,7 +64,7 @@ extension GossipMachine {
     /// Whether a datagram request is worthwhile; it is not for an empty replica, which needs
     /// everything.
     func canWant(from source: PeerAddress) -> Bool {
-        changes.barren < Self.barrenLimit && changes.mute != source
+        changes.emptyResponseCount < Self.barrenLimit && changes.mute != source
             && changes.applied.revision > .zero && roster.isPresent(at: source)
     }
 

@@ -27,7 +27,7 @@ extension NodeParts {
             current: { await sessions.current },
             unknown: { await unknownRuns(among: $0) },
             // Queue this behind the runner's reports, so that a run's real completion goes first.
-            finish: { newsQueue.post(.dispatcher(.finish($0))) },
+            finish: { eventQueue.post(.dispatcher(.finish($0))) },
             log: log,
             isUnanswered: { await dispatcher.isUnanswered($0) }
         )

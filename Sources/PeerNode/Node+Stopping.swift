@@ -35,7 +35,7 @@ extension NodeParts {
         await copying
         await gossip.leave()
         await spans?.waitForLast()
-        newsQueue.close()
+        eventQueue.close()
     }
 
     private var unmailedRuns: Int { mailings.outputs.load(ordering: .relaxed) }

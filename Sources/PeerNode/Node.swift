@@ -89,7 +89,7 @@ package struct Node: Sendable {
             { await parts.completions.run() },
             { await parts.dispatcher.run() },
             { await parts.keepSession() },
-            { await parts.carryNews() },
+            { await parts.routeEvents() },
             { await parts.follower.run(under: parts.monitor) },
             { await parts.watch.run(under: parts.monitor) },
             {
@@ -149,13 +149,13 @@ extension NodeParts {
     ///
     /// Store calls run in separate tasks, because a slow store must not delay unrelated events: the
     /// runner starts nothing without updates of the session's trust.
-    func carryNews() async {
+    func routeEvents() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await loop.run { await watchTriggers() } }
             group.addTask { await noteTask.run { await noteSession($0) } }
             group.addTask { await listTask.run { _ = await tailer.catchUp() } }
             // Most consumers run on the loop.
-            await loop.run { for await item in newsQueue { await carry(item) } }
+            await loop.run { for await item in eventQueue { await carry(item) } }
             triggerWatch.end()
             noteTask.end()
             listTask.end()

@@ -26,11 +26,11 @@ extension NodeParts {
     ) async throws -> NodeParts {
         let address = server.address
         let loop = EventLoop(name: "rota-node")
-        let newsQueue = Mailbox<NodeEvent>()
+        let eventQueue = Mailbox<NodeEvent>()
         let tenants = TenantWatch(settings.host)
         let plan = plan(settings, address: address, offering: tenants.offer)
         let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
-            newsQueue.post(.gossip($0))
+            eventQueue.post(.gossip($0))
         }
         let (store, gossip) = (services.store, services.gossip)
         services.replica.observe { [weak gossip] in gossip?.listMoved(to: $0) }
@@ -39,18 +39,18 @@ extension NodeParts {
             services.keys.keys.memberToken
         }
         let (copies, copier) = openCopies(settings, logs, gossip, client, log)
-        let runner = runnerLink(settings, address, tenants, loop, newsQueue, log)
+        let runner = runnerLink(settings, address, tenants, loop, eventQueue, log)
         let spans = settings.collector.map { SpanExporter(to: $0, from: store, log: log) }
-        let completions = completions(store, runner, spans, loop, newsQueue, log)
+        let completions = completions(store, runner, spans, loop, eventQueue, log)
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let operations = Operations(services, zones: zones, clock: EditClock(gossip))
         let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps) {
-            newsQueue.post(.apps)
+            eventQueue.post(.apps)
         }
         let dispatcher = dispatcher(settings, services, operations, loop, log) { news in
             // Completions bypass the event queue, where a stopping node would miss them.
             if case .finish(let end) = news { return completions.assumeIsolated { $0.add(end) } }
-            guard case .start(let order) = news else { return newsQueue.post(.dispatcher(news)) }
+            guard case .start(let order) = news else { return eventQueue.post(.dispatcher(news)) }
             // These actors all run on this loop, so a start waits for nothing else.
             runner.assumeIsolated { $0.start(order) }
             broker.assumeIsolated { $0.offer(order) }
@@ -72,9 +72,9 @@ extension NodeParts {
             spans: spans,
             dispatcher: dispatcher,
             zones: zones,
-            sessions: sessionManager(settings, address, loop, store, newsQueue, log),
+            sessions: sessionManager(settings, address, loop, store, eventQueue, log),
             counters: RunCounters(),
-            newsQueue: newsQueue,
+            eventQueue: eventQueue,
             client: client,
             broker: broker,
             operations: operations,
@@ -88,18 +88,18 @@ extension NodeParts {
         _ runner: RunnerLink,
         _ spans: SpanExporter?,
         _ loop: EventLoop,
-        _ newsQueue: Mailbox<NodeEvent>,
+        _ eventQueue: Mailbox<NodeEvent>,
         _ log: DaemonLog
     ) -> Completions {
         Completions(
             loop: loop,
             store: store,
             log: log,
-            triggered: { newsQueue.post(.dispatcher(.triggered)) },
-            failed: { newsQueue.post(.post) },
+            triggered: { eventQueue.post(.dispatcher(.triggered)) },
+            failed: { eventQueue.post(.post) },
             timersEnded: { job, outcome in
                 spans?.add(outcome.spans)
-                newsQueue.post(.timersEnded(job, TimerHint(outcome.soon, of: job)))
+                eventQueue.post(.timersEnded(job, TimerHint(outcome.soon, of: job)))
             },
             runEnded: { spans?.add(ended: $0) },
             recorded: { run in runner.assumeIsolated { $0.recorded(run) } }
@@ -111,7 +111,7 @@ extension NodeParts {
         _ address: String,
         _ tenants: TenantWatch,
         _ loop: EventLoop,
-        _ newsQueue: Mailbox<NodeEvent>,
+        _ eventQueue: Mailbox<NodeEvent>,
         _ log: DaemonLog
     ) -> RunnerLink {
         var runner = RunnerSettings(
@@ -134,7 +134,7 @@ extension NodeParts {
                 guard settings.startsRunner else { return nil }
                 return try DetachedProcess(arguments: arguments, on: loop, ended: ended)
             },
-            tell: { newsQueue.post(.runner($0)) }
+            tell: { eventQueue.post(.runner($0)) }
         )
     }
 
@@ -143,7 +143,7 @@ extension NodeParts {
         _ address: String,
         _ loop: EventLoop,
         _ store: any LeaseStore,
-        _ newsQueue: Mailbox<NodeEvent>,
+        _ eventQueue: Mailbox<NodeEvent>,
         _ log: DaemonLog
     ) -> SessionManager {
         SessionManager(
@@ -157,7 +157,7 @@ extension NodeParts {
             ),
             settings: settings.session,
             log: log,
-            tell: { newsQueue.post(.session($0)) }
+            tell: { eventQueue.post(.session($0)) }
         )
     }
 

@@ -35,7 +35,7 @@ struct NodeParts: Sendable {
     let zones: ZoneCatalog
     let sessions: SessionManager
     let counters: RunCounters
-    let newsQueue: Mailbox<NodeEvent>
+    let eventQueue: Mailbox<NodeEvent>
     let client: MemberClient
     let broker: WorkerBroker
     let operations: Operations
@@ -62,8 +62,8 @@ struct NodeParts: Sendable {
     var shared: any LogReader { copies?.reader ?? logs }
 
     /// Reads any run's log from this node or another, even if all masters are down.
-    var origin: LogOrigin {
-        LogOrigin(
+    var origin: LogProxy {
+        LogProxy(
             store: store,
             members: { [gossip] in gossip.members },
             client: client

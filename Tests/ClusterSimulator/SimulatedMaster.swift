@@ -157,7 +157,7 @@ final class SimulatedMaster {
                         node.receive(batch)
                     }
                 }
-            case .failed(let error) where error.isOfReach && tries > 0:
+            case .failed(let error) where error.isConnectivityFailure && tries > 0:
                 world.after(1_000, "again") { [unowned self] in
                     send(edits, id, declaredAt, tries: tries - 1)
                 }

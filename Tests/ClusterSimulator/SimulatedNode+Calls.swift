@@ -13,7 +13,7 @@ extension SimulatedNode {
             return pass(request, reply)
         }
         look { [unowned self] error in
-            if let error, request.isWriting || error.isOfReach { return reply(.failed(error)) }
+            if let error, request.isWriting || error.isConnectivityFailure { return reply(.failed(error)) }
             pass(request, reply)
         }
     }
@@ -27,7 +27,7 @@ extension SimulatedNode {
             case .identity(let identity):
                 then(admit(HistoryCheckpoint(identity), since: view, after: 0))
             case .failed(let error):
-                if error.isOfReach { witness.doubt() }
+                if error.isConnectivityFailure { witness.doubt() }
                 then(error)
             case _: then(nil)
             }
@@ -71,9 +71,9 @@ extension SimulatedNode {
         since view: HistoryWitness.View
     ) -> StoreReply {
         switch (reply, request) {
-        case (.failed(let error), .claim(_, let id, _)) where error.isOfReach:
+        case (.failed(let error), .claim(_, let id, _)) where error.isConnectivityFailure:
             witness.doubt(id)
-        case (.failed(let error), _) where error.isOfReach:
+        case (.failed(let error), _) where error.isConnectivityFailure:
             witness.doubt()
         case (.renewal(let renewal), _):
             let epoch = renewal.head.revision.epoch
@@ -99,7 +99,7 @@ extension SimulatedNode {
 
 extension StoreError {
     /// Whether the store could not be reached, so that it may be another when it is back.
-    var isOfReach: Bool {
+    var isConnectivityFailure: Bool {
         switch self {
         case .unavailable, .unknown: true
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,

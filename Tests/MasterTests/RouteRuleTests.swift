@@ -30,7 +30,7 @@ import Vocabulary
                 )
             },
             Route("POST", "/x", .role(.reader), takes: [.trial], body: ["reason"]) {
-                .text("\($0.isTrial)")
+                .text("\($0.isDryRun)")
             },
             Route("PUT", "/x", .role(.reader), body: .only([], not: ["environment": "no"])) { _ in
                 .text("done")

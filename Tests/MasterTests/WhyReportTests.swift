@@ -456,7 +456,7 @@ import Vocabulary
         let members = [member("n1") { $0.release = release }, member("n2") { $0.release = needed }]
         let words = Placement(of: job, spec, among: members)
         #expect(words.who?.text == "n2")
-        #expect(words.whoNot?.text == "n1 has release \(release), and the job needs \(needed)")
+        #expect(words.ineligibleSummary?.text == "n1 has release \(release), and the job needs \(needed)")
         let isMet = members.map {
             JobNeeds(of: spec).areMet(byOneOf: [Candidate(name: $0.name)], among: members)
         }
@@ -478,9 +478,9 @@ import Vocabulary
         let ranked = VirtualShard(of: job).ranked(["n1", "n5"].map(NodeName.init))
         #expect(placement.able == ranked)
         #expect(Set(placement.places.map(\.node.text)) == ["n1", "n2", "n3", "n4", "n5"])
-        let whoNot = placement.whoNot?.text ?? ""
+        let ineligibleSummary = placement.ineligibleSummary?.text ?? ""
         for words in ["n2 is draining", "n3 does not match where: gpu=1", "n4 is not alive"] {
-            #expect(whoNot.contains(words))
+            #expect(ineligibleSummary.contains(words))
         }
         #expect(
             placement.who?.text == "\(placement.able[0]) (first of 2), then \(placement.able[1])"

@@ -44,7 +44,7 @@ import Vocabulary
         table.put("gone", due: nil, hasCalendar: false)
         table.remove("gone")
         #expect(table.passed(at: now) == nil)
-        table.doubtAll()
+        table.invalidateAll()
         var doubtful: [String] = []
         while let name = table.passed(at: now) {
             doubtful.append(name)

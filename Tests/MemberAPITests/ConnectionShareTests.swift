@@ -159,7 +159,7 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
             return .text("")
         }
         defer { server.stop() }
-        let origin = LogOrigin(
+        let origin = LogProxy(
             store: InMemoryLeaseStore { .epoch },
             members: { [] },
             client: MemberClient { "token" }

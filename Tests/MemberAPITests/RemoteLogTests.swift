@@ -86,7 +86,7 @@ import Vocabulary
             member.httpAddress = "127.0.0.1:\(server.port)"
             return member
         }
-        let origin = LogOrigin(
+        let origin = LogProxy(
             store: InMemoryLeaseStore { .epoch },
             members: { members },
             client: MemberClient { "" }
@@ -103,7 +103,7 @@ import Vocabulary
             state: .open,
             claimedAt: .epoch
         )
-        let copy = await LogFinding(origin: origin).copy(of: run)
+        let copy = await LogLocator(origin: origin).copy(of: run)
         return (copy?.page.end, requests.withLock { $0 })
     }
 }

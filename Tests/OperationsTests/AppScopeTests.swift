@@ -227,7 +227,7 @@ import Vocabulary
         let run = try await operations.run(id, of: .editor)
         func mayEnd(_ app: String) async -> Bool {
             let caller = Caller.of(app, role: .worker)
-            return await refusal { try await operations.demandExecutor(of: run, caller) }.isEmpty
+            return await refusal { try await operations.requireExecutor(of: run, caller) }.isEmpty
         }
         #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
         _ = try await operations.removeJob("sweep", expecting: .anything, as: .editor)
@@ -263,7 +263,7 @@ import Vocabulary
             let scope = try #require(AppScope(caller))
             return Set(
                 (JobSpec.table.names + ["later"]).filter {
-                    (try? scope.demandListed([$0], of: "a")) == nil
+                    (try? scope.requireListed([$0], of: "a")) == nil
                 }
             )
         }

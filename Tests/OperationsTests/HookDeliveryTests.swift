@@ -20,7 +20,7 @@ import Vocabulary
     @Test func `that has proved nothing has the store asked ten times a second at most`() throws {
         let desk = try Workshop().operations.timerBatcher
         let admitted = (0..<1_000).filter {
-            desk.admitsLook(at: MonotonicInstant(sinceBoot: .milliseconds($0)))
+            desk.allowsRefresh(at: MonotonicInstant(sinceBoot: .milliseconds($0)))
         }
         #expect(admitted == Array(stride(from: 0, to: 1_000, by: 100)))
     }

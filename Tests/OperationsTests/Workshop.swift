@@ -163,7 +163,7 @@ final class StandingClock: EditTime {
         return now
     }
 
-    func demandRight() {}
+    func requireAccurateClock() {}
 
     /// Has the next edit wait for `work`, when it has read what there is.
     func interrupt(with work: @escaping @Sendable () async -> Void) {
@@ -190,7 +190,7 @@ final class ListeningFleet: Fleet {
 
     func hasRemoved(_ member: NodeName) -> Bool { removed.withLock { $0.contains(member) } }
 
-    func tellOfPost() {}
+    func announceMessage() {}
 
     func tell(_ batch: ChangeBatch) {
         let names = batch.records.map(\.key.name).joined(separator: " ")

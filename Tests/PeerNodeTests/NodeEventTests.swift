@@ -49,29 +49,29 @@ import Vocabulary
     /// Carries news while `work` is done.
     private func carrying(_ work: (NodeParts) async throws -> Void) async throws {
         let parts = try await parts()
-        let carrying = Task { await parts.carryNews() }
+        let carrying = Task { await parts.routeEvents() }
         defer {
             store.gate.open()
-            parts.newsQueue.close()
+            parts.eventQueue.close()
         }
         try await work(parts)
         store.gate.open()
-        parts.newsQueue.close()
+        parts.eventQueue.close()
         await carrying.value
         parts.loop.stop()
     }
 
     private func trust(_ parts: NodeParts, for time: Duration) {
         let until = SystemClock.monotonic.advanced(by: time)
-        parts.newsQueue.post(.session(.trusted(session, until: until)))
+        parts.eventQueue.post(.session(.trusted(session, until: until)))
     }
 
     @Test func `trust passes triggers that the store is slow to tell of`() async throws {
         try await carrying { parts in
             let triggers = NodeEvent.gossip(.signal(.triggers, from: NodeName("n2")))
-            parts.newsQueue.post(triggers)
+            parts.eventQueue.post(triggers)
             try await requireEventually { store.asked == 1 }
-            for _ in 0..<2 { parts.newsQueue.post(triggers) }
+            for _ in 0..<2 { parts.eventQueue.post(triggers) }
             trust(parts, for: .seconds(3_600))
             try await requireEventually { await parts.dispatcher.isTrusted }
             store.gate.open()

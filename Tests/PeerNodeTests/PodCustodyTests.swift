@@ -30,18 +30,18 @@ import Vocabulary
     @Test mutating func `keeps in a drain what nobody else has taken, until the next drain`() {
         pod.leftAt = Instant(unixSeconds: 100)
         #expect(takings(in: 100..<120, isDraining: true) == [115])
-        #expect(!adoptionPolicy.wantsRelief(of: run, in: "prod"))
-        #expect(adoptionPolicy.wantsRelief(of: RunID("r3"), in: "prod"))
+        #expect(!adoptionPolicy.shouldHandOver(of: run, in: "prod"))
+        #expect(adoptionPolicy.shouldHandOver(of: RunID("r3"), in: "prod"))
         for isDraining in [false, true] {
             #expect(takings(in: 120..<121, isDraining: isDraining) == [])
-            #expect(adoptionPolicy.wantsRelief(of: run, in: "prod") == isDraining)
+            #expect(adoptionPolicy.shouldHandOver(of: run, in: "prod") == isDraining)
         }
     }
 
     @Test mutating func `hands Pods on after three silent probes in a row`() {
         let options = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
             adoptionPolicy.probed(silent: [cluster])
-            return adoptionPolicy.wantsRelief(of: run, in: "prod")
+            return adoptionPolicy.shouldHandOver(of: run, in: "prod")
         }
         #expect(options == [false, false, false, false, false, true, false])
     }

@@ -147,7 +147,7 @@ final class RunnerLinkTests: Sendable {
             tell: { _ in }
         )
         async let isThere = link.open()
-        try await requireEventually { await link.hasOtherWords }
+        try await requireEventually { await link.isProtocolIncompatible }
         await link.stopWaiting()
         #expect(await isThere == false)
         await link.close()

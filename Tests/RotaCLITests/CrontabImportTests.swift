@@ -21,7 +21,7 @@ import Vocabulary
 
         func answer(_ call: APICall) -> APIAnswer {
             let body = (try? JSON.parse(call.body)) ?? .null
-            let isTrial = call.url.contains("dry_run")
+            let isDryRun = call.url.contains("dry_run")
             return jobs.withLock { jobs in
                 if call.method == "DELETE" {
                     let name = call.url.split(separator: "/").last.map(String.init) ?? ""
@@ -42,7 +42,7 @@ import Vocabulary
                     results.append(
                         ["kind": "job", "name": .string(name), "action": .string(action)]
                     )
-                    if !isTrial { jobs[name] = spec }
+                    if !isDryRun { jobs[name] = spec }
                 }
                 return Canned.json(text(["results": .array(results)]), revision: "1.8")
             }

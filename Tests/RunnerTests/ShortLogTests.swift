@@ -15,7 +15,7 @@ import Vocabulary
 
     private func young(printing text: String) -> RunLog {
         var log = RunLog(job: UID("a"), keep: Retention())
-        log.isYoung = true
+        log.canStoreWhole = true
         log.hide([Array("sesame".utf8)])
         log.take(Array(text.utf8), from: .out, within: .max, company: .zero, at: now, .epoch)
         return log

@@ -146,17 +146,17 @@ import Vocabulary
 
     @Test func `each route has its order, the same from the same facts`() {
         let plain = shard.ranked(names)
-        func order(_ members: [Candidate], _ question: RouteQuestion) -> [NodeName] {
+        func order(_ members: [Candidate], _ question: RouteContext) -> [NodeName] {
             shard.ranked(members, under: question)
         }
-        #expect(order(members().reversed(), RouteQuestion(route: .spread)) == plain)
-        var sticky = RouteQuestion(route: .sticky)
+        #expect(order(members().reversed(), RouteContext(route: .spread)) == plain)
+        var sticky = RouteContext(route: .sticky)
         #expect(order(members(), sticky) == plain)
         sticky.last = plain[2]
         #expect(order(members(), sticky) == [plain[2], plain[0], plain[1], plain[3]])
         sticky.last = NodeName("gone")
         #expect(order(members(), sticky) == plain)
-        var robin = RouteQuestion(route: .roundRobin)
+        var robin = RouteContext(route: .roundRobin)
         let firsts = (Int64(0)..<5).map { ordinal in
             robin.ordinal = ordinal
             return order(members(), robin)[0]
@@ -172,7 +172,7 @@ import Vocabulary
             $0[second].running = 7
         }
         // Seven of 64 are as good as none; half of them are not.
-        let least = order(busy, RouteQuestion(route: .leastLoaded))
+        let least = order(busy, RouteContext(route: .leastLoaded))
         #expect(least == [plain[1], plain[2], plain[3], plain[0]])
     }
 

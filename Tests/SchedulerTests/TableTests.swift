@@ -134,7 +134,7 @@ import Vocabulary
     }
 
     @Test func `absences that touch are one, and only the last few are kept`() {
-        var absences = StoreAbsences()
+        var absences = StoreOutages()
         absences.begin(.untrusted, at: seconds(0))
         absences.begin(.refused, at: seconds(2))
         #expect(absences.all(at: seconds(3)).count == 2)

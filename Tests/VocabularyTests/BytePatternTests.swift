@@ -16,7 +16,7 @@ import Vocabulary
         isFound: Bool
     ) throws {
         #expect(try BytePattern(pattern).isFound(in: Array(text.utf8)) == isFound)
-        #expect(try BytePattern(pattern).hasLaterSigns)
+        #expect(try BytePattern(pattern).usesNewerSyntax)
     }
 
     @Test func `a pattern is found where it is, and nowhere else`() throws {

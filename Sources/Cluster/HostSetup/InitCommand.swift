@@ -53,7 +53,7 @@ package enum InitCommand {
         )
         let (token, link) = try await host.asMember {
             let store = try openStore(url)
-            try await demandUnused(store)
+            try await requireUnused(store)
             return try await makeAdmin(store, "https://\(address)")
         }
         print("✓ the store is made")
@@ -95,7 +95,7 @@ package enum InitCommand {
     }
 
     /// Rejects a store in use: a second key would split the cluster into two isolated halves.
-    private static func demandUnused(_ store: any LeaseStore) async throws {
+    private static func requireUnused(_ store: any LeaseStore) async throws {
         _ = try await patiently { try await store.identify() }
         let start = MemberDocument.key(of: NodeName(""))
         let first = try await store.snapshot(after: start, limit: 1).records.first?.key

@@ -57,9 +57,9 @@ package enum JoinCommand {
         let answer = try await redeem(ticket, of: invitation, for: try host.names)
         var secrets = try ClusterSecrets(answer.secrets)
         secrets.storeURL = host.givenStore ?? secrets.storeURL
-        try demandNoOtherCluster(than: secrets.ring, in: host.plan.layout)
+        try requireNoOtherCluster(than: secrets.ring, in: host.plan.layout)
         try await host.asMember {
-            try await demandStore(answer.storeID, at: secrets.storeURL)
+            try await requireStore(answer.storeID, at: secrets.storeURL)
         }
         print("✓ the master at \(invitation.address) and the store answer")
         host.chooseAddress(seen: answer.seenAt)
@@ -80,7 +80,7 @@ package enum JoinCommand {
             maximumResponse: 1 << 20,
             proxy: .none
         )
-        first.identity.trustsAnybody = true
+        first.identity.skipsServerVerification = true
         var request = JoinRequest()
         request.ticket = ticket.text
         request.names = names
@@ -103,7 +103,7 @@ package enum JoinCommand {
         return AdmissionView(lenient: value)
     }
 
-    private static func demandNoOtherCluster(than ring: KeyRing, in layout: HostLayout) throws {
+    private static func requireNoOtherCluster(than ring: KeyRing, in layout: HostLayout) throws {
         guard FileStore.exists(layout.keyFile) else { return }
         let present = try KeyRing(
             file: try FileStore.read(layout.keyFile, limit: KeyRing.fileLimit)
@@ -117,7 +117,7 @@ package enum JoinCommand {
     }
 
     /// Checks that `url` is the cluster's store; a host with a different one would duplicate runs.
-    private static func demandStore(_ id: String, at url: String) async throws {
+    private static func requireStore(_ id: String, at url: String) async throws {
         let advice =
             url.hasPrefix("sqlite:")
             ? "SQLite carries one host. Move to PostgreSQL or etcd: rota-master store move --help"

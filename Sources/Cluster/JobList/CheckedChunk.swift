@@ -17,7 +17,7 @@ package struct CheckedChunk: Sendable {
         /// The uid, if the row is a job that is not deleted.
         let job: UID?
         /// The outline, if the row is a live job that this release can parse.
-        let outline: CutOutline?
+        let outline: EncodedOutline?
     }
 
     package let chunk: SnapshotChunk
@@ -37,7 +37,7 @@ package struct CheckedChunk: Sendable {
                     bucket: BucketSums.bucket(of: row, in: bytes),
                     digest: Hashing.digest(bytes[row.head]),
                     job: isJob ? UID(String(decoding: bytes[row.uid], as: UTF8.self)) : nil,
-                    outline: isJob ? CutOutline(of: bytes[row.body], in: key.tenant) : nil
+                    outline: isJob ? EncodedOutline(of: bytes[row.body], in: key.tenant) : nil
                 )
             )
             (firstKey, lastKey) = (firstKey ?? key, key)
@@ -46,7 +46,7 @@ package struct CheckedChunk: Sendable {
 }
 
 /// A job's encoded outline, and the digest used to deduplicate it.
-struct CutOutline: Sendable {
+struct EncodedOutline: Sendable {
     let bytes: [UInt8]
     let digest: Digest
 

@@ -14,7 +14,7 @@ struct OutlineCounts {
 
     /// Returns the number of `outline`, and increments its reference count.
     mutating func acquire(
-        _ outline: CutOutline,
+        _ outline: EncodedOutline,
         in connection: Connection
     ) throws(SQLiteError) -> Int64 {
         let digest = outline.digest
@@ -120,7 +120,7 @@ extension Connection {
             let row = objects.row
             guard let revision = row.revision(at: 3) else { continue }
             var outline: Int64?
-            if let cut = CutOutline(of: row.blob(6)[...], in: row.text(1)) {
+            if let cut = EncodedOutline(of: row.blob(6)[...], in: row.text(1)) {
                 outline = try counts.acquire(cut, in: self)
             }
             try write(

@@ -82,7 +82,7 @@ extension Route {
         where document[name] != nil {
             throw Refusals.requests.fieldNotHere(name, reason).at("#/\(name)", .relaying(reason))
         }
-        try document.demandMembers(members)
+        try document.requireMembers(members)
         return document
     }
 

@@ -64,7 +64,7 @@ extension Router {
         guard options == nil || options == "refuse" else {
             throw Refusals.requests.newTenantHeaderInvalid(Self.newTenantHeader)
         }
-        let tenants = NewTenants(options == nil || call.isTrial ? .allowed : .refused)
+        let tenants = NewTenants(options == nil || call.isDryRun ? .allowed : .refused)
         var response = try await tenants.observe { () async throws(Problem) in
             try await route.answer(call)
         }

@@ -117,7 +117,7 @@ package struct Router: Sendable {
         let wanted = captures["tenant"] ?? request.parameter("tenant")
         let tenant = wanted == "*" ? principal.home : wanted ?? principal.home
         try principal.demand(route.access, in: tenant)
-        try Self.demandApp(of: principal, route, captures)
+        try Self.requireApp(of: principal, route, captures)
         try await checkName(of: wanted, principal, route)
         let call = Call(
             request: request,
@@ -136,7 +136,7 @@ package struct Router: Sendable {
     }
 
     /// Restricts an app's token to that app's jobs, by name; run routes check the job themselves.
-    private static func demandApp(
+    private static func requireApp(
         of principal: Principal,
         _ route: Route,
         _ captures: [String: String]

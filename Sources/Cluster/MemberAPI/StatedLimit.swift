@@ -114,7 +114,7 @@ package struct StatedLimit: Equatable, Sendable {
         Self("run_secrets_bytes", SecretMask.byteLimit),
         Self("results", ProgressLine.resultLimit),
         Self("result_bytes", ProgressLine.textLimit),
-        Self("passed_results_bytes", InputName.travellingBytes),
+        Self("passed_results_bytes", InputName.resultByteLimit),
         Self("backfill_instants", BackfillOptions.most),
         Self("waiting_starts", WaitingStarts.limit),
     ]

@@ -50,7 +50,7 @@ struct RunLog {
     /// Whether writing is deferred until the task prints something or fails.
     var isHeldBack = false
     /// Whether the log may still be stored in one write; the first flush after a line ends that.
-    var isYoung = false
+    var canStoreWhole = false
     /// Whether the whole log was sent in one write whose outcome is unknown.
     private var mayBeStored = false
     private var mask = SecretMask.none
@@ -110,7 +110,8 @@ struct RunLog {
     var hasRoom: Bool { isFailing || collector.pendingBytes <= OutputCollector.batchLimit }
     var isFailing: Bool { failures > 0 }
 
-    /// Adds task output, which is due at once after a quiet period unless the log ``isYoung``.
+    /// Adds task output, which is due at once after a quiet period unless the log
+    /// ``canStoreWhole``.
     ///
     /// Followers then see it without delay. `share` caps the bytes buffered while the sink fails.
     mutating func take(
@@ -186,8 +187,8 @@ struct RunLog {
     /// The next write, or `nil` if there is nothing to do now.
     mutating func next(at now: MonotonicInstant) -> Work? {
         guard !isComplete, !isHeldBack else { return nil }
-        if isYoung, !isEnding, collector.pendingBytes <= WholeLog.byteLimit { return nil }
-        isYoung = false
+        if canStoreWhole, !isEnding, collector.pendingBytes <= WholeLog.byteLimit { return nil }
+        canStoreWhole = false
         if let retryAt, now < retryAt { return nil }
         guard isOpen else { return .open }
         guard let end else { return .find }
@@ -211,12 +212,12 @@ struct RunLog {
 
     /// Takes a finished, short, unflushed log for one write; on failure it is written in steps.
     mutating func takeWhole(of run: RunID) -> WholeLog? {
-        guard isYoung, isEnding, collector.pendingBytes <= WholeLog.byteLimit else { return nil }
+        guard canStoreWhole, isEnding, collector.pendingBytes <= WholeLog.byteLimit else { return nil }
         var lines = LogBatch()
         while case let batch = collector.takeBatch(), !batch.isEmpty { lines.append(batch) }
         read(lines)
         untaken = lines.isEmpty ? nil : lines
-        isYoung = false
+        canStoreWhole = false
         isWriting = true
         mayBeStored = true
         var whole = WholeLog(lines, of: run, job: job, keep: keep)

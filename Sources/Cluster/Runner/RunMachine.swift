@@ -42,7 +42,7 @@ package struct RunMachine: Equatable, Sendable {
     /// The first reason to stop the run; set only if the main process was still running.
     private var stop: Stop?
     /// Whether a kill or a timeout has occurred, even if another cause came first.
-    private(set) var isUnwanted = false
+    private(set) var isKilledOrTimedOut = false
     /// How long the task was given between TERM and KILL.
     private var givenGrace: Duration?
     /// The grace of a stop that came while the task was being started.
@@ -201,9 +201,9 @@ package struct RunMachine: Equatable, Sendable {
         at now: MonotonicInstant
     ) -> [Action] {
         if ending == nil, stop == nil { stop = cause }
-        if state(for: cause) != .lost { isUnwanted = true }
+        if state(for: cause) != .lost { isKilledOrTimedOut = true }
         switch phase {
-        case .idle where !isUnwanted:
+        case .idle where !isKilledOrTimedOut:
             return giveBack(because: reason(for: cause))
         case .idle:
             return [.note(reason(for: cause).text)] + finish()
@@ -381,12 +381,12 @@ extension RunMachine {
     private var verdict: (RunState, Reason?) {
         // A run is not lost with its node if it never began, or if its handler completed it.
         if case .told(let told, let why) = ending,
-            told == .returned || told.wentWell && !isUnwanted,
+            told == .returned || told.wentWell && !isKilledOrTimedOut,
             stop.map(state) == .lost
         {
             return (told, why)
         }
-        if case .told(.failed, let why) = ending, case .runnerEnded = stop, !isUnwanted {
+        if case .told(.failed, let why) = ending, case .runnerEnded = stop, !isKilledOrTimedOut {
             return (.failed, why)
         }
         if let stop {

@@ -71,7 +71,7 @@ extension RunManager {
         isFlushArmed = false
         for run in logs.keys where logs[run]?.isWaiting == true {
             logs[run]?.isDue = true
-            if logs[run]?.isHeldBack == false { logs[run]?.isYoung = false }
+            if logs[run]?.isHeldBack == false { logs[run]?.canStoreWhole = false }
             write(run)
         }
         if logs.values.contains(where: \.hasUnnotedFacts) { armFlush() }

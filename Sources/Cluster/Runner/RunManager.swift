@@ -202,7 +202,7 @@ package actor RunManager {
         runs[run] = Active(order: order, machine: RunMachine(rules))
         var output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
         output.isHeldBack = order.grant.cause.timer != nil
-        output.isYoung = beginsAmongOthers()
+        output.canStoreWhole = beginsAmongOthers()
         logs[run] = output
         if isStopping {
             handle(.shutdown(patience: .zero), for: run)

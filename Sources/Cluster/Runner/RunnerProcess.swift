@@ -17,7 +17,7 @@ package enum RunnerProcess {
     ///
     /// - Throws: ``SystemError`` or the log store's error, if its folder cannot be used.
     package static func run(_ settings: RunnerSettings, log: DaemonLog) async throws -> Int32 {
-        try FileStore.makeFolder(settings.doorFolder, mode: 0o700)
+        try FileStore.makeFolder(settings.socketFolder, mode: 0o700)
         let lock = try FileLock(path: RunnerPaths.lock(in: settings.dataFolder))
         guard try lock.tryLock() else { return 0 }
         defer { lock.unlock() }
@@ -87,7 +87,7 @@ package enum RunnerProcess {
         host.addresses = try AddressRule(settings.host.addresses)
         host.taskUser = settings.host.taskUser
         do throws(SystemError) {
-            let company: CgroupRoot.Company = settings.service == nil ? .shared : .alone
+            let company: CgroupRoot.Occupancy = settings.service == nil ? .shared : .alone
             let cgroups = try CgroupRoot(
                 named: "rota-\(settings.name)",
                 of: settings.dataFolder,

@@ -62,7 +62,7 @@ package actor RunnerServer {
                 }
             }
         }
-        let listener = try Socket.listener(in: settings.doorFolder, called: RunnerPaths.socket)
+        let listener = try Socket.listener(in: settings.socketFolder, called: RunnerPaths.socket)
         self.listener = listener
         loop.watch(listener.descriptor) { [weak self] in self?.assumeIsolated { $0.accept() } }
         lookAroundLater()
@@ -337,13 +337,13 @@ package actor RunnerServer {
     private func lookAroundLater() {
         guard settings.service == nil else { return }
         loop.call(at: SystemClock.monotonic.advanced(by: settings.patience)) { [weak self] in
-            self?.assumeIsolated { $0.lookAround() }
+            self?.assumeIsolated { $0.exitIfUnused() }
         }
     }
 
     /// Exits if no node has reconnected, nothing runs and every log is written; unrecorded reports
     /// are safe on disk.
-    private func lookAround() {
+    private func exitIfUnused() {
         guard node == nil, !isLeaving else { return }
         if isIdle { leave() } else { lookAroundLater() }
     }

@@ -60,7 +60,7 @@ package struct RunnerSettings: Sendable {
     }
 
     /// The folder with the runner's socket and status files.
-    var doorFolder: String { RunnerPaths.folder(in: dataFolder) }
+    var socketFolder: String { RunnerPaths.folder(in: dataFolder) }
 }
 
 /// The additional settings of a runner that systemd starts in its own unit.

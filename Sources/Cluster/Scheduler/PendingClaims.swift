@@ -53,7 +53,7 @@ struct ClaimRequest: Sendable {
     /// Whether an earlier attempt may have committed, regardless of a retry's outcome.
     ///
     /// The duration of such a request does not measure the store's latency.
-    var mayBeTaken = false
+    var mayHaveCommitted = false
     /// The tenant in whose lane the shell sends the request, so that it blocks no other claim.
     var lane: String?
 
@@ -102,7 +102,7 @@ struct PendingClaims: Sendable {
     mutating func markUnknown(_ id: RequestID) -> Bool {
         guard let index = requests.firstIndex(where: { $0.id == id }) else { return false }
         requests[index].isUnknown = true
-        requests[index].mayBeTaken = true
+        requests[index].mayHaveCommitted = true
         return true
     }
 
@@ -159,8 +159,8 @@ struct PendingClaims: Sendable {
     }
 
     /// Whether an earlier sending of this request has an unknown outcome.
-    func mayBeTaken(_ id: RequestID) -> Bool {
-        requests.contains { $0.id == id && $0.mayBeTaken }
+    func mayHaveCommitted(_ id: RequestID) -> Bool {
+        requests.contains { $0.id == id && $0.mayHaveCommitted }
     }
 
     /// Returns the oldest request whose outcome is unknown, and marks it as resent.

@@ -34,14 +34,14 @@ struct Ranking: Sendable {
     /// Counts the changes of `candidates`, loads included.
     private var membership = 1
     private var indexes: [Key: Audience]
-    private var shelves: [Cache?]
+    private var caches: [Cache?]
     private var vacant: [Audience] = []
 
     init(me: NodeName) {
         self.me = me
         let key = Key(terms: .anybody, route: .spread)
         indexes = [key: Self.everybody]
-        shelves = [Cache(key: key, users: 1)]
+        caches = [Cache(key: key, users: 1)]
     }
 
     /// Replaces the members, and returns whether anything other than loads and clocks changed.
@@ -59,9 +59,9 @@ struct Ranking: Sendable {
     private mutating func dropRanks(all: Bool) {
         membership += 1
         guard !all else { return }
-        for index in shelves.indices where shelves[index]?.key.route != .leastLoaded {
-            if shelves[index]?.membership == membership - 1 {
-                shelves[index]?.membership = membership
+        for index in caches.indices where caches[index]?.key.route != .leastLoaded {
+            if caches[index]?.membership == membership - 1 {
+                caches[index]?.membership = membership
             }
         }
     }
@@ -82,20 +82,20 @@ struct Ranking: Sendable {
     mutating func acquire(_ spec: JobSpec, in tenant: String) -> Audience {
         let key = Key(terms: Eligibility.Terms(of: spec, in: tenant), route: spec.route)
         if let index = indexes[key] {
-            shelves[index]?.users += 1
+            caches[index]?.users += 1
             return index
         }
         let cache = Cache(key: key, users: 1)
-        let index = vacant.popLast() ?? shelves.count
-        if index == shelves.count { shelves.append(cache) } else { shelves[index] = cache }
+        let index = vacant.popLast() ?? caches.count
+        if index == caches.count { caches.append(cache) } else { caches[index] = cache }
         indexes[key] = index
         return index
     }
 
     mutating func release(_ audience: Audience) {
-        guard var cache = shelves[audience] else { return }
+        guard var cache = caches[audience] else { return }
         cache.users -= 1
-        shelves[audience] = cache.users > 0 ? cache : nil
+        caches[audience] = cache.users > 0 ? cache : nil
         if cache.users == 0 {
             indexes[cache.key] = nil
             vacant.append(audience)
@@ -103,7 +103,7 @@ struct Ranking: Sendable {
     }
 
     func route(of audience: Audience) -> RoutePolicy {
-        shelves[audience]?.key.route ?? .spread
+        caches[audience]?.key.route ?? .spread
     }
 
     /// This node's zero-based rank for jobs of `audience` in `shard`; `nil` if it is not eligible.
@@ -113,25 +113,25 @@ struct Ranking: Sendable {
     mutating func rank(
         _ audience: Audience,
         _ shard: VirtualShard,
-        _ question: RouteQuestion
+        _ question: RouteContext
     ) -> Int? {
         freshen(audience)
-        guard shelves[audience]?.ranks.isEmpty == false else { return nil }
+        guard caches[audience]?.ranks.isEmpty == false else { return nil }
         if case .sticky = question.route, let last = question.last {
             return last == me ? 0 : order(audience, shard, question).firstIndex(of: me)
         }
-        var rank = shelves[audience]?.ranks[shard.number] ?? Self.outside
+        var rank = caches[audience]?.ranks[shard.number] ?? Self.outside
         if rank == Self.unknown {
             // The round-robin rotation is applied afterwards.
-            let plain = RouteQuestion(route: question.route)
+            let plain = RouteContext(route: question.route)
             rank =
                 order(audience, shard, plain).firstIndex(of: me).map { Int16(clamping: $0) }
                 ?? Self.outside
-            shelves[audience]?.ranks[shard.number] = rank
+            caches[audience]?.ranks[shard.number] = rank
         }
         guard rank != Self.outside else { return nil }
         guard case .roundRobin = question.route else { return Int(rank) }
-        let count = Int64(shelves[audience]?.eligible.count ?? 1)
+        let count = Int64(caches[audience]?.eligible.count ?? 1)
         return Int(((Int64(rank) - question.ordinal) % count + count) % count)
     }
 
@@ -141,41 +141,41 @@ struct Ranking: Sendable {
     mutating func order(
         _ audience: Audience,
         _ shard: VirtualShard,
-        _ question: RouteQuestion
+        _ question: RouteContext
     ) -> [NodeName] {
         freshen(audience)
-        return shard.ranked(shelves[audience]?.eligible ?? [], under: question)
+        return shard.ranked(caches[audience]?.eligible ?? [], under: question)
     }
 
     /// The nodes that the audience's jobs select, by name, whether or not this node is eligible.
     func selected(for audience: Audience) -> [NodeName] {
-        shelves[audience].map { Eligibility(of: $0.key.terms, among: candidates).selected } ?? []
+        caches[audience].map { Eligibility(of: $0.key.terms, among: candidates).selected } ?? []
     }
 
     /// The number of eligible nodes; 0 if this node is not eligible.
     mutating func count(_ audience: Audience) -> Int {
         freshen(audience)
-        return shelves[audience]?.eligible.count ?? 0
+        return caches[audience]?.eligible.count ?? 0
     }
 
     /// Whether these jobs have the default nodes and order, so that shard notes apply to them.
     mutating func isForAll(_ audience: Audience) -> Bool {
         guard audience != Self.everybody else { return true }
         freshen(audience)
-        return shelves[audience]?.isForAll == true
+        return caches[audience]?.isForAll == true
     }
 
     private mutating func freshen(_ audience: Audience) {
-        guard var cache = shelves[audience], cache.membership != membership else { return }
+        guard var cache = caches[audience], cache.membership != membership else { return }
         refresh(&cache)
-        shelves[audience] = cache
+        caches[audience] = cache
     }
 
     private func refresh(_ cache: inout Cache) {
         cache.membership = membership
         cache.eligible = Eligibility(of: cache.key.terms, among: candidates).eligible
         cache.isForAll = false
-        if cache.key.route == .spread, cache.key.terms.isWithoutSelector, let all = shelves[0] {
+        if cache.key.route == .spread, cache.key.terms.isWithoutSelector, let all = caches[0] {
             let plain = Eligibility(of: all.key.terms, among: candidates).eligible
             cache.isForAll = cache.eligible.map(\.name) == plain.map(\.name)
         }

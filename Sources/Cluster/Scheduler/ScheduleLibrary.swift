@@ -92,7 +92,7 @@ struct ScheduleLibrary: Sendable {
 
     let zones: ZoneCatalog
     private var indexes: [Key: Index] = [:]
-    private var shelves: [Cache?] = []
+    private var caches: [Cache?] = []
     /// Calendar rules, shared between schedules because they are large and few.
     private var ruleShelves: [RuleKey: RuleCache] = [:]
     private var vacant: [Index] = []
@@ -103,19 +103,19 @@ struct ScheduleLibrary: Sendable {
 
     /// Recompiles all schedules with the current time zones, keeping those that no longer compile.
     mutating func renew() {
-        for index in shelves.indices {
-            guard var cache = shelves[index],
+        for index in caches.indices {
+            guard var cache = caches[index],
                 let schedule = ifValid({ try compile(cache.key, cache.rule, seed: "") })
             else { continue }
             cache.places = Array(repeating: -1, count: cache.places.count)
             cache.compiled = cache.dials == nil ? [Compiled(schedule)] : []
-            shelves[index] = cache
+            caches[index] = cache
         }
     }
 
     /// How many schedules are compiled, or will be when they are asked for.
     var count: Int {
-        shelves.reduce(0) { $0 + ($1.map { max(1, $0.compiled.count) } ?? 0) }
+        caches.reduce(0) { $0 + ($1.map { max(1, $0.compiled.count) } ?? 0) }
     }
 
     /// The number of cached calendar rules.
@@ -141,7 +141,7 @@ struct ScheduleLibrary: Sendable {
             calendar: calendar?.key
         )
         if let index = indexes[key] {
-            shelves[index]?.users += 1
+            caches[index]?.users += 1
             return index
         }
         let rule = calendar.map { ruleShelves[$0.key]?.rule ?? $0.rule() }
@@ -156,8 +156,8 @@ struct ScheduleLibrary: Sendable {
         if let use = key.calendar, let rule {
             ruleShelves[use, default: RuleCache(rule: rule, users: 0)].users += 1
         }
-        let index = vacant.popLast() ?? shelves.count
-        if index == shelves.count { shelves.append(cache) } else { shelves[index] = cache }
+        let index = vacant.popLast() ?? caches.count
+        if index == caches.count { caches.append(cache) } else { caches[index] = cache }
         indexes[key] = index
         return index
     }
@@ -178,9 +178,9 @@ struct ScheduleLibrary: Sendable {
     }
 
     mutating func release(_ index: Index) {
-        shelves[index]?.users -= 1
-        guard let cache = shelves[index], cache.users <= 0 else { return }
-        shelves[index] = nil
+        caches[index]?.users -= 1
+        guard let cache = caches[index], cache.users <= 0 else { return }
+        caches[index] = nil
         indexes[cache.key] = nil
         vacant.append(index)
         if let use = cache.key.calendar { releaseRule(use) }
@@ -196,7 +196,7 @@ struct ScheduleLibrary: Sendable {
 
     /// The schedule for the job with `seed`; `nil` if the entry has been freed.
     func schedule(_ index: Index, for seed: JobSeed) -> Schedule? {
-        guard let cache = shelves[index] else { return nil }
+        guard let cache = caches[index] else { return nil }
         let schedule =
             cache.place(for: seed).map { cache.compiled[$0].schedule }
             ?? ifValid { try compile(cache.key, cache.rule, seed: seed.text) }
@@ -214,12 +214,12 @@ struct ScheduleLibrary: Sendable {
         for seed: JobSeed,
         after instant: Instant
     ) -> Instant? {
-        if shelves[index]?.key.hasJitter == false {
-            if shelves[index]?.dials == nil {
-                return shelves[index]?.compiled[0].next(after: instant)
+        if caches[index]?.key.hasJitter == false {
+            if caches[index]?.dials == nil {
+                return caches[index]?.compiled[0].next(after: instant)
             }
             if let place = place(index, for: seed) {
-                return shelves[index]?.compiled[place].next(after: instant)
+                return caches[index]?.compiled[place].next(after: instant)
             }
             return schedule(index, for: seed)?.next(after: instant)
         }
@@ -232,7 +232,7 @@ struct ScheduleLibrary: Sendable {
     }
 
     func spreading(of index: Index) -> Spreading {
-        guard let cache = shelves[index], !cache.key.hasJitter else { return .other }
+        guard let cache = caches[index], !cache.key.hasJitter else { return .other }
         if cache.dials == nil { return .none }
         return cache.places.isEmpty ? .other : .hash
     }
@@ -241,17 +241,17 @@ struct ScheduleLibrary: Sendable {
     ///
     /// Jobs with the same number are always due at the same time.
     func setting(_ index: Index, for hash: StableHash) -> Int {
-        shelves[index]?.dials.map { Int($0.setting(after: hash)) } ?? 0
+        caches[index]?.dials.map { Int($0.setting(after: hash)) } ?? 0
     }
 
-    func settings(of index: Index) -> Int { shelves[index]?.places.count ?? 0 }
+    func settings(of index: Index) -> Int { caches[index]?.places.count ?? 0 }
 
     /// The cache index of a job's schedule, compiled if necessary; `nil` if it is not cacheable.
     private mutating func place(_ index: Index, for seed: JobSeed) -> Int? {
-        if let place = shelves[index]?.place(for: seed) { return place }
-        guard let cache = shelves[index], !cache.places.isEmpty,
+        if let place = caches[index]?.place(for: seed) { return place }
+        guard let cache = caches[index], !cache.places.isEmpty,
             let schedule = ifValid({ try compile(cache.key, cache.rule, seed: seed.text) })
         else { return nil }
-        return shelves[index]?.keep(schedule, for: seed)
+        return caches[index]?.keep(schedule, for: seed)
     }
 }

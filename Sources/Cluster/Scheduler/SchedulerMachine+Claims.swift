@@ -353,7 +353,7 @@ extension SchedulerMachine {
         guard let request = pendingClaims.finish(id) else { return [] }
         pendingClaims.backoff.succeed()
         if request.isSetAside { lanes.backoff.succeed() }
-        if !request.mayBeTaken {
+        if !request.mayHaveCommitted {
             let time = request.sentAt.monotonic.duration(to: now.monotonic)
             if request.isSetAside { lanes.latency.add(time) } else { latency.add(time) }
             measureStagger()
@@ -474,7 +474,7 @@ extension SchedulerMachine {
 
     mutating func refused(_ id: RequestID, at now: Moment) {
         // Only this attempt was refused. If an earlier one committed, we must start its runs.
-        guard !pendingClaims.mayBeTaken(id) else { return unknown(id, at: now) }
+        guard !pendingClaims.mayHaveCommitted(id) else { return unknown(id, at: now) }
         guard let request = pendingClaims.finish(id) else { return }
         // Runs that were on time when the claim was sent count as due during the store outage.
         let since = request.sentAt.wall.advanced(by: .zero - settings.lateAfter)

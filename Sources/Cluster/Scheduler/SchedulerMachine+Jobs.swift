@@ -279,7 +279,7 @@ extension SchedulerMachine {
     /// This node's rank for a trigger of the job.
     mutating func rank(_ slot: JobSlot, trigger: Trigger) -> Int? {
         guard let audience = audience(of: slot) else { return nil }
-        var question = RouteQuestion(route: ranking.route(of: audience))
+        var question = RouteContext(route: ranking.route(of: audience))
         question.last = lastNodes[slot]?.node
         question.ordinal = trigger.id.rawValue
         let rank = rank(slot, audience, question)
@@ -291,7 +291,7 @@ extension SchedulerMachine {
     private mutating func rank(
         _ slot: JobSlot,
         _ audience: Ranking.Audience,
-        _ question: RouteQuestion
+        _ question: RouteContext
     ) -> Int? {
         let rank = ranking.rank(audience, jobs[record: slot].shard, question)
         // Other nodes may know where the job last ran, so let them go first.
@@ -306,8 +306,8 @@ extension SchedulerMachine {
         _ slot: JobSlot,
         _ audience: Ranking.Audience,
         due: Instant
-    ) -> RouteQuestion {
-        var question = RouteQuestion(route: ranking.route(of: audience))
+    ) -> RouteContext {
+        var question = RouteContext(route: ranking.route(of: audience))
         switch question.route {
         case .spread, .leastLoaded, .node: break
         case .sticky: question.last = lastNodes[slot]?.node

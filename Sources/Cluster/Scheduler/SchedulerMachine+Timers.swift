@@ -27,7 +27,7 @@ extension SchedulerMachine {
             !plans.isPaused(index, at: now)
         else { return nil }
         let audience = plans.audience(of: index)
-        let question = RouteQuestion(route: ranking.route(of: audience))
+        let question = RouteContext(route: ranking.route(of: audience))
         var lanes = TimerLanes()
         for lane in 0..<TimerLanes.count {
             // A lane ranks the nodes as a virtual shard does.

@@ -56,7 +56,7 @@ package struct SchedulerMachine: Sendable {
     var lastNodes: [JobSlot: LastNode] = [:]
     /// This node's starts of sticky jobs that have not been announced yet.
     var newLastNodes: [LastNode] = []
-    var absences = StoreAbsences()
+    var absences = StoreOutages()
     var pendingClaims = PendingClaims()
     var planClock = PlanClock()
     /// Items ready to be claimed; tenants take turns, each with its oldest item first.

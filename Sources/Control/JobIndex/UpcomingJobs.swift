@@ -136,7 +136,7 @@ package actor UpcomingJobs {
     /// Invalidates every job's due time, since the time zone rules may have changed.
     package func renewZones() {
         renewals += 1
-        for tenant in tables.keys { tables[tenant]?.doubtAll() }
+        for tenant in tables.keys { tables[tenant]?.invalidateAll() }
     }
 
     /// The time zones used by the jobs indexed so far.

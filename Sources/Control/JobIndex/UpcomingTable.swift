@@ -122,7 +122,7 @@ package struct UpcomingTable: Sendable {
     /// Invalidates the due time of every job.
     ///
     /// - Complexity: O(jobs).
-    mutating func doubtAll() { doubt { !$0.name.isEmpty } }
+    mutating func invalidateAll() { doubt { !$0.name.isEmpty } }
 
     private mutating func doubt(_ isDoubtful: (Slot) -> Bool) {
         for (index, slot) in slots.enumerated() where isDoubtful(slot) {

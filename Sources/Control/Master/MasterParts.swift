@@ -22,7 +22,7 @@ struct MasterParts: Sendable {
     let api: APISettings
     let sessions: Sessions
     let lastRuns: LastRuns
-    let jobTexts = JobTexts()
+    let jobTexts = JobJSONCache()
     let nodeWatch = NodeWatch()
     let storeProbe = StoreProbe<StorePulse>()
     let troubleProbe = StoreProbe<TroubleCounts>()
@@ -53,8 +53,8 @@ struct MasterParts: Sendable {
     var editor: Editor { operations.editor }
 
     /// The source from which any run's log can be read.
-    var logs: LogOrigin {
-        LogOrigin(
+    var logs: LogProxy {
+        LogProxy(
             store: store,
             members: { gossip.members },
             client: client

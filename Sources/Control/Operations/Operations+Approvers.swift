@@ -11,7 +11,7 @@ extension Operations {
     /// for the scheduled time `excused`, or are in `askedAgain`, are exempt.
     ///
     /// - Complexity: One read of the store for each upstream job, at any distance.
-    func demandApprover(
+    func requireApprover(
         before jobs: [ObjectRecord],
         unlessGivenAt excused: Instant? = nil,
         besides askedAgain: Set<String> = [],
@@ -42,7 +42,7 @@ extension Operations {
     /// since the jobs after it wait for the answer.
     ///
     /// - Complexity: One read of the store for each job of the chain, and for each before it.
-    func demandApprover(
+    func requireApprover(
         toRetry instant: Instant,
         from first: String,
         _ caller: Caller
@@ -67,15 +67,15 @@ extension Operations {
                 retried.append(record)
             }
         }
-        try await demandApprover(before: retried, caller)
-        try await demandApprover(before: askedAgain, unlessGivenAt: instant, caller)
-        try await demandApprover(toRepeatBehind: plan, in: graph, at: instant, caller)
+        try await requireApprover(before: retried, caller)
+        try await requireApprover(before: askedAgain, unlessGivenAt: instant, caller)
+        try await requireApprover(toRepeatBehind: plan, in: graph, at: instant, caller)
     }
 
     /// Checks the approvals for the jobs after `names` that ran at `instant` and would run again.
     ///
     /// An approval that was given once does not cover a second run, unless it is asked again too.
-    func demandApprover(
+    func requireApprover(
         toRepeatBehind names: [String],
         in graph: JobGraph,
         at instant: Instant,
@@ -102,7 +102,7 @@ extension Operations {
         for follower in behind.subtracting(toCome).sorted() where steps[follower]?.attempt != 0 {
             repeated.append(try await editor.record(caller.job(follower)))
         }
-        try await demandApprover(before: repeated, besides: behind.union(names), caller)
+        try await requireApprover(before: repeated, besides: behind.union(names), caller)
     }
 
     private func hasSucceeded(

@@ -65,7 +65,7 @@ extension Operations {
         try options.check(at: clock.now)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
-        try await demandApprover(before: [record], caller)
+        try await requireApprover(before: [record], caller)
         guard !options.isParallel || !job.spec.flow.isSerial else {
             throw .field("parallel", Refusals.starts.parallelOfSerial(name))
         }
@@ -76,7 +76,7 @@ extension Operations {
         // A node of an earlier release would start the next scheduled time anyway.
         options.isParallel = options.isParallel || !fleet.lacking(.serialChains).isEmpty
         let id = try await id(of: options, record, intent)
-        try await demandRoomToWait(of: record, for: instants.count) { () throws(Problem) in
+        try await requireRoomToWait(of: record, for: instants.count) { () throws(Problem) in
             try await write(instants, of: subject, options, nil, caller, .trial).count(
                 where: \.isStart
             )

@@ -76,7 +76,7 @@ extension Operations {
                 users[0]
             )
         }
-        let edit = Editor.delete(record, expecting: expectation.isBased ? version ?? .any : .any)
+        let edit = Editor.delete(record, expecting: expectation.requiresExactState ? version ?? .any : .any)
         return try await editor.change(edit, as: caller, intent)
     }
 

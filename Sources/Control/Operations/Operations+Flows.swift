@@ -11,9 +11,9 @@ extension Operations {
     package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
         try caller.demand(.retryRun)
         let (run, first) = try await chain(of: id, caller)
-        try await demandApprover(toRetry: run.key.instant, from: first.name, caller)
+        try await requireApprover(toRetry: run.key.instant, from: first.name, caller)
         let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
-        try await demandOwnData(for: order, from: run.name.name, at: run.key.instant, caller)
+        try await requireOwnData(for: order, from: run.name.name, at: run.key.instant, caller)
         return try await steer(order, "chain.retry", run, caller).jobs
     }
 
@@ -26,10 +26,10 @@ extension Operations {
         try caller.demand(.retryRun)
         let record = try await editor.record(caller.job(name))
         _ = try await graph(around: name, as: caller)
-        try await demandApprover(toRetry: instant, from: name, caller)
+        try await requireApprover(toRetry: instant, from: name, caller)
         let entry = audit("chain.retry", name, by: caller, diff: ["instant: \(instant)"])
         let order = FlowOrder.retry(record.uid, instant, by: caller.name)
-        try await demandOwnData(for: order, from: name, at: instant, caller)
+        try await requireOwnData(for: order, from: name, at: instant, caller)
         return try await steer(order, of: name, posting: entry).jobs
     }
 

@@ -28,7 +28,7 @@ extension Operations {
             run = try await kill(successor, grace: grace, cancellingTimer: true, as: caller)
         }
         guard run.outlivesNode, let order = run.kill,
-            order.requestedAt.duration(to: askedAt) >= Self.podPatience,
+            order.requestedAt.duration(to: askedAt) >= Self.podAbandonTimeout,
             try await isBeyondReach(run)
         else { return run }
         _ = try await steer(.giveUp(run.key.job, run.id), of: run.name.name)
@@ -45,7 +45,7 @@ extension Operations {
     }
 
     /// The time after a first kill from which a second kill abandons an unreachable Pod.
-    private static let podPatience = Duration.seconds(30)
+    private static let podAbandonTimeout = Duration.seconds(30)
 
     /// Kills one run, and also cancels its timer if `cancellingTimer` is set.
     func kill(

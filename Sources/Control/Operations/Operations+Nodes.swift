@@ -38,8 +38,8 @@ extension Operations {
             throw Refusals.edits.noSuchNode(name, near)
         }
         let key = NodeDocument.key(of: name)
-        let present = expectation.isBased ? try await editor.current(key) : nil
-        let version = expectation.isBased ? try expectation.edit(of: key, on: present) : nil
+        let present = expectation.requiresExactState ? try await editor.current(key) : nil
+        let version = expectation.requiresExactState ? try expectation.edit(of: key, on: present) : nil
         if case .version? = version, present == nil {
             throw Refusals.edits.nodeNeverDrained(name)
         }

@@ -35,12 +35,12 @@ extension Operations {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.demand(.pauseJob)
-        if let end { try demandToCome(end) }
+        if let end { try requireFuture(end) }
         if let start, start > clock.now {
             guard let end, end > start else {
                 throw .field("until", Refusals.starts.plannedPauseNeedsEnd(start))
             }
-            try demandPlannable(start, for: name)
+            try requirePlannable(start, for: name)
         }
         // A client undoes a resume or a deletion by sending the pauses that the job had. The pause
         // of an existing window, or of the job's app, must then go back to that owner.
@@ -174,7 +174,7 @@ extension Operations {
     }
 
     /// Throws unless a pause or silence of `subject` can be scheduled to begin at `start`.
-    func demandPlannable(_ start: Instant, for subject: String) throws(Problem) {
+    func requirePlannable(_ start: Instant, for subject: String) throws(Problem) {
         guard start <= clock.now.advanced(by: .seconds(366 * 86_400)) else {
             throw .field("from", Refusals.starts.plannedTooFar(start))
         }
@@ -185,7 +185,7 @@ extension Operations {
     }
 
     /// Throws unless the pause's `end` is in the future.
-    private func demandToCome(_ end: Instant) throws(Problem) {
+    private func requireFuture(_ end: Instant) throws(Problem) {
         guard end <= clock.now else { return }
         throw Refusals.edits.pauseInPast(end).at("#/until", Refusals.edits.writeInstantToCome())
     }

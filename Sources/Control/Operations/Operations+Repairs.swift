@@ -32,7 +32,7 @@ extension Operations {
             return try await start(ofAttempt: Int(attempt), after: run, caller)
         }
         var (order, job, plan) = try await planRerun(of: run, isAgain: isAgain, caller)
-        try await demandRoomToWait(of: job)
+        try await requireRoomToWait(of: job)
         order.attempt = plan.attempt
         let isInChain =
             run.cause.isPart || ifValid { try Editor.decode(job) }?.links.isEmpty == false
@@ -69,9 +69,9 @@ extension Operations {
         let outcome: FlowOutcome
         if isOfChain {
             let first = try await chain(of: id, caller).first
-            try await demandApprover(toRetry: run.key.instant, from: first.name, caller)
+            try await requireApprover(toRetry: run.key.instant, from: first.name, caller)
             let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
-            try await demandOwnData(for: order, from: run.name.name, at: run.key.instant, caller)
+            try await requireOwnData(for: order, from: run.name.name, at: run.key.instant, caller)
             outcome = try await steer(.plan(order), of: run.name.name, run: id)
         } else {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
@@ -109,8 +109,8 @@ extension Operations {
         if case .approval = job.spec.task { throw Refusals.starts.approvalNotMarked(name, id) }
         if case .ping = job.spec.task { throw Refusals.starts.pingNotStarted(name) }
         let instant = run.key.instant
-        try await demandApprover(before: [record], caller)
-        try await demandApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
+        try await requireApprover(before: [record], caller)
+        try await requireApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
         if !options.isForced, !job.links.followers.isEmpty,
             let later = try await restoredOvertaker(of: name, at: instant, caller)
         {
@@ -162,7 +162,7 @@ extension Operations {
             // Any caller may request an approval again, because downstream jobs wait for the
             // decision.
             let isApproval = if case .approval = job.spec.task { true } else { false }
-            try await demandApprover(
+            try await requireApprover(
                 before: [record],
                 unlessGivenAt: isApproval ? instant : nil,
                 caller
@@ -171,7 +171,7 @@ extension Operations {
                 isAgain
                 ? try await graph(around: name, as: caller)
                 : try await editor.graph(around: name, tenant: caller.tenant)
-            try await demandApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
+            try await requireApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
         }
         let plan = try await steer(.plan(.rerun(order)), of: name, run: run.id)
         if !isAgain, job.spec.isFollower || plan.parts != nil,
@@ -183,7 +183,7 @@ extension Operations {
     }
 
     /// Rejects a retry that would resume a chain midway with another scheduled time's data.
-    func demandOwnData(
+    func requireOwnData(
         for order: FlowOrder,
         from name: String,
         at instant: Instant,

@@ -35,14 +35,14 @@ extension Operations {
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
         let given = try job.spec.inputs(ofParameters: parameters)
-        try await demandTaken(given.under(InputName.parameterPrefix), behind: job, caller)
+        try await requireTaken(given.under(InputName.parameterPrefix), behind: job, caller)
         return try await start(record, given.merging(inputs) { $1 }, caller, id)
     }
 
     /// Throws if a downstream job would receive `parameters` that it does not accept.
     ///
     /// - Complexity: With parameters, one read of the store for each job of the chain.
-    private func demandTaken(
+    private func requireTaken(
         _ parameters: [String: String],
         behind first: Job,
         _ caller: Caller
@@ -152,8 +152,8 @@ extension Operations {
         guard PingTask(record.body) == nil else {
             throw Refusals.starts.pingNotStarted(record.key.name)
         }
-        try await demandApprover(before: [record], caller)
-        try await demandRoomToWait(of: record)
+        try await requireApprover(before: [record], caller)
+        try await requireRoomToWait(of: record)
         let job = record.key
         let trigger = try await ask { store async throws(StoreError) in
             try await store.trigger(

@@ -83,7 +83,7 @@ extension Operations {
         if quota != RunQuota(running: nil, starts: nil), !outdated.isEmpty {
             throw Refusals.tenants.releaseLacksQuota(outdated, "runs")
         }
-        try demandObedience(to: new.quotas.filter { old.quotas[$0.key] != $0.value })
+        try requireQuotaSupport(to: new.quotas.filter { old.quotas[$0.key] != $0.value })
         let entry = audit(
             "tenant.\(stored.exists ? "update" : "create")",
             caller.tenant,
@@ -94,7 +94,7 @@ extension Operations {
     }
 
     /// Rejects `quotas` that a member of release 0.2.0 would ignore.
-    private func demandObedience(to quotas: [Quota: Int]) throws(Problem) {
+    private func requireQuotaSupport(to quotas: [Quota: Int]) throws(Problem) {
         let outdated = fleet.lacking(.laterQuotas)
         guard !outdated.isEmpty,
             let quota = Set(quotas.keys).subtracting(Quota.earliest).map(\.rawValue).min()

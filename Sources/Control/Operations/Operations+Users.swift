@@ -121,7 +121,7 @@ extension Operations {
             // steps.
             try caller.demand(.manageUsers)
             let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
-            try caller.demandGoverning(user)
+            try caller.requireGoverning(user)
             revoked = try await removeTokens(madeBy: name, as: caller)
         }
         try await changeUser(name, "user.delete", caller) { _, state in state.user = nil }
@@ -161,7 +161,7 @@ extension Operations {
             in: isRoleAlone ? caller.tenant : nil
         ) { state throws(Problem) in
             let user = try caller.visible(state.user, name)
-            if !isRoleAlone { try caller.demandGoverning(user) }
+            if !isRoleAlone { try caller.requireGoverning(user) }
             return try change(user, &state)
         }
     }
@@ -183,7 +183,7 @@ extension Caller {
     }
 
     /// Throws if the caller is a tenant admin and `user` also has rights outside that tenant.
-    fileprivate func demandGoverning(_ user: User) throws(Problem) {
+    fileprivate func requireGoverning(_ user: User) throws(Problem) {
         guard !governs(user) else { return }
         throw Refusals.people.userBeyondTenant(user.name, tenant)
     }

@@ -45,7 +45,7 @@ extension Operations {
     ///
     /// The job may have been edited or deleted since, and its name reused. So this checks the
     /// version that the run was claimed under, or the newest if that one is no longer retained.
-    package func demandExecutor(of run: RunRecord, _ caller: Caller) async throws(Problem) {
+    package func requireExecutor(of run: RunRecord, _ caller: Caller) async throws(Problem) {
         var known: [Value] = []
         if let record = try await editor.current(run.name), record.uid == run.key.job {
             known = [ObjectDocument.value(of: record)]
@@ -59,7 +59,7 @@ extension Operations {
             if let former { known.insert(former, at: 0) }
         }
         let version = known.first(where: isClaimed) ?? known.last { $0["spec"] != nil }
-        try caller.demandWork(of: version?["spec"]?["executor"]?["app"]?.string ?? "")
+        try caller.requireWork(of: version?["spec"]?["executor"]?["app"]?.string ?? "")
     }
 
     /// The retained versions of a job that changed its spec, oldest first.

@@ -95,7 +95,7 @@ package protocol EditTime: Sendable {
     func moment() async -> Instant
 
     /// Throws if the store would use this member's clock and that clock is wrong.
-    func demandRight() throws(Problem)
+    func requireAccurateClock() throws(Problem)
 }
 
 /// The nodes that jobs run on.
@@ -112,7 +112,7 @@ package protocol Fleet: Sendable {
     func hasRemoved(_ member: NodeName) async -> Bool
 
     /// Announces that a message or silence has been stored.
-    func tellOfPost() async
+    func announceMessage() async
 
     /// Encrypts values so that every member can decrypt them.
     var vault: Vault { get }

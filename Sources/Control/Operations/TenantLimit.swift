@@ -29,7 +29,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
     }
 
     /// Throws if `tenant`, which has `present` items, has no room for another.
-    func demandRoom(beside present: Int, in tenant: String) throws(Problem) {
+    func requireRoom(beside present: Int, in tenant: String) throws(Problem) {
         guard present >= count else { return }
         throw Refusals.tenants.overLimit(tenant, count, rawValue, hint)
     }

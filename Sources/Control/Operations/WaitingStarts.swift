@@ -22,7 +22,7 @@ extension Operations {
     ///   - count: Returns how many of them would be queued. It is called only if not all would fit.
     /// - Throws: If the limit would be exceeded.
     /// - Complexity: One read of the store, O(pending starts of the job).
-    func demandRoomToWait(
+    func requireRoomToWait(
         of job: ObjectRecord,
         for most: Int = 1,
         count: () async throws(Problem) -> Int = { 1 }

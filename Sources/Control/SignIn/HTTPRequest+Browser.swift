@@ -40,7 +40,7 @@ extension HTTPRequest {
     /// request with neither comes from a program, which may sign in but not authenticate by cookie.
     ///
     /// - SeeAlso: W3C, Fetch Metadata Request Headers; RFC 6454, 7.
-    func demandOwnOrigin(orNone isNoneEnough: Bool) throws(Problem) {
+    func requireOwnOrigin(orNone isNoneEnough: Bool) throws(Problem) {
         let isOwn =
             header("sec-fetch-site").map { $0 == "same-origin" } ?? header("origin").map {
                 $0 == "https://\(host)" || $0 == "http://\(host)"
@@ -53,7 +53,7 @@ extension HTTPRequest {
 
 extension String {
     /// Whether traffic to this URL is safe from eavesdropping: HTTPS or loopback.
-    var isPrivateURL: Bool {
+    var isSecureURL: Bool {
         hasPrefix("https://")
             || wholeMatch(of: /http:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?(\/.*)?/) != nil
     }

@@ -47,7 +47,7 @@ package struct OpenIDProvider: Sendable {
     /// Reads the settings `oidc-…`; `nil` if they name no issuer.
     package init?(_ given: Invocation) throws {
         guard let issuer = given.text("oidc-issuer") else { return nil }
-        guard issuer.isPrivateURL else {
+        guard issuer.isSecureURL else {
             throw MemberError("--oidc-issuer is \(issuer.quoted). Write an https:// URL")
         }
         self.issuer = issuer
@@ -191,7 +191,7 @@ package struct OpenIDProvider: Sendable {
     }
 
     private func ask(_ call: HTTPCall) async throws(Problem) -> Value {
-        guard call.url.isPrivateURL else {
+        guard call.url.isSecureURL else {
             throw Refusals.signIn.providerNotHTTPS(call.url.showingTheInvisible)
         }
         var call = call

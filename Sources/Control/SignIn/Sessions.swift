@@ -85,7 +85,7 @@ package final class Sessions: Sendable {
         guard !hasToken, let cookie = request.cookie(Self.cookie) else {
             return try await authorizer.principal(of: request)
         }
-        if !["GET", "HEAD"].contains(request.method) { try request.demandOwnOrigin(orNone: false) }
+        if !["GET", "HEAD"].contains(request.method) { try request.requireOwnOrigin(orNone: false) }
         return try await principal(ofSession: cookie, from: request.peer)
     }
 
@@ -122,8 +122,8 @@ package final class Sessions: Sendable {
         by fields: SignInRequest,
         _ request: HTTPRequest
     ) async throws(Problem) -> LoginSecret {
-        try request.demandOwnOrigin(orNone: true)
-        if let origin = request.header("origin"), origin.hasPrefix("http:"), !origin.isPrivateURL {
+        try request.requireOwnOrigin(orNone: true)
+        if let origin = request.header("origin"), origin.hasPrefix("http:"), !origin.isSecureURL {
             throw Refusals.signIn.sessionNeedsHTTPS()
         }
         if let text = fields.code {

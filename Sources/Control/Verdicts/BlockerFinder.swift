@@ -114,7 +114,7 @@ package struct BlockerFinder {
             $0.obstacle?.code == Reasons.obstacles.nodeHasNoWorker.code
         }
         if lacksWorker, let app = spec.task.app { return .noWorker(app: app) }
-        return .noNode(placement.whoNot)
+        return .noNode(placement.ineligibleSummary)
     }
 
     private func timerShare(of tenant: String) async throws(Problem) -> Reason? {

@@ -83,7 +83,7 @@ package struct Placement: Equatable, Sendable {
 
     /// Describes the ineligible nodes, as in `n1 is draining; n4 has left`; `nil` if there are
     /// none.
-    package var whoNot: Reason? {
+    package var ineligibleSummary: Reason? {
         let unable = places.compactMap { place in
             place.obstacle.map { obstacle in
                 Self.clauses.contains(obstacle.code)

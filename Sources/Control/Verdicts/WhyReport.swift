@@ -369,7 +369,7 @@ package struct WhyReport: Equatable, Sendable {
         let placement = facts.placement
         guard !placement.places.isEmpty else { return say(.place, Reasons.why.noNodeKnown()) }
         say(.place, placement.who.map { Reasons.why.wouldRunOn($0) } ?? Reasons.why.noNodeMayRun())
-        if let whoNot = placement.whoNot { say(.more, Reasons.why.wouldNotRunOn(whoNot)) }
+        if let ineligibleSummary = placement.ineligibleSummary { say(.more, Reasons.why.wouldNotRunOn(ineligibleSummary)) }
     }
 }
 

@@ -26,7 +26,7 @@ struct ForeignCall: Sendable {
     var path: [String]
     /// The token in the URL, if any.
     var key: String?
-    let account = FieldAccount()
+    let account = IgnoredFieldTracker()
 
     func document() throws(Problem) -> Value {
         do throws(DocumentError) { return try JSON.parse(request.body) } catch {
@@ -50,7 +50,7 @@ struct ForeignCall: Sendable {
 /// Tracks the fields of one request that are ignored.
 ///
 /// A query parameter that is never read counts as ignored.
-final class FieldAccount: Sendable {
+final class IgnoredFieldTracker: Sendable {
     private let names = Mutex<(obeyed: Set<String>, leftOut: [String])>(([], []))
 
     func obey(_ parameters: [String]) { names.withLock { $0.obeyed.formUnion(parameters) } }

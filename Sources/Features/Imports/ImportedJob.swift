@@ -5,7 +5,7 @@ package import Vocabulary
 /// A translated job, with the outcome of every non-empty source field.
 package struct ImportedJob: Equatable, Sendable {
     /// The outcome of translating one field.
-    package enum Fate: Equatable, Sendable {
+    package enum FieldOutcome: Equatable, Sendable {
         /// The field was translated into this manifest field.
         case taken(String)
         /// The field was dropped for this reason, without changing the job's behavior.
@@ -27,7 +27,7 @@ package struct ImportedJob: Equatable, Sendable {
     /// The accepted differences, which do not cause the job to be paused.
     package var accepted: Set<Difference> = []
     /// The outcome by source path, such as `spec.jobTemplate.spec.backoffLimit`, subtree included.
-    package var fields: [String: Fate] = [:]
+    package var fields: [String: FieldOutcome] = [:]
     /// The fields removed from the spec because they would have no effect, whatever their value.
     var dropped: Set<String> = []
 
@@ -100,7 +100,7 @@ package struct ImportedJob: Equatable, Sendable {
         spec = .object((spec.object ?? [:]).filter { !names.contains($0.key) })
     }
 
-    private func sentence(of words: (Fate) -> String?) -> String? {
+    private func sentence(of words: (FieldOutcome) -> String?) -> String? {
         let parts = fields.compactMap { path, fate in words(fate).map { "\(path): \($0)" } }
         return parts.isEmpty ? nil : parts.sorted().joined(separator: "; ")
     }

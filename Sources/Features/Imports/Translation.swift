@@ -142,7 +142,7 @@ struct Translation {
     mutating func refuse(_ path: String, _ reason: String) { job.fields[path] = .refused(reason) }
 
     /// Returns the job, with the outcome `other` for every field that no rule handled.
-    func finished(other: ImportedJob.Fate = .changed(.unknown, unknown)) -> ImportedJob {
+    func finished(other: ImportedJob.FieldOutcome = .changed(.unknown, unknown)) -> ImportedJob {
         var job = job
         let entered = Set(
             job.fields.keys.flatMap { path in

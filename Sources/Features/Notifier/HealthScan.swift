@@ -11,12 +11,12 @@ struct HealthScan {
     static let page = 400
 
     /// The flags that every node reports while the store is unavailable.
-    private static let wantsOfStore: MemberFlags = [.sessionLost, .endsLate, .stale]
+    private static let storeOutageFlags: MemberFlags = [.sessionLost, .endsLate, .stale]
     /// The number of scans to wait after a store outage before alerting on a node.
     private static let reconnection = 5
 
     private let timings: Timings
-    /// The number of consecutive scans in which each member reported any of `wantsOfStore`.
+    /// The number of consecutive scans in which each member reported any of `storeOutageFlags`.
     private var scansCutOff: [NodeName: Int] = [:]
     private var lastIncident = ""
     /// When each app that jobs need was first seen without a worker.
@@ -93,7 +93,7 @@ struct HealthScan {
         _ members: [Member],
         _ alerts: AlertMachine
     ) -> [Member] {
-        let cutOff = members.filter { !$0.flags.isDisjoint(with: Self.wantsOfStore) }
+        let cutOff = members.filter { !$0.flags.isDisjoint(with: Self.storeOutageFlags) }
         scansCutOff = Dictionary(cutOff.map { ($0.name, scansCutOff[$0.name, default: 0] + 1) }) {
             $1
         }
@@ -103,7 +103,7 @@ struct HealthScan {
                 alerts.open[.init($0, member.name.text, in: Tenancy.standard)] != nil
             }
             if !isKnown, scansCutOff[member.name, default: 0] < Self.reconnection {
-                member.flags.subtract(Self.wantsOfStore)
+                member.flags.subtract(Self.storeOutageFlags)
             }
             return member
         }

@@ -90,19 +90,19 @@ package struct JobSnapshot: Sendable {
         let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
         hasNode = !placement.able.isEmpty
         guard !hasNode else { return }
-        obstacles = placement.whoNot
+        obstacles = placement.ineligibleSummary
         let wanted = members.sorted { $0.name < $1.name }.filter {
             $0.role == .node && spec.selector.matches(name: $0.name, tags: $0.tags)
         }
         for node in wanted where cause == nil {
-            cause = node.disability.map { Incident.Topic($0, node.name.text, in: key.tenant) }
+            cause = node.blockingIncidentKind.map { Incident.Topic($0, node.name.text, in: key.tenant) }
         }
     }
 }
 
 extension Member {
     /// The kind of incident that is or will soon be raised, if the node cannot start runs.
-    fileprivate var disability: Incident.Kind? {
+    fileprivate var blockingIncidentKind: Incident.Kind? {
         switch state {
         case .failed, .suspect: .nodeDown
         case .alive: flags[.runnerSilent] ? .runnerSilent : nil

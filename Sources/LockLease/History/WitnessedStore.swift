@@ -39,7 +39,7 @@ package struct WitnessedStore: LeaseStore {
             do throws(StoreError) {
                 _ = try await look()
             } catch {
-                if error.isOfReach { throw error }
+                if error.isConnectivityFailure { throw error }
             }
         }
         return try await noticing(name, isSlow: isSlow, call)
@@ -71,7 +71,7 @@ package struct WitnessedStore: LeaseStore {
         _ call: (any LeaseStore) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
         do throws(StoreError) { return try await monitoring(name, isSlow: isSlow, call) } catch {
-            if error.isOfReach { witness.doubt() }
+            if error.isConnectivityFailure { witness.doubt() }
             throw error
         }
     }
@@ -133,7 +133,7 @@ extension StoreError {
     }
 
     /// Whether the store was unreachable, in which case it may have been replaced when it returns.
-    fileprivate var isOfReach: Bool {
+    fileprivate var isConnectivityFailure: Bool {
         switch self {
         case .unavailable, .unknown: self != .abandoned
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
@@ -317,7 +317,7 @@ extension WitnessedStore {
             if outcomes.contains(where: \.isWon) { witness.wrote(id, since: view) }
             return outcomes
         } catch {
-            if error.isOfReach { witness.doubt(id) }
+            if error.isConnectivityFailure { witness.doubt(id) }
             throw error
         }
     }

@@ -88,7 +88,7 @@ package struct StoreMove {
     private func copy() async throws(StoreError) -> MoveTicket {
         let header = try source.header()
         let found = try await target.identify()
-        if MoveTicket(found.id)?.storeID != header.ticket.storeID { try await demandUnused(found) }
+        if MoveTicket(found.id)?.storeID != header.ticket.storeID { try await requireUnused(found) }
         try await target.beginMove(header, replacing: found.id)
         // Timers' fencing tokens combine the accepted epoch with a counter local to each store, so
         // the epoch must advance. The acceptance time is kept, because no history is lost.
@@ -101,7 +101,7 @@ package struct StoreMove {
         return header.ticket
     }
 
-    private func demandUnused(_ found: StoreIdentity) async throws(StoreError) {
+    private func requireUnused(_ found: StoreIdentity) async throws(StoreError) {
         guard found.head == .start, try await target.sessions().isEmpty,
             try await target.count(moved: .records) == 0
         else {

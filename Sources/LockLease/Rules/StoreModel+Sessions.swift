@@ -230,7 +230,7 @@ extension StoreModel {
                 dropped: completion.dropped,
                 at: now
             )
-            if run.record.cause.isPart { tellOfParts(behind: run.record) }
+            if run.record.cause.isPart { recordShardConsequence(behind: run.record) }
         }
         return (run.retry, hasPending(key.job))
     }
@@ -254,7 +254,7 @@ extension StoreModel {
     }
 
     /// Adds the overall state of the scheduled time to the end event just recorded for `part`.
-    private mutating func tellOfParts(behind part: RunRecord) {
+    private mutating func recordShardConsequence(behind part: RunRecord) {
         // A deleted job has no steps.
         guard jobs[part.key.job]?.cursor.isDeleted == false else { return }
         let step = step(part.key.job, part.key.instant)

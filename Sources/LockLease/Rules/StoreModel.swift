@@ -41,7 +41,7 @@ package struct StoreModel {
         /// Whether this is a claim in which every item won runs.
         ///
         /// The store then needs to keep only those runs, because the caller chose their ids.
-        package var isToldByRuns: Bool {
+        package var isRecoverableFromRuns: Bool {
             guard case .claim(let outcomes) = self else { return false }
             return outcomes.allSatisfy { outcome in
                 if case .won(let grants) = outcome { !grants.isEmpty } else { false }

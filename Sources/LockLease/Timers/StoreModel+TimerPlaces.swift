@@ -53,8 +53,8 @@ struct TimerAdmission {
 
 extension StoreModel {
     /// The polling intervals, needed because a node is not notified when other nodes free slots.
-    private static let poolLook = Duration.milliseconds(200)
-    private static let quotaLook = Duration.seconds(1)
+    private static let poolPollInterval = Duration.milliseconds(200)
+    private static let quotaPollInterval = Duration.seconds(1)
 
     /// Reserves slots and starts for as many of the `wanted` timers as pool and quota allow.
     mutating func admit(
@@ -71,7 +71,7 @@ extension StoreModel {
             let share = runQuota(of: tenant)?.running.map(TimerUse.share) ?? .max
             let own = share - TimerUse.count(value(key))
             admission.places.append(key)
-            admission.limit(to: min(room, own), by: .quota, until: now.advanced(by: Self.quotaLook))
+            admission.limit(to: min(room, own), by: .quota, until: now.advanced(by: Self.quotaPollInterval))
         }
         if let pool = job.pool {
             admission.places.append(TimerUse.key(pool))
@@ -82,7 +82,7 @@ extension StoreModel {
                 starts: pace?.room ?? .max,
                 &call
             )
-            let look = now.advanced(by: Self.poolLook)
+            let look = now.advanced(by: Self.poolPollInterval)
             admission.limit(to: free - kept, by: .pool, until: look)
             if var pace {
                 let room = max(0, pace.room - kept)

@@ -37,12 +37,12 @@ final class PostgresLogLink {
         do throws(LinkFailure) {
             return try once(steps)
         } catch {
-            guard case .lost = error else { throw error.inLogWords }
+            guard case .lost = error else { throw error.logError }
         }
         do throws(LinkFailure) {
             return try once(steps)
         } catch {
-            throw error.inLogWords
+            throw error.logError
         }
     }
 
@@ -103,7 +103,7 @@ enum LinkFailure: Error {
     /// The connection was lost, so the request may have been applied.
     case lost(LogError)
 
-    var inLogWords: LogError {
+    var logError: LogError {
         switch self {
         case .refused(let error), .lost(let error): error
         }

@@ -146,7 +146,7 @@ package actor PostgresLogSink: LogSink {
             do throws(LinkFailure) {
                 if try store(buffer, run) { return buffer.layout.end }
             } catch {
-                guard case .lost(let reason) = error else { throw error.inLogWords }
+                guard case .lost(let reason) = error else { throw error.logError }
                 failure = reason
                 sentEnd = buffer.layout.end
             }

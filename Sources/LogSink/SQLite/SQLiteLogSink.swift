@@ -91,7 +91,7 @@ package actor SQLiteLogSink: LogSink {
     }
 
     package func add(_ logs: [WholeLog]) async throws(LogError) {
-        try demandRoom(for: logs.reduce(0) { $0 + $1.lines.size })
+        try requireRoom(for: logs.reduce(0) { $0 + $1.lines.size })
         let now = clock()
         var begun: [WholeLog] = []
         try LogError.translating { () throws(SQLiteError) in
@@ -262,7 +262,7 @@ package actor SQLiteLogSink: LogSink {
 
     // MARK: Storing
 
-    private func demandRoom(for bytes: Int) throws(LogError) {
+    private func requireRoom(for bytes: Int) throws(LogError) {
         // The bytes are written twice: to the write-ahead log, then to the database.
         let owed = DiskSpace.owed(by: path) + 2 * Int64(bytes)
         guard !DiskSpace.isScarce(at: path, owing: owed) else {
@@ -301,7 +301,7 @@ package actor SQLiteLogSink: LogSink {
             throw .gap(run, from: buffer.layout.end, to: offset ?? 0)
         }
         guard !news.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
-        try demandRoom(for: news.size)
+        try requireRoom(for: news.size)
         buffer.add(news)
         if try !store(buffer) {
             // Another process has written to the log, so retry after its lines.

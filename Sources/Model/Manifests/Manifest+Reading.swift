@@ -23,7 +23,7 @@ extension Manifest {
     ) throws(Problem) {
         let item = Self.removingEmptyTenantName(from: item)
         let envelope = Envelope(item: item, pointer: pointer)
-        try item.demandMembers(Self.knownNames, at: pointer)
+        try item.requireMembers(Self.knownNames, at: pointer)
         let subject = Subject(of: item)
         for key in Self.keysOfTenant(in: subject) { try envelope.demand(key, isTenant: tenant) }
         let name = item[Key.name]?.string
@@ -32,7 +32,7 @@ extension Manifest {
         }
         let version = try envelope.version()
         guard let subject else { throw envelope.unknownKind }
-        try envelope.demandFields(of: subject)
+        try envelope.requireFields(of: subject)
         self.init(subject, name: name, spec: item[Key.spec] ?? [:])
         self.version = version
         pause = try envelope.pause(from: moment)
@@ -128,7 +128,7 @@ private struct Envelope {
     }
 
     /// Refuses the fields that only other kinds have.
-    func demandFields(of subject: Manifest.Subject) throws(Problem) {
+    func requireFields(of subject: Manifest.Subject) throws(Problem) {
         if subject == .object(.calendar), item[Manifest.Key.pause] != nil {
             let place = "\(pointer)/\(Manifest.Key.pause.rawValue)"
             throw Refusals.manifests.pauseIsOfJobs().at(
@@ -136,7 +136,7 @@ private struct Envelope {
                 Refusals.manifests.calendarNotPausable()
             )
         }
-        try item.demandMembers(Self.names[subject] ?? [], at: pointer)
+        try item.requireMembers(Self.names[subject] ?? [], at: pointer)
     }
 
     func version() throws(Problem) -> Version? {

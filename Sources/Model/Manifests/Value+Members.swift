@@ -4,7 +4,7 @@ package import Vocabulary
 
 extension Value {
     /// Throws if this mapping, located at `pointer`, has members that are not in `known`.
-    package func demandMembers(_ known: [String], at pointer: String = "#") throws(Problem) {
+    package func requireMembers(_ known: [String], at pointer: String = "#") throws(Problem) {
         let unknown = (object ?? [:]).keys.filter { !known.contains($0) }.sorted()
             .prefix(Problem.faultLimit + 1)
         guard !unknown.isEmpty else { return }

@@ -28,12 +28,12 @@ package struct BytePattern: Equatable, Sendable {
 
     private let steps: [Step]
     /// Whether the pattern uses `\b` or a lazy repetition, which release 0.2.0 cannot parse.
-    package let hasLaterSigns: Bool
+    package let usesNewerSyntax: Bool
 
     package init(_ text: String) throws(ValidationError) {
         var reader = BytePatternReader(text)
         steps = try reader.steps()
-        hasLaterSigns = reader.hasLaterSigns
+        usesNewerSyntax = reader.usesNewerSyntax
     }
 
     /// Whether the pattern matches anywhere in `bytes`.
@@ -145,12 +145,12 @@ struct ByteSet: Equatable, Sendable {
 }
 
 extension JobSpec {
-    /// Whether any of its patterns has ``BytePattern/hasLaterSigns``.
+    /// Whether any of its patterns has ``BytePattern/usesNewerSyntax``.
     package var hasLaterPatterns: Bool {
         var patterns = flow.parameters.values.map(\.pattern)
         if case .http(let request) = task { patterns.append(request.expectedBody) }
         return patterns.contains {
-            $0.flatMap { text in ifValid { try BytePattern(text) } }?.hasLaterSigns == true
+            $0.flatMap { text in ifValid { try BytePattern(text) } }?.usesNewerSyntax == true
         }
     }
 }

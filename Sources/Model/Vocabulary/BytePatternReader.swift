@@ -19,7 +19,7 @@ struct BytePatternReader {
     private let bytes: [UInt8]
     private var place = 0
     private var ignoresCase = false
-    private(set) var hasLaterSigns = false
+    private(set) var usesNewerSyntax = false
 
     init(_ text: String) {
         bytes = Array(text.utf8)
@@ -93,7 +93,7 @@ struct BytePatternReader {
         case "$": return .atEnd
         case "\\":
             guard accept("b") else { return .bytes(cased(try escaped())) }
-            hasLaterSigns = true
+            usesNewerSyntax = true
             return .atBoundary
         case "*", "+", "?", "{":
             place -= 1
@@ -118,7 +118,7 @@ struct BytePatternReader {
             return atom
         }
         // Lazy and greedy repetitions match the same inputs.
-        if accept("?") { hasLaterSigns = true }
+        if accept("?") { usesNewerSyntax = true }
         guard let next, "*+?{".utf8.contains(next) else { return tree }
         throw validationError("this is repeated already; put it in a group to repeat it again")
     }

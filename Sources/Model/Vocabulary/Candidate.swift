@@ -206,10 +206,10 @@ package struct Eligibility: Equatable, Sendable {
         for spec: JobSpec,
         tenant: String = "default",
         in shard: VirtualShard,
-        _ question: RouteQuestion? = nil
+        _ question: RouteContext? = nil
     ) -> [(name: NodeName, obstacle: Obstacle?)] {
         let who = Eligibility(of: Terms(of: spec, in: tenant), among: members)
-        let first = shard.ranked(who.eligible, under: question ?? RouteQuestion(route: spec.route))
+        let first = shard.ranked(who.eligible, under: question ?? RouteContext(route: spec.route))
         let rest = who.obstacles.sorted { $0.key < $1.key }.map { ($0.key, Optional($0.value)) }
         return first.map { ($0, nil) } + rest
     }
@@ -238,7 +238,7 @@ package struct Eligibility: Equatable, Sendable {
 }
 
 /// The inputs, besides the virtual shard, that determine the order of nodes for a job.
-package struct RouteQuestion: Hashable, Sendable {
+package struct RouteContext: Hashable, Sendable {
     package var route: RoutePolicy
     /// The node on which the job last ran, for ``RoutePolicy/sticky``.
     package var last: NodeName?
@@ -250,13 +250,13 @@ package struct RouteQuestion: Hashable, Sendable {
     }
 
     /// The default for jobs that specify no route.
-    package static let plain = RouteQuestion(route: .spread)
+    package static let plain = RouteContext(route: .spread)
 }
 
 extension VirtualShard {
     /// Returns `eligible` in claim order for a route, which is the same on every member that has
     /// the same view of these nodes.
-    package func ranked(_ eligible: [Candidate], under question: RouteQuestion) -> [NodeName] {
+    package func ranked(_ eligible: [Candidate], under question: RouteContext) -> [NodeName] {
         let plain = ranked(eligible.map(\.name))
         guard !plain.isEmpty else { return [] }
         switch question.route {

@@ -9,7 +9,7 @@ package enum InputName {
     package static let payload = RunVariable.payload.rawValue
     package static let round = "timer-round"
     /// The size limit in bytes for the results passed to the next job, including their names.
-    package static let travellingBytes = 4_096
+    package static let resultByteLimit = 4_096
 
     package static func result(_ name: String, of job: String) -> String {
         "\(resultPrefix)\(job).\(name)"
@@ -24,7 +24,7 @@ package enum InputName {
 extension [String: String] {
     /// The results that are passed to the next job: the shortest first, up to 4 KiB in total.
     package var travelling: Self {
-        var room = InputName.travellingBytes
+        var room = InputName.resultByteLimit
         let fitting = sorted { ($0.value.utf8.count, $0.key) < ($1.value.utf8.count, $1.key) }
             .prefix {
                 room -= $0.key.utf8.count + $0.value.utf8.count

@@ -92,7 +92,7 @@ package struct DispatchMachine: Sendable {
         /// been sent.
         var definitions: [UID: JobDefinition]?
         /// Whether the store may have committed an earlier attempt at this request.
-        var mayBeTaken = false
+        var mayHaveCommitted = false
         var lane = CommitLane.plain
     }
 
@@ -221,14 +221,14 @@ package struct DispatchMachine: Sendable {
     }
 
     private mutating func fail(_ id: RequestID, isUnknown: Bool, at now: Moment) -> [Action] {
-        if isUnknown { requests[id]?.mayBeTaken = true }
+        if isUnknown { requests[id]?.mayHaveCommitted = true }
         if unanswered.count > Self.unansweredLimit { unanswered = [] }
         unanswered.formUnion(requests[id]?.items.flatMap(\.runIDs) ?? [])
         let lane = requests[id]?.lane ?? .plain
         var actions = dropWaiting(in: lane, at: now)
         // A claim that may have been committed is kept for the retry, which must have the same
         // items.
-        if requests[id]?.mayBeTaken == false {
+        if requests[id]?.mayHaveCommitted == false {
             requests[id] = nil
             actions += advance(lane, at: now)
         }

@@ -11,7 +11,7 @@ package struct StoreWatch: Sendable {
     package enum Update: Sendable {
         case triggers
         case kills
-        /// The replica has been behind the store for ``patienceWithList``, or has caught up again.
+        /// The replica has been behind the store for ``staleAfter``, or has caught up again.
         case stale(Bool)
     }
 
@@ -25,16 +25,16 @@ package struct StoreWatch: Sendable {
     /// How long to wait for gossip to deliver missing changes before fetching them.
     private static let gossipPatience = Duration.seconds(1)
     /// How long the replica may lag before it counts as stale.
-    private static let patienceWithList = Duration.seconds(2)
+    private static let staleAfter = Duration.seconds(2)
 
     /// The timeout of a long poll of the store.
     private static let patience = Duration.seconds(1)
     /// The shortest poll timeout while the replica is behind.
     private static let interval = Duration.milliseconds(200)
     /// The shorter poll timeout that a tailer uses while edits are arriving.
-    private static let briskPatience = Duration.milliseconds(50)
+    private static let fastPollTimeout = Duration.milliseconds(50)
     /// How long after an edit a tailer keeps using the shorter timeout.
-    private static let briskness = Duration.seconds(5)
+    private static let fastPollPeriod = Duration.seconds(5)
 
     private let store: any LeaseStore
     private let tailer: StoreTailer
@@ -62,7 +62,7 @@ package struct StoreWatch: Sendable {
         var last: StorePulse?
         var replicationLag: ReplicationLag?
         var movedAt: MonotonicInstant?
-        var freshness = Freshness(patience: Self.patienceWithList)
+        var freshness = Freshness(patience: Self.staleAfter)
         await monitor.loop("store-watch", every: .zero) {
             let pulse = try await next(
                 after: last,
@@ -97,8 +97,8 @@ package struct StoreWatch: Sendable {
             let left = Self.gossipPatience - behindSince.duration(to: SystemClock.monotonic)
             limit = max(Self.interval, min(limit, left))
         }
-        if let movedAt, movedAt.duration(to: SystemClock.monotonic) < Self.briskness, isTailer() {
-            limit = Self.briskPatience
+        if let movedAt, movedAt.duration(to: SystemClock.monotonic) < Self.fastPollPeriod, isTailer() {
+            limit = Self.fastPollTimeout
         }
         return try await store.pulse(after: last, within: limit)
     }

@@ -28,7 +28,7 @@ package actor RunnerLink {
     private var channel: LineChannel?
     private(set) var isReady = false
     /// Whether the current runner shares no protocol version with this node.
-    private(set) var hasOtherWords = false
+    private(set) var isProtocolIncompatible = false
     /// The newest version of ``runnerProtocolVersions`` that the runner speaks.
     private var version = runnerProtocolVersions.newest
     private var knowsFlows: Bool { version >= 2 }
@@ -499,10 +499,10 @@ package actor RunnerLink {
     private func receive(_ news: RunnerEvent) {
         switch news {
         case .hello(let spoken):
-            hasOtherWords = spoken.common(with: runnerProtocolVersions) == nil
+            isProtocolIncompatible = spoken.common(with: runnerProtocolVersions) == nil
             version = spoken.newest
             lag = version < 3 ? .olderRelease : nil
-            guard hasOtherWords else { return }
+            guard isProtocolIncompatible else { return }
             log.error(
                 "runner.other-version",
                 ["runner": "\(spoken)", "next": "wait until its runs have ended"]

@@ -117,7 +117,7 @@ final class ConnectionState: Sendable {
     ///
     /// Three connections are reserved for processes that have none: a master, a runner, and a log
     /// reader.
-    func demandRoomForOthers(
+    func requireRoomForOthers(
         beside connection: Connection,
         until deadline: Connection.Deadline
     ) throws(StoreError) {

@@ -320,7 +320,7 @@ struct DeltaWriter {
     }
 
     private mutating func putRequests(_ items: [ClaimItem], at now: Instant) {
-        for request in delta.requests where !request.outcome.isToldByRuns {
+        for request in delta.requests where !request.outcome.isRecoverableFromRuns {
             let memory = PackedBytes(request.outcome, of: items)
             add(
                 "INSERT INTO request(id, at, outcome) VALUES($1, $2, $3)",

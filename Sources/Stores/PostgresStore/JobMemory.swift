@@ -26,7 +26,7 @@ struct JobMemory {
     private static let sweepInterval = 500
 
     /// SQL that fails with a division by zero if any of the ledger keys exists.
-    private static let demandNone = "SELECT 1 / (count(*) = 0)::int4 FROM ledger WHERE key=ANY($1)"
+    private static let requireNone = "SELECT 1 / (count(*) = 0)::int4 FROM ledger WHERE key=ANY($1)"
 
     /// Tenants that had a quota when last seen.
     var limitedTenants: Set<String> = []
@@ -88,7 +88,7 @@ struct JobMemory {
         }
         let tenants = slice.model.tenants
         guard tenants.isDisjoint(with: limitedTenants) else { return nil }
-        slice.guards = [Step(Self.demandNone, [.texts(tenants.map(RunQuota.key))])]
+        slice.guards = [Step(Self.requireNone, [.texts(tenants.map(RunQuota.key))])]
         return slice
     }
 

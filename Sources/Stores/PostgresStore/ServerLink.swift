@@ -219,7 +219,7 @@ final class ServerLink {
             borrowed = try line.pool.borrow(priority, until: deadline) { () throws(StoreError) in
                 let connection = try line.connect(until: deadline)
                 if priority != .urgent || .now < emergency {
-                    try line.demandRoomForOthers(beside: connection, until: deadline)
+                    try line.requireRoomForOthers(beside: connection, until: deadline)
                 }
                 return connection
             }

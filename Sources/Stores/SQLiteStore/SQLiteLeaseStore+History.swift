@@ -32,8 +32,8 @@ extension SQLiteLeaseStore {
             )
             try file.forgetTriggers(at: now)
             try file.moveCursors(to: now)
-            file.moveTriggers()
-            file.moveKills()
+            file.bumpTriggerPulse()
+            file.bumpKillPulse()
         }
         return try identify()
     }

@@ -98,13 +98,13 @@ extension StoreFile {
         for entry in delta.skips { try put(entry.skip, of: entry.job) }
         try putTimers(delta, from: before)
         try put(delta.events, at: now)
-        for request in delta.requests where !request.outcome.isToldByRuns {
+        for request in delta.requests where !request.outcome.isRecoverableFromRuns {
             try remember(request.id, PackedBytes(request.outcome, of: items), at: now)
         }
         for entry in delta.sessions.put { try put(entry, before: before.sessions[entry.key]) }
         let (old, new) = (delta.counters.before, delta.counters.after)
-        if new.triggerPulse != old.triggerPulse { moveTriggers() }
-        if new.killPulse != old.killPulse { moveKills() }
+        if new.triggerPulse != old.triggerPulse { bumpTriggerPulse() }
+        if new.killPulse != old.killPulse { bumpKillPulse() }
     }
 
     private func putList(_ delta: StoreDelta) throws(StoreError) {

@@ -94,9 +94,9 @@ final class StoreFile {
     }
 
     /// Makes the current transaction increment ``StorePulse/triggers``.
-    func moveTriggers() { hasMovedTriggers = true }
+    func bumpTriggerPulse() { hasMovedTriggers = true }
     /// Makes the current transaction increment ``StorePulse/kills``.
-    func moveKills() { hasMovedKills = true }
+    func bumpKillPulse() { hasMovedKills = true }
     /// Records that a session's beat counts the current transaction; at most one beat may do so.
     func noteBeat() { hasRaisedBeat = true }
 

@@ -86,7 +86,7 @@ struct EasyHandle: ~Copyable {
                 unsafe ccurl_set_text(pointer, option, nil)
             }
         }
-        if identity.trustsAnybody {
+        if identity.skipsServerVerification {
             set(CURLOPT_SSL_VERIFYPEER, 0)
             set(CURLOPT_SSL_VERIFYHOST, 0)
         }

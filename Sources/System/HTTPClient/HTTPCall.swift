@@ -62,7 +62,7 @@ package struct HTTPIdentity: Hashable, Sendable {
     package var authorityText: String?
     /// Whether to skip server verification; only for fetching data that is then checked by
     /// fingerprint.
-    package var trustsAnybody = false
+    package var skipsServerVerification = false
     /// The path of the client certificate.
     package var certificate: String?
     /// The client certificate as PEM text instead of a file.

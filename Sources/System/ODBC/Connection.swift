@@ -107,7 +107,7 @@ package final class Connection {
     /// transaction's earlier work.
     ///
     /// - SeeAlso: ODBC 3.8, `SQLGetInfo`, `SQL_TXN_CAPABLE`.
-    package var undoesDefinitions: Bool {
+    package var hasTransactionalDDL: Bool {
         var answer: SQLUSMALLINT = 0
         let code = unsafe SQLGetInfoW(
             handle,

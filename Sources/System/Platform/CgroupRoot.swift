@@ -7,7 +7,7 @@ package import Vocabulary
 /// A cgroup owned by this process, under which each run gets its own.
 package struct CgroupRoot: Equatable, Sendable {
     /// Whether other processes share the cgroup that this process was started in.
-    package enum Company: Sendable {
+    package enum Occupancy: Sendable {
         /// Other programs may share it now or later, so the kernel allows no limits below it.
         case shared
         /// This process is alone in it, and moves into a child cgroup so that runs can have limits.
@@ -30,7 +30,7 @@ package struct CgroupRoot: Equatable, Sendable {
     /// `name` is the name of the new cgroup under this process's own.
     ///
     /// - Throws: ``SystemError`` saying what is missing, in which case runs get no cgroups.
-    package init(named name: String, _ company: Company = .shared) throws(SystemError) {
+    package init(named name: String, _ company: Occupancy = .shared) throws(SystemError) {
         let mounts = try FileStore.read("/proc/self/mountinfo", limit: 4 << 20)
         let groups = try FileStore.read("/proc/self/cgroup", limit: 1 << 20)
         guard
@@ -120,7 +120,7 @@ package struct CgroupRoot: Equatable, Sendable {
     package init(
         named name: String,
         of folder: String,
-        _ company: Company = .shared
+        _ company: Occupancy = .shared
     ) throws(SystemError) {
         let path = FileStore.realPath(folder) ?? folder
         try self.init(named: "\(name)-\(String(ProcessMark(path).number, radix: 36))", company)

@@ -201,7 +201,7 @@ package final class EventLoop: SerialExecutor, Sendable {
             for job in jobs { unsafe job.runSynchronously(on: asUnownedSerialExecutor()) }
             for call in calls { call() }
             if isStopping, jobs.isEmpty, calls.isEmpty { break }
-            let (isSleeping, due) = lieDown()
+            let (isSleeping, due) = prepareToSleep()
             if isSleeping, due != alarmDue {
                 setAlarm(due)
                 alarmDue = due
@@ -223,7 +223,7 @@ package final class EventLoop: SerialExecutor, Sendable {
     }
 
     /// Marks the loop as asleep if it has no work, and returns that with the next timer's due time.
-    private func lieDown() -> (isSleeping: Bool, due: MonotonicInstant?) {
+    private func prepareToSleep() -> (isSleeping: Bool, due: MonotonicInstant?) {
         state.withLock { state in
             let due = state.timers.last?.due
             guard state.jobs.isEmpty, state.calls.isEmpty, !state.isStopping else {

@@ -119,14 +119,14 @@ import Vocabulary
         for frames in [[ping], [ping, .signalAck(7)]] {
             let plain = PacketCodec.encode(frames)
             for limit in [0, plain.count + 2, plain.count + 3, 200, 255, 256, 1_000] {
-                let asked = PacketFilter.asQuestion(plain, of: frames, upTo: limit)
+                let asked = PacketFilter.paddedIfPing(plain, of: frames, upTo: limit)
                 #expect(try PacketCodec.decode(asked) == frames)
                 #expect(asked.count <= max(plain.count, min(limit, 256)))
                 if limit >= 256 { #expect(asked.count == PacketFilter.questionLength) }
             }
         }
         let told = PacketCodec.encode([.signalAck(7)])
-        #expect(PacketFilter.asQuestion(told, of: [.signalAck(7)], upTo: 1_000) == told)
+        #expect(PacketFilter.paddedIfPing(told, of: [.signalAck(7)], upTo: 1_000) == told)
     }
 
     @Test func `to a stranger are no longer than what came`() {

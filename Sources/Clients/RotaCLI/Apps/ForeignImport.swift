@@ -21,7 +21,7 @@ enum ForeignImport {
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let isPlan = session.invocation.flag("plan")
         var plan = try read(session)
-        if !isPlan { try await meetCluster(&plan.jobs, session) }
+        if !isPlan { try await reconcileWithCluster(&plan.jobs, session) }
         let manifests = plan.jobs.filter { $0.refusal == nil }.map(\.manifest)
         let format = session.settings.format
         let report = ImportReport(plan: plan, isPlan: isPlan, styler: session.settings.styler)
@@ -60,7 +60,7 @@ enum ForeignImport {
         }
     }
 
-    private static func meetCluster(
+    private static func reconcileWithCluster(
         _ jobs: inout [ImportedJob],
         _ session: Session
     ) async throws(Failure) {

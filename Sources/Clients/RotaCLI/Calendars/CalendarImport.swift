@@ -66,14 +66,14 @@ enum CalendarImport {
         _ source: ICalendar,
         _ given: Invocation,
         today: CivilDate
-    ) throws(Failure) -> CalendarSorting {
+    ) throws(Failure) -> EventClassifier {
         let (texts, daysOff) = (given.texts("include-matching"), given.texts("exclude-matching"))
         let standard = given.flag("workweek") || !texts.isEmpty ? "exclude" : "include"
         let isWorkCalendar = given.text("as") ?? standard == "exclude"
         guard daysOff.isEmpty || isWorkCalendar else {
             throw .usage("--exclude-matching takes days out. Add --workweek or --as exclude")
         }
-        return CalendarSorting(
+        return EventClassifier(
             source.events,
             isWorkCalendar: isWorkCalendar,
             including: texts,

@@ -20,7 +20,7 @@ enum Doctor {
     ) async throws(Failure) -> [Written<FindingView>] {
         if session.canAsk { session.note("Asking every member …") }
         do {
-            return try await session.patientAPI.get(Endpoints.checks()).items
+            return try await session.longTimeoutAPI.get(Endpoints.checks()).items
         } catch {
             guard error.code == .unreachable else { throw error }
             throw Failure(

@@ -75,7 +75,7 @@ enum Nodes {
         let name = name(session)
         try session.confirm("Remove \(name) for good, and change the cluster's keys")
         if session.canAsk { session.note("Closing its runs and changing the keys …") }
-        let node = try await session.patientAPI.change(Endpoints.removeMember(name)).answer
+        let node = try await session.longTimeoutAPI.change(Endpoints.removeMember(name)).answer
         let lost = node.lostRuns
         let runs = lost == 0 ? "" : "; \(lost.counted("open run")) closed as lost"
         session.report(

@@ -17,7 +17,7 @@ enum CrontabSending {
         _ plan: inout CrontabPlan,
         _ session: Session
     ) async throws(Failure) -> [String] {
-        let trial = ApplyQuery { $0.trial.isTrial = true }
+        let trial = ApplyQuery { $0.trial.isDryRun = true }
         while !plan.jobs.isEmpty {
             var changed: [String] = []
             var reasons: [Int: String] = [:]

@@ -148,7 +148,7 @@ struct Dev: Sendable {
 
     /// Prints a labelled event while the cluster runs.
     private func tell(_ word: String, _ text: String) {
-        session.note("\(session.settings.errorPaint.apply(.warning, word))  \(text.plain)")
+        session.note("\(session.settings.stderrStyler.apply(.warning, word))  \(text.plain)")
     }
 
     private func greet() async throws(Failure) {

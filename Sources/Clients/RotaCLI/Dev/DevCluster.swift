@@ -52,7 +52,7 @@ struct DevCluster {
         let manifests = try Wire.manifests(bytes, from: plan.examplesFile)
         let trial = try await api.change(
             Endpoints.apply(
-                query: ApplyQuery { $0.trial.isTrial = true },
+                query: ApplyQuery { $0.trial.isDryRun = true },
                 body: ApplyRequest(manifests)
             )
         ).answer

@@ -64,7 +64,7 @@ enum Chains {
         only job: String? = nil,
         _ deadline: Deadline,
         _ session: Session
-    ) async throws(Failure) -> StartEnd {
+    ) async throws(Failure) -> StartOutcome {
         var asking = RetryingPoller(session, deadline)
         while true {
             if let tree = try await asking.get(Endpoints.tree(run)) {
@@ -81,7 +81,7 @@ enum Chains {
     ///
     /// - Returns: `nil` while `graph` shows the step as unfinished.
     /// - Throws: If the step failed without a run, or its start was cancelled.
-    static func endWithoutRun(of job: String, in graph: GraphView) throws(Failure) -> StartEnd? {
+    static func endWithoutRun(of job: String, in graph: GraphView) throws(Failure) -> StartOutcome? {
         let step = graph.items.first { $0.name == job }
         if step?.goesOn == true { return nil }
         // A run that the graph shows is an earlier attempt.

@@ -43,7 +43,7 @@ enum JobEditing {
                 "--zone only says how times are shown; the job runs in \(jobZone). "
                     + "Use --tz, or now: rota job set \(name) \(edit)"
             )
-        } else if jobZone == "UTC", let zone = zoneThatIsNotMeant(session) {
+        } else if jobZone == "UTC", let zone = unusedLocalZone(session) {
             session.note("Its times are in UTC, this machine's in \(zone); --tz says otherwise.")
         }
         if session.invocation.has(SpecDocument.once.option), job.status.next == nil {
@@ -52,7 +52,7 @@ enum JobEditing {
     }
 
     /// Returns this machine's non-UTC zone if a zone-dependent schedule was given without a zone.
-    private static func zoneThatIsNotMeant(_ session: Session) -> String? {
+    private static func unusedLocalZone(_ session: Session) -> String? {
         let given = session.invocation
         guard !given.has(SpecDocument.zoneOption), hasTimesOfItsZone(session),
             let zone = MachineZone(of: session.world, session.zones).name
@@ -87,7 +87,7 @@ enum JobEditing {
         try session.confirm("Delete \(noun.titles(names))")
         // Skip the dry run for jobs with selected dependents: it fails until those are deleted.
         for (name, job) in jobs where jobs.count > 1 && !followed.contains(name) {
-            try await noun.tryDeleting(name, version: job.head.version, session)
+            try await noun.dryRunDelete(name, version: job.head.version, session)
         }
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }

@@ -81,7 +81,7 @@ enum Windows {
         body.reason = given.text(reason) ?? ""
         body.catchesUp = given.has(catchUp)
         body.silencesAlerts = given.has(noAlerts)
-        let question = Endpoints.addWindow(query: TrialQuery(isTrial: given.has(plan)), body: body)
+        let question = Endpoints.addWindow(query: TrialQuery(isDryRun: given.has(plan)), body: body)
         let window = try await session.api.change(question).answer
         let names = window.paused ?? body.jobs
         let times = [window.plan.from ?? end, end].map(session.times.absolute)

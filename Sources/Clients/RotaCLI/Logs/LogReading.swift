@@ -157,9 +157,9 @@ struct LogFollower: Sendable {
     /// Prints the log to its end, giving up after too many consecutive attempts with no new line.
     func follow(
         _ writer: LogWriter,
-        _ beginning: Patience.Beginning
+        _ beginning: RetryBudget.Beginning
     ) async throws(Failure) {
-        var patience = Patience(beginning)
+        var patience = RetryBudget(beginning)
         while true {
             let cutter = Mutex(LineCutter())
             let before = writer.count
@@ -182,7 +182,7 @@ struct LogFollower: Sendable {
                 failure = error
             }
             if writer.count > before { patience.renew() } else { try patience.bear(failure) }
-            try await deadline.pause(Patience.pause, while: "run \(run) is still under way")
+            try await deadline.pause(RetryBudget.pause, while: "run \(run) is still under way")
         }
     }
 }

@@ -251,7 +251,7 @@ final class LogWriter: Sendable {
     /// Returns the task's original bytes for a file or pipe, or a line of text for a terminal.
     private func printed(_ line: LogLineView, _ state: inout State) -> [UInt8] {
         let settings = session.settings
-        let styler = form == .errors ? settings.errorPaint : settings.styler
+        let styler = form == .errors ? settings.stderrStyler : settings.styler
         var bytes = Array(line.text.utf8)
         if !isSeen, let printed = line.base64.map({ Array($0.utf8) }) {
             bytes = Base64Codec.bytes(printed[...]) ?? bytes

@@ -39,7 +39,7 @@ enum ManifestCommands {
         plan.content.noteWarnings(session)
         let count = plan.content.changed.count
         guard count > 0 else {
-            let answer = plan.value.with(more).with([AppliedView.name(of: \.isTrial): false])
+            let answer = plan.value.with(more).with([AppliedView.name(of: \.isDryRun): false])
             session.report("nothing to change", revision: nil, object: answer, as: [])
             return .done
         }
@@ -82,9 +82,9 @@ enum ManifestCommands {
         _ session: Session
     ) async throws(Failure) -> Written<AppliedView> {
         if let refusal = ApplySize.refusal(of: items) { throw refusal }
-        try await session.demandSecrets(for: items)
+        try await session.requireSecrets(for: items)
         var query = query
-        query.trial.isTrial = true
+        query.trial.isDryRun = true
         let plan: Written<AppliedView>
         do throws(Failure) {
             let question = Endpoints.apply(query: query, body: ApplyRequest(items))

@@ -131,7 +131,7 @@ extension ObjectNoun {
         try session.confirm("Delete \(titles(objects.map(\.name)))")
         // Do a dry run first, so that nothing is deleted if any object is in use.
         for (name, object) in objects where objects.count > 1 {
-            try await tryDeleting(name, version: object.head.version, session)
+            try await dryRunDelete(name, version: object.head.version, session)
         }
         var report = ChangeReport(of: objects.count, session)
         defer { report.finish() }
@@ -146,8 +146,8 @@ extension ObjectNoun {
     /// Does a dry run of deleting the object, and throws if the deletion would fail.
     ///
     /// Call this only after confirmation: an older master may ignore the dry-run flag and delete.
-    func tryDeleting(_ name: String, version: Int64, _ session: Session) async throws(Failure) {
-        let trial = Endpoints.objects(of: kind).delete(name, query: TrialQuery(isTrial: true))
+    func dryRunDelete(_ name: String, version: Int64, _ session: Session) async throws(Failure) {
+        let trial = Endpoints.objects(of: kind).delete(name, query: TrialQuery(isDryRun: true))
         _ = try await session.api.change(trial, ifVersion: version)
     }
 

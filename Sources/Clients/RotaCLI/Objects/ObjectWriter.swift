@@ -86,7 +86,7 @@ struct ManifestWriter: ObjectWriter {
         var manifest = Manifest(.object(kind), name: name, spec: spec)
         manifest.version = version
         let items = [manifest.written]
-        try await session.demandSecrets(for: items)
+        try await session.requireSecrets(for: items)
         let change: Changed<AppliedView>
         do throws(Failure) {
             change = try await session.api.change(Endpoints.apply(body: ApplyRequest(items)))

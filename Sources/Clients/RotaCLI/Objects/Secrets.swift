@@ -162,7 +162,7 @@ extension Session {
     /// Throws if a channel in `manifests` references a secret and the master does not support them.
     ///
     /// A master of release 0.2.0 would encrypt the reference itself, and send it as the password.
-    func demandSecrets(for manifests: [Value]) async throws(Failure) {
+    func requireSecrets(for manifests: [Value]) async throws(Failure) {
         let channels = manifests.filter { Manifest.Subject(of: $0) == .object(.channel) }
         guard
             channels.contains(where: {

@@ -76,7 +76,7 @@ enum Tenants {
             with: "its \(plurals(of: .tenantsSetup)), messages and runs",
             by: Endpoints.removeTenant(name),
             // Use the long timeout, because the tenant may have many messages to delete.
-            at: session.patientAPI
+            at: session.longTimeoutAPI
         )
         return .done
     }

@@ -33,7 +33,7 @@ enum Running {
     private enum Beginning {
         case run(RunID)
         /// The job has no shards this time, so it succeeded without a run.
-        case over(StartEnd)
+        case over(StartOutcome)
     }
 
     /// The polling interval while waiting for a run.
@@ -154,7 +154,7 @@ enum Running {
         job name: String,
         _ deadline: Deadline,
         _ session: Session
-    ) async throws(Failure) -> StartEnd {
+    ) async throws(Failure) -> StartOutcome {
         let given = session.invocation
         var id: RunID
         switch try await beginning(of: start, job: name, deadline, session) {

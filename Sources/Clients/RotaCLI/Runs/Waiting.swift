@@ -4,7 +4,7 @@ internal import API
 internal import Vocabulary
 
 /// A budget of consecutive connection failures, which applies once a master has responded.
-struct Patience {
+struct RetryBudget {
     /// Whether any master has responded yet; until one has, failures are not retried.
     enum Beginning { case unreached, reached }
 
@@ -41,7 +41,7 @@ struct RetryingPoller {
     private let session: Session
     private let deadline: Deadline
     /// One retry budget per path, so that a working request does not mask one that keeps failing.
-    private var patience: [String: Patience] = [:]
+    private var patience: [String: RetryBudget] = [:]
     private var hasFailed = false
 
     init(_ session: Session, _ deadline: Deadline) {
@@ -59,7 +59,7 @@ struct RetryingPoller {
             hasFailed = false
             return answer
         } catch {
-            try patience[question.path, default: Patience(.reached)].bear(error)
+            try patience[question.path, default: RetryBudget(.reached)].bear(error)
             hasFailed = true
             return nil
         }
@@ -67,6 +67,6 @@ struct RetryingPoller {
 
     /// Sleeps until the next poll, for longer after a failure.
     func pause(_ pace: Duration, while why: String) async throws(Failure) {
-        try await deadline.pause(hasFailed ? Patience.pause : pace, while: why)
+        try await deadline.pause(hasFailed ? RetryBudget.pause : pace, while: why)
     }
 }

@@ -99,8 +99,8 @@ package final class APIClient: Sendable {
             try await request(question, headers: headers + more)
         }
         if let tenant = answer.header(Self.newTenantHeader), settings.verbosity != .quiet {
-            let isTrial = question.query.contains { $0.name == TrialQuery.name }
-            let verb = isTrial ? "This would make" : "Made"
+            let isDryRun = question.query.contains { $0.name == TrialQuery.name }
+            let verb = isDryRun ? "This would make" : "Made"
             world.terminal.write(
                 Array("\(verb) the new tenant \(tenant.plain).\n".utf8),
                 to: .errors
@@ -125,7 +125,7 @@ package final class APIClient: Sendable {
             return try await send([(name: Self.newTenantHeader, value: "refuse")])
         } catch {
             guard let tenant = error.newTenant else { throw error }
-            try world.demandYes(to: "There is no tenant \(tenant). Make it")
+            try world.requireYes(to: "There is no tenant \(tenant). Make it")
             return try await send([])
         }
     }

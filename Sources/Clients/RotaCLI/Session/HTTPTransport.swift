@@ -67,7 +67,7 @@ package final class HTTPTransport: APITransport {
         switch call.trust {
         case .system: break
         case .authority(let text): identity.authorityText = text
-        case .anybody: identity.trustsAnybody = true
+        case .anybody: identity.skipsServerVerification = true
         }
         var request = HTTPCall(
             method: call.method,

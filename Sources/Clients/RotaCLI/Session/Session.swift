@@ -62,7 +62,7 @@ package struct Session: Sendable {
     }
 
     /// An API client with a long timeout, for requests in which a master waits for other members.
-    package var patientAPI: APIClient {
+    package var longTimeoutAPI: APIClient {
         APIClient(settings: settings, world: world, newTenants: newTenants, timeout: .seconds(300))
     }
 
@@ -190,7 +190,7 @@ package struct Session: Sendable {
                 next: "the same with --yes"
             )
         }
-        try world.demandYes(to: effect)
+        try world.requireYes(to: effect)
     }
 }
 
@@ -198,7 +198,7 @@ extension World {
     fileprivate var canAsk: Bool { terminal.isTerminal(.input) && terminal.isTerminal(.errors) }
 
     /// Prompts the user to confirm `effect`, and throws unless the answer is yes.
-    func demandYes(to effect: String) throws(Failure) {
+    func requireYes(to effect: String) throws(Failure) {
         terminal.write(Array("\(effect.plain)? [y/N] ".utf8), to: .errors)
         var line: [UInt8] = []
         while line.last != 0x0A, line.count < 1_024 {

@@ -21,7 +21,7 @@ package struct Settings: Sendable {
     package let format: OutputFormat
     package let verbosity: Verbosity
     package let styler: Styler
-    package let errorPaint: Styler
+    package let stderrStyler: Styler
 
     package init(_ invocation: Invocation, world: World) throws(Failure) {
         isTenantNamed = invocation.text(GlobalOption.tenant) != nil
@@ -35,7 +35,7 @@ package struct Settings: Sendable {
             invocation.has(GlobalOption.quiet)
             ? .quiet : invocation.has(GlobalOption.verbose) ? .verbose : .normal
         styler = Styler(option: invocation.text(GlobalOption.color), world: world, stream: .output)
-        errorPaint = Styler(
+        stderrStyler = Styler(
             option: invocation.text(GlobalOption.color),
             world: world,
             stream: .errors
@@ -58,7 +58,7 @@ package struct Settings: Sendable {
         format = .table
         verbosity = .quiet
         styler = Styler(option: "never", world: world, stream: .output)
-        errorPaint = styler
+        stderrStyler = styler
     }
 
     /// Describes the cluster that commands use by default, or returns `nil` if it is `context`.

@@ -46,7 +46,7 @@ package struct EditClock: EditTime {
     }
 
     /// Throws if this master's clock is off; for operations in which the store would use it.
-    package func demandRight() throws(Problem) {
+    package func requireAccurateClock() throws(Problem) {
         let correction = correction
         guard correction.magnitude > ClockWatch.bound else { return }
         throw Refusals.requests.masterClockOff(

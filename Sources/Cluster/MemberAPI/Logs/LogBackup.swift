@@ -23,7 +23,7 @@ package struct LogBackup: Sendable {
     package init(
         of run: RunRecord,
         rest: Range<Int64>? = nil,
-        _ origin: LogOrigin
+        _ origin: LogProxy
     ) async throws(Problem) {
         let (remote, page) = try await Self.find(run, origin)
         self.run = run
@@ -40,9 +40,9 @@ package struct LogBackup: Sendable {
     /// Locates the log without waiting for a dead node, which may have had thousands of runs.
     private static func find(
         _ run: RunRecord,
-        _ origin: LogOrigin
+        _ origin: LogProxy
     ) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
-        let finding = LogFinding(origin: origin)
+        let finding = LogLocator(origin: origin)
         let isGone = origin.members().contains { $0.name == run.node && !$0.isPresent }
         guard isGone else { return try await finding.find(run) }
         if let copy = await finding.copy(of: run) { return copy }
@@ -68,7 +68,7 @@ package struct LogBackup: Sendable {
             rest = min(page.next, rest.upperBound)..<rest.upperBound
             return saved
         } catch {
-            throw LogFinding.problem(error, of: run)
+            throw LogLocator.problem(error, of: run)
         }
     }
 

@@ -6,20 +6,20 @@ internal import HTTPClient
 package import LogSink
 package import Vocabulary
 
-/// Restores each log to up to two nodes: the first ones that ``LogFinding`` queries.
+/// Restores each log to up to two nodes: the first ones that ``LogLocator`` queries.
 package struct LogRestore: Sendable {
     /// The path at which a node accepts restored logs.
     package static let path = "/v1/member/restored-logs"
     private static let holderCount = 2
     private static let patience = Duration.seconds(10)
 
-    private let origin: LogOrigin
+    private let origin: LogProxy
     private let nodes: [Member]
 
     /// Targets the nodes that are currently alive.
     ///
     /// - Throws: ``Problem`` if no node is alive.
-    package init(_ origin: LogOrigin) throws(Problem) {
+    package init(_ origin: LogProxy) throws(Problem) {
         self.origin = origin
         nodes = origin.members().aliveNodes
         guard !nodes.isEmpty else {

@@ -8,9 +8,9 @@ internal import Vocabulary
 
 /// The routes of logs; they are read from the nodes that hold them.
 package struct LogRoutes: Sendable {
-    private let origin: LogOrigin
+    private let origin: LogProxy
 
-    package init(_ origin: LogOrigin) {
+    package init(_ origin: LogProxy) {
         self.origin = origin
     }
 
@@ -28,7 +28,7 @@ package struct LogRoutes: Sendable {
     ) async throws(Problem) -> HTTPResponse {
         let run = try await origin.runWithLog(of: request.call)
         let options = LogReadOptions(request.query, of: request.call.request)
-        let (remote, page) = try await LogFinding(origin: origin).find(run)
+        let (remote, page) = try await LogLocator(origin: origin).find(run)
         if let seen = options.seen, page.isComplete, seen >= page.end {
             // An EventSource keeps reconnecting until it receives a 204 (HTML, 9.2.3).
             return HTTPResponse(status: 204)
@@ -103,11 +103,11 @@ package struct LogRoutes: Sendable {
     ) async throws(Problem) -> LogHitsView {
         let run = try await origin.runWithLog(of: request.call)
         let question = try LogQuestion(request.query)
-        let remote = try await LogFinding(origin: origin).find(run).log
+        let remote = try await LogLocator(origin: origin).find(run).log
         do throws(LogError) {
             return try await remote.search(run.id, question)
         } catch {
-            throw LogFinding.problem(error, of: run)
+            throw LogLocator.problem(error, of: run)
         }
     }
 }

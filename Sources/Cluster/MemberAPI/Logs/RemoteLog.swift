@@ -36,7 +36,7 @@ struct RemoteLog: LogReader {
         node: NodeName,
         at address: String,
         _ place: Place,
-        _ origin: LogOrigin,
+        _ origin: LogProxy,
         tenant: String? = nil,
         isAwaited: @escaping @Sendable () async throws(LogError) -> Bool = { false }
     ) {

@@ -521,7 +521,7 @@ package actor GossipDriver {
             frames = PacketFilter.answer(frames, toStrangerWho: room)
             guard !frames.isEmpty else { return nil }
         }
-        let plain = PacketFilter.asQuestion(
+        let plain = PacketFilter.paddedIfPing(
             PacketCodec.encode(frames),
             of: frames,
             upTo: room - PacketSeal.overhead

@@ -58,7 +58,7 @@ enum PacketFilter {
     ///   - frames: The packet's contents.
     ///   - limit: The maximum length.
     /// - Returns: Bytes that decode to the same frames.
-    static func asQuestion(_ plain: [UInt8], of frames: [Frame], upTo limit: Int) -> [UInt8] {
+    static func paddedIfPing(_ plain: [UInt8], of frames: [Frame], upTo limit: Int) -> [UInt8] {
         let missing = min(questionLength, limit) - plain.count
         let isQuestion = frames.contains { frame in
             if case .ping = frame { true } else { false }

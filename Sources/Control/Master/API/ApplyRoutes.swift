@@ -34,7 +34,7 @@ struct ApplyRoutes: Sendable {
             )
         }
         var view = AppliedView(applied)
-        view.isTrial = query.trial.isTrial
+        view.isDryRun = query.trial.isDryRun
         view.applySet = query.marking.applySet
         return .json(view, headers: [applied.revision.header])
     }

@@ -58,7 +58,7 @@ struct CalendarDayRoutes: Sendable {
         do throws(ICalendarError) { file = try ICalendar(parsing: bytes) } catch {
             throw .field(field, .relaying(error.description))
         }
-        let sorting = CalendarSorting(
+        let sorting = EventClassifier(
             file.events,
             isWorkCalendar: request.query.areDaysOff,
             today: today

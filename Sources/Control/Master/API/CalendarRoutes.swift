@@ -112,7 +112,7 @@ struct CalendarRoutes: Sendable {
         _ query: TrialQuery
     ) async throws(Problem) -> Reply<CalendarView> {
         var view = try await view(calendar.record)
-        view.isTrial = query.isTrial
+        view.isDryRun = query.isDryRun
         return .changed(view, query, status: calendar.status, headers: calendar.record.tags)
     }
 

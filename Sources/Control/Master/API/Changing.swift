@@ -30,7 +30,7 @@ extension MasterParts {
 extension Call {
     /// Whether this is a dry run or a real change, with the change's request ID.
     func intent(_ query: TrialQuery) throws(Problem) -> Intent {
-        query.isTrial ? .trial : .change(try requestID())
+        query.isDryRun ? .trial : .change(try requestID())
     }
 }
 
@@ -49,7 +49,7 @@ extension Reply {
         status: Int = 200,
         headers: [(name: String, value: String)]
     ) -> Self {
-        query.isTrial ? .json(answer) : .json(answer, status: status, headers: headers)
+        query.isDryRun ? .json(answer) : .json(answer, status: status, headers: headers)
     }
 
     /// A 304 response, for a client that already has this version.
@@ -62,7 +62,7 @@ extension Reply<DeletedView> {
     /// The response to the deletion of an object.
     static func deleted(_ record: ObjectRecord, _ query: TrialQuery) -> Self {
         .changed(
-            DeletedView(record, isTrial: query.isTrial),
+            DeletedView(record, isDryRun: query.isDryRun),
             query,
             headers: [record.revision.header]
         )

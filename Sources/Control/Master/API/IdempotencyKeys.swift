@@ -28,7 +28,7 @@ struct IdempotencyKeys {
 
     func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
         // Nothing derived from a password may be stored, except its slow hash.
-        guard !["GET", "HEAD"].contains(call.request.method), !call.isTrial,
+        guard !["GET", "HEAD"].contains(call.request.method), !call.isDryRun,
             call.request.header("idempotency-key") != nil,
             ifValid({ try call.document() })?["password"] == nil,
             let scope = try call.idempotencyScope()

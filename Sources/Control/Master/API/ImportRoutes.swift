@@ -36,7 +36,7 @@ struct ImportRoutes: Sendable {
             try call.intent(request.query)
         )
         var view = CrontabView(plan, applied)
-        view.isTrial = request.query.isTrial
+        view.isDryRun = request.query.isDryRun
         return .changed(view, request.query, headers: [applied.revision.header])
     }
 

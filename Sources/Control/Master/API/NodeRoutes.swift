@@ -50,7 +50,7 @@ struct NodeRoutes: Sendable {
         var view = DrainView()
         view.name = request.path
         view.isDraining = drain != nil
-        view.isTrial = request.query.isTrial
+        view.isDryRun = request.query.isDryRun
         view.revision = try await master.operations.drain(
             view.name,
             view.isDraining,

@@ -20,7 +20,7 @@ struct TenantSnapshot {
 
     private(set) var entries: [TroubleList.Entry] = []
     private(set) var running: [(run: RunRecord, job: JobSpec?)] = []
-    private(set) var hasMoreHomeless = false
+    private(set) var hasMoreUnschedulable = false
     private let master: MasterParts
     private let tenant: String
 
@@ -40,7 +40,7 @@ struct TenantSnapshot {
             addOwn(Reasons.troubles.stillReading())
         }
         let homeless = try await UnstartableJobs(master: master, tenant: tenant).find()
-        hasMoreHomeless = homeless.hasMore
+        hasMoreUnschedulable = homeless.hasMore
         entries += homeless.entries
         entries += try await BlockingRuns(master: master).entries(among: open)
     }

@@ -31,7 +31,7 @@ struct TroubleList {
     /// How many jobs, apps and channels have an incident in each of the other tenants.
     private(set) var elsewhere: [String: Int] = [:]
     /// Whether there may be more jobs without a node.
-    private(set) var hasMoreHomeless = false
+    private(set) var hasMoreUnschedulable = false
 
     /// Builds the list for `tenant`, or for all tenants if it is `nil`.
     ///
@@ -57,7 +57,7 @@ struct TroubleList {
                 open: open[tenant] ?? []
             )
             seen += snapshot.entries
-            hasMoreHomeless = hasMoreHomeless || snapshot.hasMoreHomeless
+            hasMoreUnschedulable = hasMoreUnschedulable || snapshot.hasMoreUnschedulable
             for (run, job) in snapshot.running { alerts.saw(open: run, of: job, at: now) }
         }
         let timers = try await Self.timerTroubles(master, of: tenant)
@@ -184,7 +184,7 @@ struct TroubleList {
         let fresh = seen.map { entry in
             var entry = entry
             // An incident stored as recovered is out of date if the problem is still seen.
-            if let stored = alerts[entry.incident.topic], !stored.isOverButForCalm {
+            if let stored = alerts[entry.incident.topic], !stored.isAwaitingQuietPeriod {
                 entry.incident = stored
             }
             return entry
@@ -261,7 +261,7 @@ extension Incident {
     /// Whether the incident has recovered and only waits for its quiet period to end.
     ///
     /// An unstable cause is listed as an incident of its own.
-    fileprivate var isOverButForCalm: Bool {
+    fileprivate var isAwaitingQuietPeriod: Bool {
         wellSince != nil && (!isUnstable || topic.kind == .noNode && cause != nil)
     }
 
@@ -319,7 +319,7 @@ extension TroubleList {
 
     /// The incident `id`, even if ``items`` shows another for its job; empty if it is over.
     func items(of id: String) -> [AttentionView] {
-        entries.filter { $0.incident.id == id && !$0.incident.isOverButForCalm }.map { entry in
+        entries.filter { $0.incident.id == id && !$0.incident.isAwaitingQuietPeriod }.map { entry in
             let topic = entry.incident.topic
             let kinds = (topic.job.flatMap { byJob[$0] } ?? []).map(\.incident.topic.kind)
             return entry.view(with: [topic.kind] + kinds.filter { $0 != topic.kind })
@@ -328,7 +328,7 @@ extension TroubleList {
 
     /// The list shown to users, in which each job appears once, with its most significant problem.
     var items: [AttentionView] {
-        let entries = entries.filter { !$0.incident.isOverButForCalm }
+        let entries = entries.filter { !$0.incident.isAwaitingQuietPeriod }
         let byJob = byJob
         let shown = entries.compactMap { entry -> (entry: Entry, view: AttentionView)? in
             let all = entry.incident.topic.job.flatMap { byJob[$0] } ?? [entry]
@@ -343,7 +343,7 @@ extension TroubleList {
                 return view
             }
             guard crowd.first?.entry.incident.id == entry.incident.id else { return nil }
-            let what = Reasons.troubles.jobsHomeless(crowd.count, hasMoreHomeless, entry.obstacle)
+            let what = Reasons.troubles.jobsHomeless(crowd.count, hasMoreUnschedulable, entry.obstacle)
             return AttentionView(.homeless, what, hint: "rota cluster status")
         }
     }

@@ -81,7 +81,7 @@ struct UnstartableJobs: Sendable {
                 job.spec,
                 tenant: record.key.tenant,
                 among: members
-            ).whoNot
+            ).ineligibleSummary
             jobs.append(Waiting(name: record.key.name, since: since, reason: reason))
         }
         return jobs

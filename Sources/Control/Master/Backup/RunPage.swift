@@ -18,7 +18,7 @@ struct RunPage {
     private static let byteLimit = 1 << 20
     private static let timeLimit = Duration.seconds(3)
 
-    private let origin: LogOrigin
+    private let origin: LogProxy
     private let begunAt = SystemClock.monotonic
     private var runs: [RunRecord] = []
     private var logs: [Value] = []
@@ -26,7 +26,7 @@ struct RunPage {
     private var counts: [String: Int] = [:]
     private var byteCount = 0
 
-    init(origin: LogOrigin) {
+    init(origin: LogProxy) {
         self.origin = origin
     }
 
@@ -79,7 +79,7 @@ struct RunPage {
     private static func open(
         _ run: RunRecord,
         rest: Range<Int64>?,
-        _ origin: LogOrigin
+        _ origin: LogProxy
     ) async -> Opening {
         do throws(Problem) {
             var log = try await LogBackup(of: run, rest: rest, origin)

@@ -43,11 +43,11 @@ struct DoctorRoutes: Sendable {
         }
         return await compared
             + askingStore {
-                try await FleetFindings.unheard(racingNodes(), among: members) + storeDisk()
+                try await FleetFindings.unheard(nodesWithLiveSessions(), among: members) + storeDisk()
             }
     }
 
-    private func racingNodes() async throws(StoreError) -> [NodeName] {
+    private func nodesWithLiveSessions() async throws(StoreError) -> [NodeName] {
         try await master.store.sessions().filter { $0.isLive && !$0.isGone }.map(\.node.name)
     }
 
@@ -68,7 +68,7 @@ struct DoctorRoutes: Sendable {
         let snapshot = await MemberSnapshot(master)
         var racing: [NodeName] = []
         let stored = await askingStore {
-            racing = try await racingNodes()
+            racing = try await nodesWithLiveSessions()
             return try await store() + master.notifierTroubles(of: nil).map(Finding.of) + alerting()
         }
         var items = (FleetFindings.of(members, racing: racing) + stored).views(of: "")

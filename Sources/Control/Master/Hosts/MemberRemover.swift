@@ -24,7 +24,7 @@ struct MemberRemover: Sendable {
     /// Removes the member, and returns what was done.
     func remove(audit: AuditEntry) async throws(Problem) -> RemovedMemberView {
         let author = audit.source.name
-        let role = try await demandGone()
+        let role = try await requireGone()
         let lost = try await closeRuns()
         let ring = try await changeKeys { keys async throws(KeyChangeError) in
             try await keys.remove(name, at: master.clock.now, by: author, audit: audit)
@@ -43,7 +43,7 @@ struct MemberRemover: Sendable {
     }
 
     /// Throws unless the member is known and gone; returns its role if that is still known.
-    private func demandGone() async throws(Problem) -> MemberRole? {
+    private func requireGone() async throws(Problem) -> MemberRole? {
         let member = master.gossip.members.first { $0.name == name }
         guard member?.isPresent != true else { throw Refusals.hosts.memberStillThere(name, true) }
         let record = try await master.ask { store async throws(StoreError) in

@@ -58,7 +58,7 @@ struct BackfillRoutes: Sendable {
     ) async throws(Problem) -> Reply<BackfillView> {
         let call = request.call
         let options = try BackfillOptions(request.body)
-        let isPlan = request.body.isPlan || request.query.isTrial
+        let isPlan = request.body.isPlan || request.query.isDryRun
         let id = try call.requestID()
         let backfill = try await master.operations.backfill(
             request.path,

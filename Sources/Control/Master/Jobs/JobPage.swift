@@ -123,7 +123,7 @@ struct JobPage {
         let recent = try await master.recentRuns(of: jobs.items, count: viewer.runCount)
         let now = master.clock.now
         for (record, cursor) in zip(jobs.items, jobs.cursors) {
-            let source = JobTexts.Source(
+            let source = JobJSONCache.Source(
                 revision: record.revision,
                 runs: recent.runs[record.uid] ?? [],
                 lost: recent.lost,

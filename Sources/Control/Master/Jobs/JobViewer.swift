@@ -184,10 +184,10 @@ extension MasterParts {
             job.status.codedWarnings += await withdrawalWarnings(of: record)
             try await complete(&job)
         } catch {
-            guard !request.query.isTrial else { throw error }
+            guard !request.query.isDryRun else { throw error }
             job.status.codedWarnings.append(Reasons.warnings.statusIncomplete(error.reason))
         }
-        job.isTrial = request.query.isTrial
+        job.isDryRun = request.query.isDryRun
         job.status.warnings = job.status.codedWarnings.map(\.text)
         return .changed(job, request.query, status: status, headers: record.tags)
     }

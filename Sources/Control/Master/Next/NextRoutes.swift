@@ -158,7 +158,7 @@ struct NextRoutes: Sendable {
             start.timeZone = row.schedule.zoneName
             start.node = able.first
             start.nodes = Array(able.prefix(5))
-            start.obstacle = able.isEmpty ? placement.whoNot?.text ?? "" : ""
+            start.obstacle = able.isEmpty ? placement.ineligibleSummary?.text ?? "" : ""
         }
     }
 }

@@ -40,7 +40,7 @@ package struct AppRegistry: Sendable {
         of app: String,
         as caller: Caller
     ) async throws(Problem) {
-        try caller.demandWork(of: app)
+        try caller.requireWork(of: app)
         let prefix = LedgerKind.executor.key("\(caller.tenant) \(app) ")
         let now = operations.clock.now
         let present = try await ledger.values(under: prefix)
@@ -74,7 +74,7 @@ package struct AppRegistry: Sendable {
         let prefix = LedgerKind.executor.key("\(tenant) ")
         let all = try await ledger.values(under: prefix)
         let stale = all.filter { Self.isStale($1, at: now) }
-        try TenantLimit.executors.demandRoom(beside: all.count - stale.count, in: tenant)
+        try TenantLimit.executors.requireRoom(beside: all.count - stale.count, in: tenant)
         guard !stale.isEmpty else { return }
         try await ledger.post(stale.prefix(20).map { .remove(prefix + $0.name) })
     }

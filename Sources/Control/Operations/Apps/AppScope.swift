@@ -70,14 +70,14 @@ struct AppScope {
     /// Refuses an edit of anything but the app's own jobs, and a new job named outside the app.
     ///
     /// Code names its jobs after its handlers, so it may also take a name without a slash.
-    func demandOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws(Problem) {
+    func requireOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws(Problem) {
         let isFree = isNew && isCode && !key.name.contains("/")
         guard key.kind != .job || !(isFree || owns(key.name, present)) else { return }
         throw Refusals.apps.notOfApp(key.kind.rawValue, key.name, app, app.lowercased())
     }
 
     /// Throws if any of `fields` is not allowed in this scope.
-    func demandListed(_ fields: [String], of job: String) throws(Problem) {
+    func requireListed(_ fields: [String], of job: String) throws(Problem) {
         guard let field = fields.filter({ rules[$0] == nil }).min() else { return }
         throw refusal(job, Refusals.apps.mayNotWrite(field))
     }
@@ -90,7 +90,7 @@ struct AppScope {
     ///   - job: The job's name.
     ///   - others: The existing jobs that `old` or `new` comes after, by name.
     /// - Throws: An error for the first field that is refused.
-    func demandAllowed(
+    func requireAllowed(
         from old: JobSpec?,
         to new: JobSpec,
         of job: String,
@@ -99,7 +99,7 @@ struct AppScope {
         let before = old.map(JobDocument.encodeSpec)
         let after = JobDocument.encodeSpec(new)
         let fields = Self.changedMembers(from: before, to: after)
-        try demandListed(fields, of: job)
+        try requireListed(fields, of: job)
         for field in fields {
             switch rules[field] {
             case .anything?, nil: break

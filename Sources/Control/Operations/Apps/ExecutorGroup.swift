@@ -60,9 +60,9 @@ extension AppRegistry {
             guard outdated.isEmpty || group.addresses.isEmpty else {
                 throw Refusals.edits.releaseLacksFeature(app, "an addressList", outdated, "read")
             }
-            try TenantLimit.apps.demandRoom(beside: others.count, in: caller.tenant)
+            try TenantLimit.apps.requireRoom(beside: others.count, in: caller.tenant)
             let count = others.values.reduce(group.addresses.count) { $0 + $1.addresses.count }
-            try TenantLimit.executors.demandRoom(beside: count - 1, in: caller.tenant)
+            try TenantLimit.executors.requireRoom(beside: count - 1, in: caller.tenant)
         }
         try await Ledger.retrying { () async throws(Problem) in
             var writes: [LedgerWrite] = [

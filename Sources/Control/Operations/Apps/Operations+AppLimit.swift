@@ -32,7 +32,7 @@ extension Operations {
         for app in silent where count >= TenantLimit.apps.count {
             if try await forgetIfGone(app, in: tenant) { count -= 1 }
         }
-        try TenantLimit.apps.demandRoom(beside: count, in: tenant)
+        try TenantLimit.apps.requireRoom(beside: count, in: tenant)
     }
 
     private func isSilent(_ sets: Value?) -> Bool {

@@ -26,7 +26,7 @@ extension Operations {
         timings: Timings = Timings(),
         as caller: Caller
     ) async throws(Problem) -> DeclarationView {
-        try caller.demandWork(of: app)
+        try caller.requireWork(of: app)
         if caller.role != .worker { try caller.demand(.editJob) }
         // Code has a worker's rights, whatever token it has been given.
         let worker = caller.asWorker(of: app)
@@ -163,7 +163,7 @@ extension Operations {
             let (name, pointer, written) = (
                 item.text("name"), "#/items/\(index)", item["spec"] ?? [:]
             )
-            try item.demandMembers(["kind", "name", "spec"], at: pointer)
+            try item.requireMembers(["kind", "name", "spec"], at: pointer)
             try ObjectName.check(name, at: pointer + "/name")
             let implied: Value = ["worker": ["app": .string(app), "handler": .string(name)]]
             let value = implied.patched(by: written)
@@ -172,7 +172,7 @@ extension Operations {
             }
             // The commit is checked anyway; this avoids "shell and worker: write one of the two".
             let fields = JobSpec.table.names.filter { value[$0] != nil }
-            try AppScope(caller)?.demandListed(fields, of: name)
+            try AppScope(caller)?.requireListed(fields, of: name)
             var spec = try await editor.spec(
                 defaults.completing(value, replacing: nil),
                 tenant: tenant,

@@ -85,7 +85,7 @@ extension Operations {
             guard isDrained else {
                 throw Refusals.apps.notDrained(host)
             }
-            try TenantLimit.drains.demandRoom(beside: drained.count, in: caller.tenant)
+            try TenantLimit.drains.requireRoom(beside: drained.count, in: caller.tenant)
         }
         let key = AppRegistry.drainKey(caller.tenant, host)
         try await Ledger(store).post(

@@ -40,7 +40,7 @@ package struct Caller: Equatable, Sendable {
     ///
     /// A worker reports a run's outcome and the inputs of the jobs after it. So this requires a
     /// token for that app, or permission to edit the job anyway.
-    package func demandWork(of name: String) throws(Problem) {
+    package func requireWork(of name: String) throws(Problem) {
         let isAllowed = app.map { $0 == name && role != .reader } ?? may(.editJob)
         guard !isAllowed else { return }
         throw Refusals.apps.tokenNotForWork(self.name, name.plain)

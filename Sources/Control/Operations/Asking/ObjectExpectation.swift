@@ -16,7 +16,7 @@ package enum ObjectExpectation: Equatable, Sendable {
     case versions([Version])
 
     /// Whether the precondition requires a specific state of the object.
-    var isBased: Bool {
+    var requiresExactState: Bool {
         switch self {
         case .anything, .present: false
         case .absent, .versions: true

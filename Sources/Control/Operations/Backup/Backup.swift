@@ -69,7 +69,7 @@ package struct Backup: Sendable {
         since start: Revision
     ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
         let page = try await objectPage(after: key, since: start)
-        if page.next == nil { try await operations.demandNoRename(since: start) }
+        if page.next == nil { try await operations.requireNoRename(since: start) }
         return page
     }
 

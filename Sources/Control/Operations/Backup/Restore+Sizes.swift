@@ -40,7 +40,7 @@ extension Restore {
         _ objects: [SavedObject],
         _ entries: [LedgerEntry]
     ) async throws(Problem) -> [Piece] {
-        if try await operations.unfinishedRestore() == nil { try await demandEmptiness() }
+        if try await operations.unfinishedRestore() == nil { try await requireEmptiness() }
         var refused: [Piece] = []
         for piece in objects.map({ Piece($0) }) + entries.map({ Piece($0) })
         where piece.bytes > Backup.pageBytes {

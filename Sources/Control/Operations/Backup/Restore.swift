@@ -52,7 +52,7 @@ package struct Restore: Sendable {
         if let unfinished = try await operations.unfinishedRestore() {
             guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
         } else {
-            try await demandEmptiness()
+            try await requireEmptiness()
             let edit = ObjectEdit(
                 key: Self.key,
                 expecting: .absent,
@@ -74,7 +74,7 @@ package struct Restore: Sendable {
         _ = await operations.tailer.catchUp()
     }
 
-    func demandEmptiness() async throws(Problem) {
+    func requireEmptiness() async throws(Problem) {
         var last: ObjectKey?
         repeat {
             let page = try await operations.ask { store async throws(StoreError) in

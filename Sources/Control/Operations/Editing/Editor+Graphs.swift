@@ -33,12 +33,12 @@ extension Editor {
         in tenant: String,
         commit: ([Replacement], [LedgerWrite]) async throws(Problem) -> ChangeBatch
     ) async throws(Problem) -> ChangeBatch {
-        if edits.contains(where: { $0.body != nil }) { try demandUpdatedFleet() }
+        if edits.contains(where: { $0.body != nil }) { try requireUpdatedFleet() }
         let key = LedgerKind.graphTurn.key(tenant)
         return try await Ledger.retrying { () async throws(Problem) in
             let turn = try await Ledger(store).value(key)
             // Check after reading `turn`, which a job that joins a pool meanwhile would change.
-            try await demandUnused(after: edits)
+            try await requireUnused(after: edits)
             let linked = try await link(edits, in: tenant)
             let writes =
                 try await poolWrites(for: edits, in: tenant)
@@ -60,7 +60,7 @@ extension Editor {
         }
     }
 
-    func demandUpdatedFleet() throws(Problem) {
+    func requireUpdatedFleet() throws(Problem) {
         let outdated = fleet.lacking(.flows)
         guard outdated.isEmpty else {
             throw Refusals.edits.releaseLacksEdit(outdated)

@@ -16,7 +16,7 @@ extension Editor {
         guard let scope = AppScope(caller) else { return }
         var specs: [String: JobSpec] = [:]
         for (edit, former) in steps {
-            try scope.demandOwn(edit.key, present: former?.jobSpec, isNew: former == nil)
+            try scope.requireOwn(edit.key, present: former?.jobSpec, isNew: former == nil)
             specs[edit.key.name] = edit.job?.spec
         }
         for (edit, former) in steps {
@@ -26,7 +26,7 @@ extension Editor {
             for name in named where specs[name] == nil {
                 specs[name] = try await current(caller.job(name))?.jobSpec
             }
-            try scope.demandAllowed(
+            try scope.requireAllowed(
                 from: old,
                 to: spec,
                 of: edit.key.name,

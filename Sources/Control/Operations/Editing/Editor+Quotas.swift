@@ -43,7 +43,7 @@ extension Editor {
             }
             guard more > 0, let limit = limits[quota] else { continue }
             let used = try await use(of: quota, in: name)
-            try quota.demandRoom(for: more, used: used, limit: limit, in: name)
+            try quota.requireRoom(for: more, used: used, limit: limit, in: name)
         }
         return LedgerWrite.replace(turn, found[turn], by: .string(RequestID.random.text))
     }
@@ -116,7 +116,7 @@ extension Editor {
 
 extension Quota {
     /// Throws if adding `more` to `used` would take `tenant` over `limit`.
-    func demandRoom(for more: Int, used: Int, limit: Int, in tenant: String) throws(Problem) {
+    func requireRoom(for more: Int, used: Int, limit: Int, in tenant: String) throws(Problem) {
         guard used + more > limit else { return }
         throw Refusals.edits.overQuota(
             tenant,

@@ -19,7 +19,7 @@ extension Editor {
                 let spec = JSON.parseIfValid(body)?["spec"]
             else { continue }
             if kind.isMessageRule || spec["mailto"] != nil || spec["worker"] != nil {
-                try demandUpdatedFleet()
+                try requireUpdatedFleet()
             }
             // A job's calendars, pool and neighbours are checked elsewhere, in more detail.
             let fields = [
@@ -73,7 +73,7 @@ extension Editor {
     /// Refuses to delete an object that is still referenced after `edits`, which are of one tenant.
     ///
     /// - Complexity: O(the tenant's objects that could refer to it), unless only jobs are deleted.
-    func demandUnused(after edits: [ObjectEdit]) async throws(Problem) {
+    func requireUnused(after edits: [ObjectEdit]) async throws(Problem) {
         let edits = Dictionary(edits.map { ($0.key, $0) }) { first, _ in first }
         // A job records its followers, so the graph check covers its deletion.
         let deleted = Set(edits.filter { $1.body == nil && $0.kind != .job }.keys)

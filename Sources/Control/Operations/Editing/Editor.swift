@@ -49,7 +49,7 @@ package struct Editor: Sendable {
             try Self.checkCredentials(of: edit, replacing: old)
         }
         guard zip(edits, former).contains(where: Self.touchesFlows) else {
-            try await demandUnused(after: edits)
+            try await requireUnused(after: edits)
             return try await change(Array(zip(edits, former)), guarded: writes, as: caller, intent)
         }
         try await checkHandovers(Array(zip(edits, former)))
@@ -141,7 +141,7 @@ package struct Editor: Sendable {
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
         // The store may use its caller's clock for a new job's start time.
-        if edits.contains(where: \.makesJob) { try clock.demandRight() }
+        if edits.contains(where: \.makesJob) { try clock.requireAccurateClock() }
         var attempt = 0
         while true {
             do throws(StoreError) {

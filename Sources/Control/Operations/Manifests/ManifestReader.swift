@@ -265,7 +265,7 @@ struct ManifestReader {
         let parted =
             switch kind {
             case .channel:
-                try PartedSpec(
+                try SpecWithEncryptedValues(
                     channel: checked,
                     key: key,
                     present: present,
@@ -273,8 +273,8 @@ struct ManifestReader {
                     at: place
                 )
             case .secret:
-                PartedSpec(secret: checked, key: key, present: present, vault: vault, at: moment)
-            case .calendar, .pool, .template, .policy, .job: PartedSpec(spec: checked)
+                SpecWithEncryptedValues(secret: checked, key: key, present: present, vault: vault, at: moment)
+            case .calendar, .pool, .template, .policy, .job: SpecWithEncryptedValues(spec: checked)
             }
         let spec = parted.spec
         // A caller that may not edit the object must not confirm a guessed value by "unchanged".

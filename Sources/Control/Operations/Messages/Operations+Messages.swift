@@ -52,7 +52,7 @@ extension Operations {
             made[index].isTest = isTest
         }
         try await messages.post(made, keep: mailing.channel.keep)
-        await fleet.tellOfPost()
+        await fleet.announceMessage()
         return made.map(\.id)
     }
 
@@ -92,7 +92,7 @@ extension Operations {
         )
         let entry = audit("message.resend", id, by: caller, diff: ["message: \(copy.id)"])
         try await messages.post([copy], keep: channel.keep, noting: entry)
-        await fleet.tellOfPost()
+        await fleet.announceMessage()
         return copy.id
     }
 
@@ -138,7 +138,7 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) -> Silence {
         try caller.demand(.silenceIncidents)
-        try await tenancy.demandTenant(of: caller)
+        try await tenancy.requireTenant(of: caller)
         guard
             let topic = try await (seen + messages.incidents(in: caller.tenant)).first(where: {
                 $0.id == id
@@ -167,13 +167,13 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) -> Silence {
         try caller.demand(.silenceIncidents)
-        try await tenancy.demandTenant(of: caller)
+        try await tenancy.requireTenant(of: caller)
         guard (1...200).contains(subject.utf8.count), !subject.dropLast().contains("*") else {
             throw .field("subject", Refusals.messages.silenceSubjectWrong())
         }
         var silence = Silence(subject: subject)
         if let start, start > clock.now {
-            try demandPlannable(start, for: subject)
+            try requirePlannable(start, for: subject)
             silence.start = start
         }
         return try await addSilence(
@@ -200,7 +200,7 @@ extension Operations {
         guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
             throw .field("for", Refusals.messages.silenceTermWrong())
         }
-        try await demandRoom(forSilences: 1, in: caller.tenant)
+        try await requireRoom(forSilences: 1, in: caller.tenant)
         var silence = about
         silence.id = String(RequestID.random.text.suffix(10))
         silence.tenant = caller.tenant
@@ -209,13 +209,13 @@ extension Operations {
         silence.author = caller.name
         silence.reason = reason.cut(to: 500)
         try await Ledger(store).post(entry + silence.writes)
-        await fleet.tellOfPost()
+        await fleet.announceMessage()
         return silence
     }
 
-    func demandRoom(forSilences count: Int, in tenant: String) async throws(Problem) {
+    func requireRoom(forSilences count: Int, in tenant: String) async throws(Problem) {
         let present = try await messages.silences(at: clock.now).count { $0.tenant == tenant }
-        try TenantLimit.silences.demandRoom(beside: present + count - 1, in: tenant)
+        try TenantLimit.silences.requireRoom(beside: present + count - 1, in: tenant)
     }
 
     package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {

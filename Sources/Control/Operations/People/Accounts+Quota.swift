@@ -25,7 +25,7 @@ extension Accounts {
         let all = try await users()
         for (tenant, limit) in limits {
             let used = all.count { $0.roles[tenant] != nil }
-            try Quota.users.demandRoom(for: 1, used: used, limit: limit, in: tenant)
+            try Quota.users.requireRoom(for: 1, used: used, limit: limit, in: tenant)
         }
         return LedgerWrite.replace(turn, found[turn], by: .string(RequestID.random.text))
     }

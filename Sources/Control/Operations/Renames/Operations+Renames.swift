@@ -66,7 +66,7 @@ extension Operations {
         for index in steps.indices {
             guard let old = steps[index].edit?.formerKey else { continue }
             let (record, job) = try await editor.job(old.name, tenant: old.tenant)
-            try await demandNoOtherSource(of: record)
+            try await requireNoOtherSource(of: record)
             let new = renames[old.name]
             steps[index].warnings += try users.warnings(renaming: old.name, job.spec, to: new)
             followers.formUnion(job.links.followers.keys)
@@ -75,13 +75,13 @@ extension Operations {
         followers.subtract(steps.filter { $0.subject == .object(.job) }.map(\.name))
         for name in followers.sorted() {
             let record = try await editor.record(caller.job(name))
-            try await demandNoOtherSource(of: record)
+            try await requireNoOtherSource(of: record)
             steps.append(try editor.step(adapting: record, to: renames))
         }
     }
 
     /// Rejects a job whose external source would recreate it under the old name.
-    private func demandNoOtherSource(of job: ObjectRecord) async throws(Problem) {
+    private func requireNoOtherSource(of job: ObjectRecord) async throws(Problem) {
         let name = job.key.name
         if let app = job.jobSpec?.task.app {
             let code = try await Ledger(store).value(Self.codeKey(of: app, in: job.key.tenant))
@@ -113,7 +113,7 @@ extension Operations {
 
     /// Throws if a job was renamed since `start`, since a backup by name could duplicate or miss
     /// it.
-    func demandNoRename(since start: Revision) async throws(Problem) {
+    func requireNoRename(since start: Revision) async throws(Problem) {
         let head = try await ask { store async throws(StoreError) in
             try await store.identify().head.revision
         }

@@ -54,12 +54,12 @@ package struct Tenancy: Sendable {
     /// - Throws: If an old member would expose the history of a removed tenant with the same name.
     func announce(_ names: Set<String>) async throws(Problem) {
         for name in names.sorted() where try await !exists(name) {
-            try await demandHiddenPast(of: name)
+            try await requireHiddenPast(of: name)
             try NewTenants.announce(name)
         }
     }
 
-    private func demandHiddenPast(of name: String) async throws(Problem) {
+    private func requireHiddenPast(of name: String) async throws(Problem) {
         let outdated = fleet?.lacking(.remadeTenants) ?? []
         guard !outdated.isEmpty, try await removal(of: name) != nil else { return }
         throw Refusals.tenants.releaseShowsRemovedTenant(name, outdated).with(extra: [
@@ -82,7 +82,7 @@ package struct Tenancy: Sendable {
     }
 
     /// Throws if the caller's tenant does not exist.
-    func demandTenant(of caller: Caller) async throws(Problem) {
+    func requireTenant(of caller: Caller) async throws(Problem) {
         // Any other caller has a token or role in the tenant, which implies that it exists.
         guard caller.clusterRole != nil else { return }
         guard try await exists(caller.tenant) else { throw Problem.noTenant(caller.tenant) }

@@ -25,7 +25,7 @@ final class TimerBatcher: Sendable {
     private static let batchLimit = 1_000
     private static let batchBytes = 4 << 20
     /// How long a tenant's quota and usage are cached.
-    private static let roomMemory = Duration.seconds(1)
+    private static let quotaCacheLifetime = Duration.seconds(1)
     private static let jobLimit = 256
     private static let lookInterval = Duration.milliseconds(100)
 
@@ -50,7 +50,7 @@ final class TimerBatcher: Sendable {
     }
 
     /// Whether the rate limit lets an unauthenticated request refresh the job list from the store.
-    func admitsLook(at now: MonotonicInstant = SystemClock.monotonic) -> Bool {
+    func allowsRefresh(at now: MonotonicInstant = SystemClock.monotonic) -> Bool {
         lastLook.withLock { last in
             if let last, last.duration(to: now) < Self.lookInterval { return false }
             last = now
@@ -144,7 +144,7 @@ final class TimerBatcher: Sendable {
         }
         rooms.withLock { rooms in
             rooms = rooms.filter { now < $1.until }
-            rooms[tenant] = (count, SystemClock.monotonic.advanced(by: Self.roomMemory))
+            rooms[tenant] = (count, SystemClock.monotonic.advanced(by: Self.quotaCacheLifetime))
         }
         return count
     }

@@ -86,7 +86,7 @@ extension Operations {
     }
 
     /// Throws if the window has been abandoned, which can happen during a long pass over its jobs.
-    private func demandKept(_ window: MaintenanceWindow) async throws(Problem) {
+    private func requireKept(_ window: MaintenanceWindow) async throws(Problem) {
         let kept = try await ask { store async throws(StoreError) in
             try await store.ledger(window.key)
         }
@@ -143,8 +143,8 @@ extension Operations {
         for span in history.spans(owedBy: window) {
             let skipped = history.skippedSpans
             for instant in try await instants(of: record.uid, cutIn: span, butNotIn: skipped) {
-                try await demandUnpaused(record, job)
-                try await demandKept(window)
+                try await requireUnpaused(record, job)
+                try await requireKept(window)
                 do throws(Problem) {
                     _ = try await retryChain(from: record.key.name, at: instant, as: caller)
                 } catch {
@@ -166,7 +166,7 @@ extension Operations {
     }
 
     /// Throws while the job is paused, or a temporary pause would stop its chain.
-    private func demandUnpaused(_ record: ObjectRecord, _ job: Job) async throws(Problem) {
+    private func requireUnpaused(_ record: ObjectRecord, _ job: Job) async throws(Problem) {
         if job.isPaused(at: clock.now) { throw Refusals.windows.awaitsPause(record.key.name) }
         guard !job.links.followers.isEmpty else { return }
         for member in try await chain(of: record)
@@ -224,7 +224,7 @@ extension Operations {
         let options = history.spans(owedBy: window).compactMap(timeline.backfill)
         let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))
         guard !job.isPing, !options.isEmpty || unexplained != nil else { return true }
-        try await demandUnpaused(record, job)
+        try await requireUnpaused(record, job)
         guard try await isFree(record, job, ofJobsBehind: behind, in: window) else { return false }
         var question: Problem?
         for options in options + [unexplained].compactMap(\.self) {
@@ -246,7 +246,7 @@ extension Operations {
         }
         for (number, options) in options.enumerated() {
             let id = RequestID("window \(window.id) \(record.uid) \(number)")
-            try await demandKept(window)
+            try await requireKept(window)
             _ = try await backfill(name, options, as: caller, .change(id))
         }
         if let question { throw question }

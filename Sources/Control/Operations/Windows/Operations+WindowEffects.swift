@@ -6,12 +6,12 @@ internal import Vocabulary
 
 extension Operations {
     /// Throws now if catching up `starts` runs of `job` would be rejected later.
-    func demandCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws(Problem)
+    func requireCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws(Problem)
     {
         guard starts <= BackfillOptions.unasked else {
             throw Refusals.windows.tooManyStarts(job.key.name, starts, BackfillOptions.unasked)
         }
-        if starts > 0 { try await demandApprover(before: [job], caller) }
+        if starts > 0 { try await requireApprover(before: [job], caller) }
     }
 
     /// Warnings about a chain that crosses the boundary of `window` at `job`.
@@ -36,7 +36,7 @@ extension Operations {
         let head = try await editor.job(first, tenant: window.tenant)
         let cuts = window.countStarts(in: try await timeline(of: head.record, head.job))
         if window.plan.catchesUp {
-            try await demandApprover(before: [record], caller)
+            try await requireApprover(before: [record], caller)
             // In a serial chain, each scheduled time overwrites the data of the previous one.
             let limit = head.job.spec.flow.isSerial ? 1 : MaintenanceWindow.cutLimit
             guard cuts <= limit else {

@@ -42,7 +42,7 @@ extension Operations {
         if let same = present.first(where: { $0.id == window.id }) {
             return same.view(at: clock.now)
         }
-        try TenantLimit.windows.demandRoom(beside: present.count, in: caller.tenant)
+        try TenantLimit.windows.requireRoom(beside: present.count, in: caller.tenant)
         do throws(Problem) {
             return try await rebased(.anything) { () async throws(Problem) in
                 try await Ledger.retrying { () async throws(Problem) in
@@ -111,7 +111,7 @@ extension Operations {
             let job = try Editor.decode(record)
             let starts =
                 job.isPing ? 0 : window.countStarts(in: try await timeline(of: record, job))
-            if window.plan.catchesUp { try await demandCatchUp(of: starts, record, caller) }
+            if window.plan.catchesUp { try await requireCatchUp(of: starts, record, caller) }
             warnings += try await effects(of: window, onChainOf: record, job, caller)
             window.starts += starts
             let paused = try job.admitting(window.pause, as: record.key.name, at: moment)
@@ -124,7 +124,7 @@ extension Operations {
             let entry = audit("window.create", window.id, by: caller, diff: diff)
             let writes = entry + silences.flatMap(\.writes) + [window.write]
             _ = try await editor.change(edits, as: caller, intent, posting: writes)
-            if !silences.isEmpty { await fleet.tellOfPost() }
+            if !silences.isEmpty { await fleet.announceMessage() }
         }
         var view = window.view(at: clock.now)
         var told: Set<String> = []
@@ -141,7 +141,7 @@ extension Operations {
         guard start.duration(to: plan.until) <= .seconds(MaintenanceWindow.dayLimit * 86_400) else {
             throw .field("until", Refusals.windows.tooLong(MaintenanceWindow.dayLimit))
         }
-        try demandPlannable(start, for: plan.jobs.joined(separator: ", "))
+        try requirePlannable(start, for: plan.jobs.joined(separator: ", "))
         return start
     }
 
@@ -169,7 +169,7 @@ extension Operations {
     private func silences(for window: MaintenanceWindow) async throws(Problem) -> [Silence] {
         guard window.plan.silencesAlerts else { return [] }
         let subjects = Set(window.plan.jobs).sorted()
-        try await demandRoom(forSilences: subjects.count, in: window.tenant)
+        try await requireRoom(forSilences: subjects.count, in: window.tenant)
         return subjects.map { subject in
             var silence = Silence(subject: subject)
             silence.id = Self.shortID(of: window.id + subject)

@@ -87,7 +87,7 @@ extension DkronEndpoint {
     /// Renders runs, each with the last `limit` bytes of its output, at most 64 KiB.
     func executions(_ runs: [RunRecord], of name: String, limit: Int) async -> [Value] {
         let gossip = member.services.gossip
-        let logs = LogOrigin(
+        let logs = LogProxy(
             store: member.services.store,
             members: { gossip.members },
             client: member.client

@@ -100,7 +100,7 @@ struct XXLJobEndpoint: Endpoint {
         var unreached: NodeName?
         for item in items {
             guard let run = item["logId"]?.integer.flatMap({ runs[$0] }) else { continue }
-            try await member.operations.demandExecutor(of: run, caller)
+            try await member.operations.requireExecutor(of: run, caller)
             let outcome: Value = [
                 "succeeded": .bool(item["handleCode"] ?? item["executeResult"]?["code"] == 200),
                 "message": .string(

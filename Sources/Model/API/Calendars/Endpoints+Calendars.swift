@@ -72,7 +72,7 @@ package struct CalendarView: Payload {
     package var spec = SpecTree<CalendarSpec>(.null)
     package var unreadable: String?
     package var status: Status?
-    package var isTrial = false
+    package var isDryRun = false
 
     package init() {}
 
@@ -93,7 +93,7 @@ package struct CalendarView: Payload {
             .storedSpec(\.spec),
             .unreadable(\.unreadable),
             .always("status", \.status, "Who goes by it; null in lists."),
-            .trial(\.isTrial),
+            .trial(\.isDryRun),
         ]
     )
 }

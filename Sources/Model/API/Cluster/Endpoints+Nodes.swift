@@ -124,7 +124,7 @@ package struct DrainView: Payload {
     package var name = NodeName("")
     package var isDraining = false
     package var revision = Revision.zero
-    package var isTrial = false
+    package var isDryRun = false
 
     package init() {}
 
@@ -132,7 +132,7 @@ package struct DrainView: Payload {
         .memberName(\.name),
         .draining(\.isDraining),
         .always("rev", \.revision, "The revision of the list that says so."),
-        .trial(\.isTrial),
+        .trial(\.isDryRun),
     ])
 }
 

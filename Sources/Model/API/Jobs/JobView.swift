@@ -10,7 +10,7 @@ package struct JobView: Payload {
     package var spec = SpecTree<JobSpec>(.null)
     package var unreadable: String?
     package var status = Status()
-    package var isTrial = false
+    package var isDryRun = false
 
     package init() {}
 
@@ -20,7 +20,7 @@ package struct JobView: Payload {
             .storedSpec(\.spec),
             .unreadable(\.unreadable),
             .always("status", \.status, "What the cluster says of it now."),
-            .trial(\.isTrial),
+            .trial(\.isDryRun),
         ]
     )
 }

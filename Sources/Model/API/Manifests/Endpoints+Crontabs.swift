@@ -101,7 +101,7 @@ package struct CrontabView: Payload {
     /// The manifests of the imported jobs; never `nil` in a master's response.
     package var manifests: [Value]?
     package var refused = 0
-    package var isTrial = false
+    package var isDryRun = false
 
     package init() {}
 
@@ -109,6 +109,6 @@ package struct CrontabView: Payload {
         .always("lines", \.lines, "In the order of the crontab."),
         .manifests(\.manifests, "Those of its jobs."),
         .always("refused", \.refused, "How many lines cannot become jobs.", as: 0),
-        .trial(\.isTrial),
+        .trial(\.isDryRun),
     ])
 }

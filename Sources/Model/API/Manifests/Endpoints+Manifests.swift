@@ -104,7 +104,7 @@ package struct AppliedView: Payload {
     }
 
     package var revision = Revision.zero
-    package var isTrial = false
+    package var isDryRun = false
     package var applySet: String?
     package var results: [Result] = []
     /// The number of results with each action, keyed by its `word`.
@@ -120,7 +120,7 @@ package struct AppliedView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("rev", \.revision, "The revision of the list that has it all."),
-        Field.trial(\.isTrial).demanded,
+        Field.trial(\.isDryRun).demanded,
         .applySet(\.applySet, "That of the request; a master that knows no sets leaves it out."),
         .always("results", \.results, "One for each manifest, and for each object that is pruned."),
         .always("summary", \.summary, "How many results have each action.", as: ["update": 1]),

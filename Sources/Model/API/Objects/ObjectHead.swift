@@ -51,24 +51,24 @@ package struct DeletedView: Payload {
     package var name = ""
     package var isDeleted = true
     package var revision: Revision?
-    package var isTrial = false
+    package var isDryRun = false
 
     package init() {}
 
     /// Creates the response for something that is not an object in the job list.
     package init(name: String) { self.name = name }
 
-    package init(_ record: ObjectRecord, isTrial: Bool) {
+    package init(_ record: ObjectRecord, isDryRun: Bool) {
         name = record.key.name
         revision = record.revision
-        self.isTrial = isTrial
+        self.isDryRun = isDryRun
     }
 
     package static let table = FieldTable<Self>([
         .always("name", \.name, "What it was called.", as: "report"),
         .always("deleted", \.isDeleted, "Always true.", as: true),
         .optional("rev", \.revision, "The revision of the list that has deleted it."),
-        .trial(\.isTrial),
+        .trial(\.isDryRun),
     ])
 }
 
@@ -77,14 +77,14 @@ package struct TrialQuery: Payload {
     /// The name of the dry run flag in queries and responses.
     package static let name = "dry_run"
 
-    package var isTrial = false
+    package var isDryRun = false
 
     package init() {}
 
-    package init(isTrial: Bool) { self.isTrial = isTrial }
+    package init(isDryRun: Bool) { self.isDryRun = isDryRun }
 
     package static let table = FieldTable<Self>([
-        .standard(name, \.isTrial, "Change nothing, and answer what would happen.")
+        .standard(name, \.isDryRun, "Change nothing, and answer what would happen.")
     ])
 }
 

@@ -138,7 +138,7 @@ extension EtcdLeaseStore {
         let isTold =
             form == .flat && attempt.place == nil
             && places.allSatisfy { slice.revisions[$0, default: 0] == 0 }
-            && StoreModel.Remembered.claim(decided).isToldByRuns
+            && StoreModel.Remembered.claim(decided).isRecoverableFromRuns
         var transaction = EtcdTransaction(conditions: [.exists(keys.living(attempt.session))])
         if !isTold { transaction.conditions += places.map(slice.unchanged) }
         transaction.conditions += slice.quotaConditions(keys)

@@ -79,7 +79,7 @@ extension Sender {
             if channel.prefersTLS { envelope.startTLS = .whereOffered }
             var first = call(request)
             first.mail = envelope
-            first.identity.trustsAnybody = channel.prefersTLS
+            first.identity.skipsServerVerification = channel.prefersTLS
             let result = await perform(first)
             guard case .failure(let error) = result, case .offeredTLSFailed = error.problem else {
                 return attempt(of: result)

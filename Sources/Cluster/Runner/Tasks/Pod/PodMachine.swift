@@ -48,7 +48,7 @@ struct PodMachine: Sendable {
     private var waitingSince: MonotonicInstant
     private var wait = ""
     /// The reason for which the Pod was waiting when its start timed out.
-    private var vainWait: String?
+    private var startTimeoutReason: String?
     private var isFollowed = false
     private var isGraceSent = false
     private var failedExpiries = 0
@@ -81,7 +81,7 @@ struct PodMachine: Sendable {
 
     var call: Call {
         guard let pod else { return mayCreate ? .create : .read }
-        guard isKilled || vainWait != nil || missedDeadline != nil else {
+        guard isKilled || startTimeoutReason != nil || missedDeadline != nil else {
             return pod.gate.map { .openGate(uid: pod.uid, place: $0) } ?? .read
         }
         if grace != nil, !isGraceSent { return .delete(uid: pod.uid, grace: grace) }
@@ -136,7 +136,7 @@ struct PodMachine: Sendable {
             if let missedDeadline, case .limited(let exit, _) = ending {
                 ending = .overdue(exit, missedDeadline)
             }
-            return actions + end(pod.hasStarted ? ending : vainWait.map(unstarted) ?? ending)
+            return actions + end(pod.hasStarted ? ending : startTimeoutReason.map(unstarted) ?? ending)
         }
         actions += watchKubelet(of: pod, at: now)
         if call == .read { refusedSince = nil }
@@ -151,7 +151,7 @@ struct PodMachine: Sendable {
             if refusedSince == nil { actions = say(words) + actions }
         } else {
             if pod.gate == nil, refusedSince == nil { actions += say(pod.wait) }
-            if isOverdue(at: now), vainWait == nil { vainWait = wait.isEmpty ? pod.wait : wait }
+            if isOverdue(at: now), startTimeoutReason == nil { startTimeoutReason = wait.isEmpty ? pod.wait : wait }
         }
         guard call == .read else { return actions }
         // The end of the log is noticed at once, so a running Pod is polled rarely.
@@ -177,7 +177,7 @@ struct PodMachine: Sendable {
         let cause =
             if missedDeadline != nil {
                 "is past its timeout"
-            } else if vainWait != nil {
+            } else if startTimeoutReason != nil {
                 "has not started in time"
             } else {
                 isKilled ? "was killed" : "was deleted"

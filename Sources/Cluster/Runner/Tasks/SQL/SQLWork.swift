@@ -48,7 +48,7 @@ struct SQLWork {
             return try runStatement(on: session, watch, table: &table)
         }
         if let guardRow {
-            if let word = DDLKeywords.first(in: task.statement), !session.undoesDefinitions {
+            if let word = DDLKeywords.first(in: task.statement), !session.hasTransactionalDDL {
                 throw SQLFailure(
                     "once cannot hold for \(word): this database commits it by itself, whatever "
                         + "becomes of the run. Leave once out"

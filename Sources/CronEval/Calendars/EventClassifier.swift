@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// Classifies the events of one file as included or excluded days.
-package struct CalendarSorting {
+package struct EventClassifier {
     /// How many years ahead movable dates are listed.
     private static let years = 50
     /// The maximum number of distinct descriptions that are still treated as categories.

@@ -4,7 +4,7 @@ internal import LockLease
 internal import Manifests
 package import Vocabulary
 
-extension LogOrigin {
+extension LogProxy {
     /// Why `run` may still be executing; `nil` if it is running normally or confirmed ended.
     ///
     /// A lost node confirms the end with a late report. If it cannot reach the store or runs an
@@ -21,7 +21,7 @@ extension LogOrigin {
         var doubt = UnconfirmedEnd(of: run, isLost: isLost, task: task)
         // If the job was deleted, it is unknown whether its work ran inside the runner.
         if doubt == .nodeSilent, task != nil {
-            doubt = await LogFinding(origin: self).doubtInLog(of: run)
+            doubt = await LogLocator(origin: self).doubtInLog(of: run)
         }
         return doubt
     }

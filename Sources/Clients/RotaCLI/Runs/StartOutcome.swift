@@ -4,7 +4,7 @@ internal import API
 internal import Vocabulary
 
 /// The final outcome of a start, after all its attempts.
-enum StartEnd {
+enum StartOutcome {
     /// The last attempt of a single run.
     case run(Written<RunView>)
     /// The graph of the start's shards or downstream jobs.
@@ -38,7 +38,7 @@ enum StartEnd {
 
     private static func note(_ run: RunView, lead: String, _ session: Session) {
         let isGood = run.wentWell
-        var line = session.settings.errorPaint.apply(isGood ? .good : .bad, isGood ? "✓" : "✕")
+        var line = session.settings.stderrStyler.apply(isGood ? .good : .bad, isGood ? "✓" : "✕")
         line += " \(lead)\(run.state.text.plain) in \(run.took)"
         if !isGood, run.exit != nil { line += ", \(run.exitWords.plain)" }
         session.note(line + (run.reason.isEmpty ? "" : ": \(run.reason.plain)"))

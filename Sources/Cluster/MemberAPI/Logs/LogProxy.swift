@@ -10,7 +10,7 @@ package import Vocabulary
 internal import Platform
 
 /// Reads any run's log from this member, whether it is a master or a node.
-package struct LogOrigin: Sendable {
+package struct LogProxy: Sendable {
     let store: any LeaseStore
     let members: @Sendable () -> [Member]
     let client: MemberClient
@@ -50,7 +50,7 @@ package struct LogOrigin: Sendable {
 
     /// The progress and results reported by `run`; `nil` if its node does not respond within 1 s.
     package func facts(of run: RunRecord) async -> RunFacts? {
-        run.values.isMark ? nil : await LogFinding(origin: self).facts(of: run)
+        run.values.isMark ? nil : await LogLocator(origin: self).facts(of: run)
     }
 
     /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be
@@ -59,7 +59,7 @@ package struct LogOrigin: Sendable {
         for round in 0...10 {
             guard
                 let (log, first) = await ifSuccessful({
-                    try await LogFinding(origin: self).find(run)
+                    try await LogLocator(origin: self).find(run)
                 }),
                 first.isComplete || round == 10
             else {
@@ -87,7 +87,7 @@ package struct LogOrigin: Sendable {
     /// The last line that `run` printed; `nil` if there is none or its node is unavailable.
     package func lastLine(of run: RunRecord) async -> String? {
         guard members().contains(where: { $0.name == run.node && $0.state == .alive }),
-            let (log, first) = await ifAvailable({ try await LogFinding(origin: self).find(run) }),
+            let (log, first) = await ifAvailable({ try await LogLocator(origin: self).find(run) }),
             let page = await ifAvailable({
                 try await log.read(run.id, from: max(0, first.end - 1_024), limit: 2_048)
             })

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// The recent and ongoing store outages.
-struct StoreAbsences: Equatable, Sendable {
+struct StoreOutages: Equatable, Sendable {
     /// Why the store counts as unavailable; each reason is cleared by a different event.
     enum Reason: Int, CaseIterable {
         /// The session is not to be trusted; a renewal ends it.

@@ -7,7 +7,7 @@ internal import Messages
 internal import Sealing
 internal import Vocabulary
 
-extension PartedSpec {
+extension SpecWithEncryptedValues {
     /// Splits a channel's spec; `sealed:` in `written` keeps the value that `present` has.
     ///
     /// A channel with only such placeholders is accepted without its secrets, unless it would lose

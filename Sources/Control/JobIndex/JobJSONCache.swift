@@ -8,7 +8,7 @@ internal import Synchronization
 package import Vocabulary
 
 /// Caches the JSON of each job, with the inputs that it was built from.
-package final class JobTexts: Sendable {
+package final class JobJSONCache: Sendable {
     package struct Source: Equatable, Sendable {
         let revision: Revision
         let runs: [RunRecord]

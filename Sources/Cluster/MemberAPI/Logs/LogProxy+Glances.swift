@@ -13,14 +13,14 @@ package struct LogTail: Sendable {
     package var isWhole = true
 }
 
-extension LogOrigin {
+extension LogProxy {
     private static let patience = Duration.seconds(5)
 
     /// Searches the log of `run`; `nil` if it cannot be read within 5 s.
     package func hits(of question: LogQuestion, in run: RunRecord) async -> LogHitsView? {
         guard !run.values.isMark else { return LogHitsView() }
         return await Self.inTime {
-            await LogFinding(origin: self).glance(at: run, ifEmpty: LogHitsView()) {
+            await LogLocator(origin: self).glance(at: run, ifEmpty: LogHitsView()) {
                 try await $0.search(run.id, question)
             }
         }
@@ -30,7 +30,7 @@ extension LogOrigin {
     package func tail(of run: RunRecord, bytes: Int) async -> LogTail? {
         guard !run.values.isMark else { return LogTail() }
         return await Self.inTime {
-            await LogFinding(origin: self).glance(at: run, ifEmpty: LogTail()) {
+            await LogLocator(origin: self).glance(at: run, ifEmpty: LogTail()) {
                 try await $0.tail(of: run.id, bytes: bytes)
             }
         }

@@ -9,7 +9,7 @@ internal import Platform
 internal import Vocabulary
 
 /// Looks for logs among the nodes.
-struct LogFinding {
+struct LogLocator {
     /// The timeout for the first read from the node that ran the run.
     private static let patience = Duration.seconds(5)
     /// The timeout for each node that may have a copy, and the most nodes to query.
@@ -19,7 +19,7 @@ struct LogFinding {
     private static let standIns = 2
     /// How long after a run ends its log may still arrive.
     private static let closingTime = Duration.seconds(2)
-    let origin: LogOrigin
+    let origin: LogProxy
 
     /// Locates a readable log of `run`, and returns it with a minimal first page.
     func find(_ run: RunRecord) async throws(Problem) -> (log: RemoteLog, page: LogPage) {

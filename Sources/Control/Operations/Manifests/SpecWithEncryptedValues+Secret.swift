@@ -5,7 +5,7 @@ internal import Manifests
 internal import Sealing
 internal import Vocabulary
 
-extension PartedSpec {
+extension SpecWithEncryptedValues {
     /// Splits a secret's spec; without a value, the stored one stays even if it cannot be
     /// decrypted.
     init(

@@ -5,7 +5,7 @@ internal import Manifests
 internal import Vocabulary
 
 /// A validated spec, split into its public fields and its encrypted values.
-struct PartedSpec {
+struct SpecWithEncryptedValues {
     var spec: Value
     /// The ``SealedValues``, as stored in the body.
     var sealed: String?
