@@ -109,7 +109,9 @@ extension GossipMachine {
             return
         }
         changes.emptyResponseCount += 1
-        guard changes.emptyResponseCount <= Self.turnLimit else { return retry(without: source, at: now) }
+        guard changes.emptyResponseCount <= Self.turnLimit else {
+            return retry(without: source, at: now)
+        }
         changes.avoided = source
         let until = now + jitter(below: Self.shortPause)
         changes.repair = .waiting(until: until, prefer: nil)

@@ -13,7 +13,9 @@ extension SimulatedNode {
             return pass(request, reply)
         }
         look { [unowned self] error in
-            if let error, request.isWriting || error.isConnectivityFailure { return reply(.failed(error)) }
+            if let error, request.isWriting || error.isConnectivityFailure {
+                return reply(.failed(error))
+            }
             pass(request, reply)
         }
     }

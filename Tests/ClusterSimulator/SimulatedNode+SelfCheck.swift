@@ -16,7 +16,8 @@ extension SimulatedNode {
             ? nil : activities.begin(.storeCall(call.rawValue), isSlow: false, at: monotonic)
         let finish = { [unowned self] (reply: StoreReply) in
             let error: String? =
-                if case .failed(let error) = reply, error.isConnectivityFailure { "\(error)" } else { nil }
+                if case .failed(let error) = reply, error.isConnectivityFailure { "\(error)" } else
+                { nil }
             if let ticket { activities.end(ticket, error: error, at: monotonic) }
             answer(reply)
         }

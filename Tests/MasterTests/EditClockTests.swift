@@ -30,7 +30,9 @@ import Vocabulary
     @Test func `has to be right where the store goes by it`() throws {
         try clock([]).requireAccurateClock()
         try clock([100, 90]).requireAccurateClock()
-        let problem = #expect(throws: Problem.self) { try clock([-8_000, -8_000]).requireAccurateClock() }
+        let problem = #expect(throws: Problem.self) {
+            try clock([-8_000, -8_000]).requireAccurateClock()
+        }
         #expect(problem?.kind == .unavailable)
         #expect(problem?.detail.contains("8000 ms ahead of the others'") == true)
     }

@@ -456,7 +456,10 @@ import Vocabulary
         let members = [member("n1") { $0.release = release }, member("n2") { $0.release = needed }]
         let words = Placement(of: job, spec, among: members)
         #expect(words.who?.text == "n2")
-        #expect(words.ineligibleSummary?.text == "n1 has release \(release), and the job needs \(needed)")
+        #expect(
+            words.ineligibleSummary?.text
+                == "n1 has release \(release), and the job needs \(needed)"
+        )
         let isMet = members.map {
             JobNeeds(of: spec).areMet(byOneOf: [Candidate(name: $0.name)], among: members)
         }

@@ -124,7 +124,9 @@ struct CommandLineReader {
     }
 
     private func stopIfRequested(_ word: String) throws(Stop) {
-        guard let line = table.options[(path + [word]).joined(separator: " ")] else { return }
+        guard let line = table.suggestedLines[(path + [word]).joined(separator: " ")] else {
+            return
+        }
         let missing = command == nil ? "command \(word.quoted)" : "option \(word)"
         let problem = UsageError.Problem.other("there is no \(missing). Use: \(line)")
         throw .usage(UsageError(command: table.name(of: path), problem: problem))
@@ -175,7 +177,7 @@ struct CommandLineReader {
             left = left.dropFirst(taken.count)
         }
         guard let extra = left.first else { return found }
-        guard let line = table.options[path.joined(separator: " ")] else {
+        guard let line = table.suggestedLines[path.joined(separator: " ")] else {
             throw fault(.argumentUnexpected(extra))
         }
         throw fault(.other("\(extra.quoted) is one word too many. Use: \(line)"))

@@ -18,7 +18,7 @@ package struct CommandTable: Equatable, Sendable {
     /// Maps a nonexistent command or option, such as `job add --notify`, to a line to suggest.
     ///
     /// If the key is an existing command, the line is suggested when it gets an extra argument.
-    let options: [String: String]
+    let suggestedLines: [String: String]
 
     /// - Precondition: Command paths are unique, and no nonempty path is a prefix of another.
     package init(
@@ -29,7 +29,7 @@ package struct CommandTable: Equatable, Sendable {
         commands: [Command],
         globalOptions: [Option] = [],
         synonyms: [String: [String]] = [:],
-        options: [String: String] = [:]
+        suggestedLines: [String: String] = [:]
     ) {
         self.program = program
         self.version = version
@@ -38,7 +38,7 @@ package struct CommandTable: Equatable, Sendable {
         self.commands = commands
         self.globalOptions = globalOptions
         self.synonyms = synonyms
-        self.options = options
+        self.suggestedLines = suggestedLines
         let paths = Set(commands.map(\.path))
         precondition(paths.count == commands.count, "two commands have the same path")
         for path in paths {

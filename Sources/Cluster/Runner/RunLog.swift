@@ -212,7 +212,9 @@ struct RunLog {
 
     /// Takes a finished, short, unflushed log for one write; on failure it is written in steps.
     mutating func takeWhole(of run: RunID) -> WholeLog? {
-        guard canStoreWhole, isEnding, collector.pendingBytes <= WholeLog.byteLimit else { return nil }
+        guard canStoreWhole, isEnding, collector.pendingBytes <= WholeLog.byteLimit else {
+            return nil
+        }
         var lines = LogBatch()
         while case let batch = collector.takeBatch(), !batch.isEmpty { lines.append(batch) }
         read(lines)

@@ -98,7 +98,8 @@ extension RunManager {
             runs[run]?.hasResults =
                 last != LogLine.newline || output.firstRange(of: Array("::set ".utf8)) != nil
         }
-        guard let entry = runs[run], !entry.isBarNoted, entry.hasResults || entry.machine.isKilledOrTimedOut
+        guard let entry = runs[run], !entry.isBarNoted,
+            entry.hasResults || entry.machine.isKilledOrTimedOut
         else { return }
         // On a full disk, the next report tries again.
         runs[run]?.isBarNoted = ifSuccessful { try journal.barSuccess(of: run) } != nil

@@ -216,10 +216,10 @@ extension SchedulerMachine {
 
     /// Re-evaluates the jobs with a long wait for their turn, after a membership change.
     mutating func recallPatient(at now: Moment) {
-        for options in turns where jobs.holds(options.slot, options.key, in: .turn) {
+        for pending in turns where jobs.holds(pending.slot, pending.key, in: .turn) {
             let soon = now.wall.advanced(by: stagger * 5)
-            guard let time = fires.alarm(of: options.slot, jobs), soon < time else { continue }
-            rest(options.slot, at: now)
+            guard let time = fires.alarm(of: pending.slot, jobs), soon < time else { continue }
+            rest(pending.slot, at: now)
         }
     }
 
@@ -243,8 +243,8 @@ extension SchedulerMachine {
         passedShards.hear(notes, by: node, upTo: now.wall.advanced(by: settings.noteLead))
         let shards = Set(notes.map(\.shard))
         turns.removeAll { !jobs.holds($0.slot, $0.key, in: .turn) }
-        for options in turns where shards.contains(jobs[record: options.slot].shard) {
-            let slot = options.slot
+        for pending in turns where shards.contains(jobs[record: pending.slot].shard) {
+            let slot = pending.slot
             guard let due = attention(slot, after: jobs[slot].position), due <= now.wall,
                 let rank = rank(slot, due: due)
             else { continue }

@@ -21,11 +21,11 @@ extension SchedulerMachine {
         else { return [] }
         var batches: [[UID]] = []
         var taken = 0
-        for options in pendingReads {
+        for pending in pendingReads {
             guard readingCount < settings.readLimit else { break }
             taken += 1
-            guard jobs.holds(options.slot, options.key, in: .wantsRead) else { continue }
-            read(options.slot, in: &batches, at: now)
+            guard jobs.holds(pending.slot, pending.key, in: .wantsRead) else { continue }
+            read(pending.slot, in: &batches, at: now)
         }
         pendingReads.removeFirst(taken)
         readUnread(in: &batches, at: now)

@@ -76,7 +76,10 @@ extension Operations {
                 users[0]
             )
         }
-        let edit = Editor.delete(record, expecting: expectation.requiresExactState ? version ?? .any : .any)
+        let edit = Editor.delete(
+            record,
+            expecting: expectation.requiresExactState ? version ?? .any : .any
+        )
         return try await editor.change(edit, as: caller, intent)
     }
 

@@ -94,7 +94,10 @@ extension Operations {
         try caller.demand(.editJob)
         let record = try await editor.record(caller.job(name))
         let version = try expectation.edit(of: record.key, on: record)
-        let edit = Editor.delete(record, expecting: expectation.requiresExactState ? version ?? .any : .any)
+        let edit = Editor.delete(
+            record,
+            expecting: expectation.requiresExactState ? version ?? .any : .any
+        )
         return try await editor.change(edit, as: caller, intent)
     }
 
@@ -145,7 +148,8 @@ extension Operations {
         for _ in 1..<Self.attempts {
             do throws(Problem) { return try await change() } catch {
                 // Without a precondition, the conflict may also be a concurrent creation.
-                guard !expectation.requiresExactState, [.changed, .nameTaken].contains(error.kind) else {
+                guard !expectation.requiresExactState, [.changed, .nameTaken].contains(error.kind)
+                else {
                     throw error
                 }
             }

@@ -39,7 +39,8 @@ extension Operations {
         }
         let key = NodeDocument.key(of: name)
         let present = expectation.requiresExactState ? try await editor.current(key) : nil
-        let version = expectation.requiresExactState ? try expectation.edit(of: key, on: present) : nil
+        let version =
+            expectation.requiresExactState ? try expectation.edit(of: key, on: present) : nil
         if case .version? = version, present == nil {
             throw Refusals.edits.nodeNeverDrained(name)
         }

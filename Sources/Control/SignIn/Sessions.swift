@@ -85,7 +85,9 @@ package final class Sessions: Sendable {
         guard !hasToken, let cookie = request.cookie(Self.cookie) else {
             return try await authorizer.principal(of: request)
         }
-        if !["GET", "HEAD"].contains(request.method) { try request.requireOwnOrigin(orNone: false) }
+        if !["GET", "HEAD"].contains(request.method) {
+            try request.requireOwnOrigin(orNone: false)
+        }
         return try await principal(ofSession: cookie, from: request.peer)
     }
 

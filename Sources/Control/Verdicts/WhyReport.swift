@@ -369,7 +369,9 @@ package struct WhyReport: Equatable, Sendable {
         let placement = facts.placement
         guard !placement.places.isEmpty else { return say(.place, Reasons.why.noNodeKnown()) }
         say(.place, placement.who.map { Reasons.why.wouldRunOn($0) } ?? Reasons.why.noNodeMayRun())
-        if let ineligibleSummary = placement.ineligibleSummary { say(.more, Reasons.why.wouldNotRunOn(ineligibleSummary)) }
+        if let ineligibleSummary = placement.ineligibleSummary {
+            say(.more, Reasons.why.wouldNotRunOn(ineligibleSummary))
+        }
     }
 }
 

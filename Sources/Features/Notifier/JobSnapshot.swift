@@ -95,7 +95,9 @@ package struct JobSnapshot: Sendable {
             $0.role == .node && spec.selector.matches(name: $0.name, tags: $0.tags)
         }
         for node in wanted where cause == nil {
-            cause = node.blockingIncidentKind.map { Incident.Topic($0, node.name.text, in: key.tenant) }
+            cause = node.blockingIncidentKind.map {
+                Incident.Topic($0, node.name.text, in: key.tenant)
+            }
         }
     }
 }

@@ -71,7 +71,11 @@ extension StoreModel {
             let share = runQuota(of: tenant)?.running.map(TimerUse.share) ?? .max
             let own = share - TimerUse.count(value(key))
             admission.places.append(key)
-            admission.limit(to: min(room, own), by: .quota, until: now.advanced(by: Self.quotaPollInterval))
+            admission.limit(
+                to: min(room, own),
+                by: .quota,
+                until: now.advanced(by: Self.quotaPollInterval)
+            )
         }
         if let pool = job.pool {
             admission.places.append(TimerUse.key(pool))

@@ -268,16 +268,16 @@ package struct DispatchMachine: Sendable {
     // MARK: The scheduler's wishes
 
     mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
-        let options = scheduler.handle(event, at: now)
+        let decisions = scheduler.handle(event, at: now)
         // Open all granted runs first, so that each has taken its slot before any frees one.
         let approvalsBefore = approvals.count
-        for case .start(let grant) in options { open(grant) }
+        for case .start(let grant) in decisions { open(grant) }
         let hasNewApproval = approvals.count > approvalsBefore
         var actions: [Action] = []
         var refused: [(grant: Grant, why: Refusal)] = []
         var unfit: [RunReport] = []
-        for options in options {
-            switch options {
+        for decision in decisions {
+            switch decision {
             case .claim(let id, let items): actions += claim(id, items, at: now)
             case .start(let grant):
                 guard let session else { continue }

@@ -97,7 +97,9 @@ package struct StoreWatch: Sendable {
             let left = Self.gossipPatience - behindSince.duration(to: SystemClock.monotonic)
             limit = max(Self.interval, min(limit, left))
         }
-        if let movedAt, movedAt.duration(to: SystemClock.monotonic) < Self.fastPollPeriod, isTailer() {
+        if let movedAt, movedAt.duration(to: SystemClock.monotonic) < Self.fastPollPeriod,
+            isTailer()
+        {
             limit = Self.fastPollTimeout
         }
         return try await store.pulse(after: last, within: limit)

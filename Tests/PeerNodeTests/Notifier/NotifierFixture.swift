@@ -254,3 +254,14 @@ final class NotifierFixture {
         return input
     }
 }
+
+extension NotifierFixture {
+    func acknowledgeAll() {
+        silences = incidents.map { incident in
+            var silence = Silence(incident: incident.id)
+            silence.tenant = "default"
+            silence.until = now.advanced(by: .seconds(86_400))
+            return silence
+        }
+    }
+}

@@ -589,14 +589,3 @@ import Vocabulary
         #expect(fixture.arrived.map(\.message.alert?.kind) == [.storeTrouble, .storeTrouble])
     }
 }
-
-extension NotifierFixture {
-    fileprivate func acknowledgeAll() {
-        silences = incidents.map { incident in
-            var silence = Silence(incident: incident.id)
-            silence.tenant = "default"
-            silence.until = now.advanced(by: .seconds(86_400))
-            return silence
-        }
-    }
-}

@@ -37,9 +37,9 @@ struct Dev: Sendable {
         details: """
             Starts a master and nodes on SQLite, on loopback only. Tasks run as you, in the \
             current folder. While it runs, commands in other terminals go there. If you have \
-            another context or ROTA_URL, say --context \(DevContextFile.contextName). A member that is \
-            killed starts again after a while. Jobs, runs and nodes are kept for the next time; \
-            delete the folder of --data to begin anew.
+            another context or ROTA_URL, say --context \(DevContextFile.contextName). A member \
+            that is killed starts again after a while. Jobs, runs and nodes are kept for the next \
+            time; delete the folder of --data to begin anew.
             """,
         options: [examples, nodes, data, port],
         examples: [

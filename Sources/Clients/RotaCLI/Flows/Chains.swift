@@ -81,7 +81,8 @@ enum Chains {
     ///
     /// - Returns: `nil` while `graph` shows the step as unfinished.
     /// - Throws: If the step failed without a run, or its start was cancelled.
-    static func endWithoutRun(of job: String, in graph: GraphView) throws(Failure) -> StartOutcome? {
+    static func endWithoutRun(of job: String, in graph: GraphView) throws(Failure) -> StartOutcome?
+    {
         let step = graph.items.first { $0.name == job }
         if step?.goesOn == true { return nil }
         // A run that the graph shows is an earlier attempt.

@@ -35,7 +35,7 @@ package enum RotaTable {
         commands: commands,
         globalOptions: GlobalOption.all,
         synonyms: synonyms,
-        options: options
+        suggestedLines: suggestedLines
     )
 
     private static let synonyms: [String: [String]] = [

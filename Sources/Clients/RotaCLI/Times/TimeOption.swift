@@ -135,9 +135,9 @@ extension Session {
                 let end = try time(term.end, from: start)
             else { return nil }
             guard end > start ?? times.now else {
-                let validationError = start == nil ? "over" : "not after --from"
+                let mistake = start == nil ? "over" : "not after --from"
                 throw .usage(
-                    "--until is \(text.quoted), which is \(validationError). Write a time that is to come"
+                    "--until is \(text.quoted), which is \(mistake). Write a time that is to come"
                 )
             }
             return end

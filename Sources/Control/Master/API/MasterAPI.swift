@@ -22,8 +22,8 @@ enum MasterAPI {
             TimerRoutes(master.operations, at: master.settings.name) {
                 master.gossip.members
             } wait: { job, later in
-                var snapshot = BlockerFinder(master)
-                return await snapshot.wait(ofTimersOf: job, at: later)
+                var finder = BlockerFinder(master)
+                return await finder.wait(ofTimersOf: job, at: later)
             }.routes.map(\.recognizingRepetitions),
             RunRoutes(master: master).routes,
             LogRoutes(master.logs).routes,

@@ -43,9 +43,9 @@ struct TriggerRoutes: Sendable {
         }
         let now = master.clock.now
         var page = ListPage<Written<TriggerView>>(limit: limit)
-        var snapshot = BlockerFinder(master)
+        var finder = BlockerFinder(master)
         for trigger in found {
-            let view = try await snapshot.view(
+            let view = try await finder.view(
                 of: trigger,
                 isDue: due.contains(trigger.id),
                 at: now

@@ -343,7 +343,11 @@ extension TroubleList {
                 return view
             }
             guard crowd.first?.entry.incident.id == entry.incident.id else { return nil }
-            let what = Reasons.troubles.jobsHomeless(crowd.count, hasMoreUnschedulable, entry.obstacle)
+            let what = Reasons.troubles.jobsHomeless(
+                crowd.count,
+                hasMoreUnschedulable,
+                entry.obstacle
+            )
             return AttentionView(.homeless, what, hint: "rota cluster status")
         }
     }

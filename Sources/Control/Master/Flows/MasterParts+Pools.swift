@@ -48,11 +48,11 @@ extension MasterParts {
         view.running = try await RunViewer(master: self).views(
             of: Array(runs.prefix(Self.poolUseLimit))
         )
-        var snapshot = BlockerFinder(self)
+        var finder = BlockerFinder(self)
         let waiting = starts.filter { priorities[$0.key.job] != nil }.sorted { turn($0) < turn($1) }
         for start in waiting.prefix(Self.poolUseLimit) {
             view.waiting.append(
-                try await snapshot.view(of: start, isDue: due.contains(start.id), at: clock.now)
+                try await finder.view(of: start, isDue: due.contains(start.id), at: clock.now)
             )
         }
         return view

@@ -43,7 +43,8 @@ struct DoctorRoutes: Sendable {
         }
         return await compared
             + askingStore {
-                try await FleetFindings.unheard(nodesWithLiveSessions(), among: members) + storeDisk()
+                try await FleetFindings.unheard(nodesWithLiveSessions(), among: members)
+                    + storeDisk()
             }
     }
 

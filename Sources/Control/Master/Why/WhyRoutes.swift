@@ -87,8 +87,8 @@ struct WhyRoutes: Sendable {
             try await addTimers(of: record, to: &facts)
         }
         if !waiting.isEmpty {
-            var snapshot = BlockerFinder(master)
-            facts.blocker = try await snapshot.blocker(of: record.key)
+            var finder = BlockerFinder(master)
+            facts.blocker = try await finder.blocker(of: record.key)
         } else {
             facts.blocker = try await BlockerFinder(master).cooldown(of: record.uid, job.spec)
         }
@@ -178,13 +178,13 @@ struct WhyRoutes: Sendable {
     private func addTimers(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem)
     {
         let timers = try await master.editor.timerSummary().jobs[record.uid] ?? TimerSummary.Job()
-        var snapshot = BlockerFinder(master)
+        var finder = BlockerFinder(master)
         let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
         facts.timers = timers
         facts.timerRetry = try await master.ask { store async throws(StoreError) in
             try await store.oldestRetriedTimers(of: [record.uid])[record.uid]?.retryReason
         }
-        facts.timerWait = isDue ? await snapshot.wait(ofTimersOf: record.key, at: nil) : nil
+        facts.timerWait = isDue ? await finder.wait(ofTimersOf: record.key, at: nil) : nil
     }
 
     private func addQuotas(_ call: Call, to facts: inout WhyFacts) async throws(Problem) {

@@ -273,7 +273,13 @@ struct ManifestReader {
                     at: place
                 )
             case .secret:
-                SpecWithEncryptedValues(secret: checked, key: key, present: present, vault: vault, at: moment)
+                SpecWithEncryptedValues(
+                    secret: checked,
+                    key: key,
+                    present: present,
+                    vault: vault,
+                    at: moment
+                )
             case .calendar, .pool, .template, .policy, .job: SpecWithEncryptedValues(spec: checked)
             }
         let spec = parted.spec

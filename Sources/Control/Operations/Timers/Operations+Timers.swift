@@ -149,7 +149,9 @@ extension Operations {
                     throw Refusals.timers.timersBeingRestored()
                 }
             } catch {
-                guard attempt == 0, caller != nil || timerBatcher.allowsRefresh() else { throw error }
+                guard attempt == 0, caller != nil || timerBatcher.allowsRefresh() else {
+                    throw error
+                }
                 continue
             }
             guard !wanted.isEmpty else { return answers }

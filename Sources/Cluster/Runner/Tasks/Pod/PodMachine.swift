@@ -136,7 +136,8 @@ struct PodMachine: Sendable {
             if let missedDeadline, case .limited(let exit, _) = ending {
                 ending = .overdue(exit, missedDeadline)
             }
-            return actions + end(pod.hasStarted ? ending : startTimeoutReason.map(unstarted) ?? ending)
+            return actions
+                + end(pod.hasStarted ? ending : startTimeoutReason.map(unstarted) ?? ending)
         }
         actions += watchKubelet(of: pod, at: now)
         if call == .read { refusedSince = nil }
@@ -151,7 +152,9 @@ struct PodMachine: Sendable {
             if refusedSince == nil { actions = say(words) + actions }
         } else {
             if pod.gate == nil, refusedSince == nil { actions += say(pod.wait) }
-            if isOverdue(at: now), startTimeoutReason == nil { startTimeoutReason = wait.isEmpty ? pod.wait : wait }
+            if isOverdue(at: now), startTimeoutReason == nil {
+                startTimeoutReason = wait.isEmpty ? pod.wait : wait
+            }
         }
         guard call == .read else { return actions }
         // The end of the log is noticed at once, so a running Pod is polled rarely.

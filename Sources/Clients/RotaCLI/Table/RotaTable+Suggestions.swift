@@ -6,7 +6,7 @@ internal import Vocabulary
 
 extension RotaTable {
     /// The command line to suggest, keyed by the nonexistent command or option.
-    static var options: [String: String] {
+    static var suggestedLines: [String: String] {
         let calendar = "\(ScheduleRules.name(of: \.calendar)).\(CalendarUse.name(of: \.except))"
         let rows: KeyValuePairs<[String], String> = [
             ["copy", "clone", "cp"]: "rota job show JOB -o yaml | rota job add NEW -f -",
@@ -17,14 +17,14 @@ extension RotaTable {
             ["add --calendar"]: "rota job set JOB \(calendar)=NAME, once the job is added",
             ["set --calendar"]: "rota job set JOB \(calendar)=NAME",
         ]
-        var options = ["run list": "rota run list --job JOB"]
+        var suggestedLines = ["run list": "rota run list --job JOB"]
         for (option, edit) in editsByOption {
-            options["job set --\(option)"] = "rota job set JOB \(edit)"
+            suggestedLines["job set --\(option)"] = "rota job set JOB \(edit)"
         }
         for (words, line) in rows {
-            for word in words { options["job \(word)"] = line }
+            for word in words { suggestedLines["job \(word)"] = line }
         }
-        return options
+        return suggestedLines
     }
 
     private static var editsByOption: [String: String] {
