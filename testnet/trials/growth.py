@@ -17,7 +17,7 @@ from growth_meters import MEMBERS, Meter, etcd_keys, postgres_blocks, psql, sqli
 from store_move import Move, server
 
 FULL = {"sqlite": Size(100_000), "postgres": Size(100_000), "etcd": Size(5_000, runs=10)}
-SHORT = {"sqlite": Size(2_000, timers=2), "postgres": Size(2_000, timers=2), "etcd": Size(600, runs=4, timers=2, logs=2, busy_runs=3)}
+SHORT = {"sqlite": Size(2_000, timers=2), "postgres": Size(2_000, timers=2), "etcd": Size(600, runs=4, timers=2, logs=2, busy_runs=4)}
 UNITS = {"sqlite": "pages", "postgres": "blocks", "etcd": "keys"}
 # Smaller counts are taken as this one, since one poll or one more level of an index would double them.
 FLOOR = 25
@@ -89,7 +89,9 @@ def filled(store: str, size: Size) -> Iterator[tuple[Cluster, Meter]]:
                 Move(cluster.folder, etcd, None).finish()
             meter = stack.enter_context(etcd_keys(cluster) if etcd else sqlite_pages(cluster))
         start(cluster)
-        assert len(cluster.ask("GET", "runs", state="failed")["items"]) == FAILING_JOBS
+        assert len(cluster.ask("GET", "runs", state="failed")["items"]) == FAILING_JOBS + 1
+        (failure,) = cluster.ask("GET", "runs", job="second", state="failed")["items"]
+        assert [run["id"] for run in cluster.all("runs", job="second", instant=failure["instant"])] == [failure["id"]]
         eventually(lambda: "bad0" in cluster.rota("status", codes=range(7)), 600, "rota status names a failed job")
         yield cluster, meter
 

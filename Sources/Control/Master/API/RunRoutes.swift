@@ -17,7 +17,7 @@ struct RunRoutes: Sendable {
     /// The allowance for runs beyond a job's retention: old failures, and runs not yet pruned.
     private static let surplus = 100
     /// The most runs that are read to tell whether a filtered list lacks older ones.
-    private static let countLimit = 1_000
+    private static let countLimit = 200
 
     let master: MasterParts
 
@@ -65,10 +65,13 @@ struct RunRoutes: Sendable {
         var filter = RunFilter()
         filter.job = record.uid
         if isFiltered, keep.runs > Self.countLimit {
-            // Counting would cost more than the list. The fencing token counts the job's claims.
-            filter.limit = 1
-            let claims = try await master.runs(filter).first?.fence.rawValue ?? 0
-            return claims > keep.runs ? "keep.runs=\(keep.runs)" : nil
+            // Counting all would cost more than the list. Each claim raises the fencing token, so
+            // that is an upper bound, which is taken as the count if the job has many runs.
+            filter.limit = Self.countLimit
+            let runs = try await master.runs(filter)
+            let claims = runs.first?.fence.rawValue ?? 0
+            return runs.count == Self.countLimit && claims > keep.runs
+                ? "keep.runs=\(keep.runs)" : nil
         }
         filter.limit = keep.runs + Self.surplus
         let runs = try await master.runs(filter)

@@ -82,6 +82,7 @@ extension EtcdLeaseStore {
             guard found.count < limit else { return false }
             guard examined >= Self.shortHistory else { return true }
             if exchange(&mayUseIndex, with: false),
+                try await hasMoreRuns(job, than: .troubles(filter.tenant)),
                 let indexed = try await indexedRuns(filter, limit)
             {
                 found = indexed
@@ -112,6 +113,12 @@ extension EtcdLeaseStore {
             slice.model.runs.values.map(\.record),
             sessions: slice.model.openRuns.isEmpty ? [] : try await sessions()
         )
+    }
+
+    private func hasMoreRuns(_ job: UID, than list: RunList) async throws(StoreError) -> Bool {
+        let prefixes = [keys.closed(of: job), keys.runs(in: list)]
+        let answers = try await read(prefixes.map { .all(under: $0, .countOnly) }).answers
+        return answers[0].count > answers[1].count
     }
 
     /// The number of a job's closed runs that are always read one by one.
