@@ -20,8 +20,8 @@ internal import Platform
 ///    re-creation.
 /// 5. ``expire(_:observed:)`` succeeds only on the observed beat; a renewal in between defeats it.
 /// 6. Once ``commit(_:id:author:)`` has returned, no claim under an older revision commits.
-/// 7. No claim based on an outdated calendar commits: a claim names the digest of every calendar
-///    used to compute its scheduled times, and each must match the store's.
+/// 7. No claim of scheduled times based on an outdated calendar commits: it names the digest of
+///    every calendar used to compute them, and each must match the store's.
 /// 8. After a call fails to reach the store (``StoreError/unavailable(_:)`` or
 ///    ``StoreError/unknown(_:)``), all calls except ``identify()`` fail with `unavailable` without
 ///    being sent, until ``identify()`` succeeds. The store may have been restored meanwhile, so
@@ -198,7 +198,7 @@ package protocol LeaseStore: Sendable {
     /// Adds a trigger for a manual run.
     ///
     /// This works even for a paused job, since the user asks explicitly after the pause; all its
-    /// other triggers, including retries, wait until it is resumed. The run waits for capacity
+    /// other triggers except shards wait until it is resumed. The run waits for capacity
     /// under `queue` and `allow(limit)`; under `replace` the open runs are killed. Its scheduled
     /// time is the store's clock, advanced to a value that no schedule or other run can have.
     ///

@@ -104,7 +104,7 @@ import Vocabulary
     }
 
     @Test func `has the runs of timers, which are compared with no other`() async throws {
-        try await TimerBatcher.with { timers in
+        try await TimerDesk.with { timers in
             let desk = timers.desk
             try await desk.save("pool", "db", ["limit": 1])
             try await desk.save("job", "order", ["shell": "true", "timers": [:], "pool": "db"])

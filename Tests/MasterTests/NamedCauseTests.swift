@@ -22,7 +22,7 @@ import Vocabulary
     }
 
     @Test func `names each timer that has started before its cancel`() async throws {
-        try await TimerBatcher.with { timers in
+        try await TimerDesk.with { timers in
             for key in ["k1", "k2"] { await timers.desk.done("timer set order \(key) --in 0s") }
             try await timers.run(as: .succeeded)
             let errors = await timers.desk.rota("timer cancel order k1 k2").errors

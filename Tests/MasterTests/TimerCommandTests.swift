@@ -12,10 +12,10 @@ import Vocabulary
 @testable import Master
 
 @Suite struct `The routes of timers` {
-    private let path = TimerBatcher.path
+    private let path = TimerDesk.path
 
     @Test func `say whether a cancel has come in time`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let yard = timers.yard
             #expect(try await yard.ask("PUT", path + "/a", ["in": "0s"]).status == 201)
             #expect(try await yard.ask("PUT", path + "/a", ["in": "0s"]).status == 200)
@@ -42,7 +42,7 @@ import Vocabulary
         ("order:4711", "order:4711"), ("a%2Fb%20%25", "a/b %"), ("x:retry", "x:retry"),
     ])
     func `take any key`(written: String, key: String) async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             #expect(
                 try await timers.yard.ask("PUT", "\(path)/\(written)", ["in": "1h"]).document["key"]
                     == .string(key)
@@ -55,7 +55,7 @@ import Vocabulary
     }
 
     @Test func `refuse a batch whole, and say which item is wrong`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let large = Value.string(String(repeating: "x", count: 70_000))
             let wrong: [(Value, String)] = [
                 (["key": "k"], "in"),
@@ -95,7 +95,7 @@ import Vocabulary
     }
 
     @Test func `take the earliest time for one that a backup can hold`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let answer = try await timers.yard.ask(
                 "PUT",
                 path + "/a",
@@ -106,7 +106,7 @@ import Vocabulary
     }
 
     @Test func `refuse a payload that would not reach the task`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let body: Value = ["in": "1h", "payload": 1]
             try await timers.yard.put(
                 "order",
@@ -122,7 +122,7 @@ import Vocabulary
     }
 
     @Test func `page through all states, the failed first`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             _ = try await timers.batch(
                 (0..<230).map { ["key": .string("k\($0)"), "in": $0 < 5 ? "0s" : "1h"] }
             )
@@ -153,7 +153,7 @@ import Vocabulary
         sets: [Int],
         lists: [Int]
     ) async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let yard = timers.yard
             try await yard.put(
                 "cancel",
@@ -179,7 +179,7 @@ import Vocabulary
     }
 
     @Test func `keep to the tenant's quota, also with cancels`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             await timers.desk.done("tenant set default timers=1")
             #expect(try await timers.yard.ask("PUT", path + "/a", ["in": "1h"]).status == 201)
             #expect(
@@ -198,7 +198,7 @@ import Vocabulary
 @Suite struct `The commands for timers` {
     @Test func `list failed ones as one trouble, until they are retried or cancelled`() async throws
     {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             for key in ["a", "b", "c"] { await desk.done("timer set order \(key) --in 0s") }
             try await timers.run(as: .failed)
@@ -224,7 +224,7 @@ import Vocabulary
     }
 
     @Test func `repair a timer, and not its run`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             await timers.desk.done("timer set order a --in 0s")
             let run = try #require(try await timers.run(as: .failed).first).run
             for (verb, body) in [("retry", [:]), ("mark", ["state": "succeeded"])]
@@ -240,14 +240,14 @@ import Vocabulary
         "set order .. --in 0s", "show order .", "cancel order a ..", "retry order ..",
     ])
     func `send no key that would lead to the job itself`(line: String) async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             #expect(await timers.desk.rota("timer " + line).errors.contains("not only dots"))
-            #expect(try await timers.yard.ask("GET", TimerBatcher.path).document["items"] == [])
+            #expect(try await timers.yard.ask("GET", TimerDesk.path).document["items"] == [])
         }
     }
 
     @Test func `say that a pause holds one`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             await timers.desk.done("job pause order")
             await timers.desk.done("timer set order a --in 0s --payload '{\"n\":1}'")
             #expect(await timers.desk.done("timer show order a").output.contains("pause to end"))
@@ -256,7 +256,7 @@ import Vocabulary
 
     @Test(arguments: [("30m", false), ("2h", true), ("4h", false)])
     func `say that a planned pause will hold one`(delay: String, isHeld: Bool) async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             await timers.desk.done("job pause order --from 1h --for 2h")
             await timers.desk.done("timer set order a --in \(delay)")
             let verdict = await timers.desk.done("why order --timer a").output
@@ -266,7 +266,7 @@ import Vocabulary
 
     @Test(arguments: ["job rm order", "apply --prune -f -"])
     func `say how many would go with their job, before the question`(line: String) async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             func errors() async -> String {
                 desk.state.withLock { $0.input = Array("{name: b, spec: {shell: date}}".utf8) }
@@ -285,7 +285,7 @@ import Vocabulary
     }
 
     @Test func `lead from a job to its timers' runs, and tell each run's own end`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             for state in [RunState.succeeded, .failed] {
                 await desk.done("timer set order \(state) --at 2020-01-01T00:00:00Z")
@@ -300,7 +300,7 @@ import Vocabulary
     }
 
     @Test func `call no job new whose timers have run`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             await timers.desk.done("timer set order a --in 0s")
             try await timers.run(as: .succeeded)
             for line in ["job list", "job show order"] {
@@ -310,7 +310,7 @@ import Vocabulary
     }
 
     @Test func `leave no timer with a job that would not start it`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             await desk.done("timer set order a --in 1h")
             let plain: Value = ["items": [["name": "order", "spec": ["shell": "true"]]]]
@@ -336,7 +336,7 @@ import Vocabulary
         ] as [Value]
     )
     func `refuse a field that timers would not obey`(_ fields: Value) async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let all = (["shell": "true", "timers": [:]] as Value).with(fields.object ?? [:])
             let spec = Value.object((all.object ?? [:]).filter { $1 != .null })
             let answer = try await timers.yard.ask(

@@ -9,7 +9,7 @@ import Vocabulary
 
 @Suite struct `Timers among the rest` {
     @Test func `are counted when somebody asks why their job has not run`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             #expect(await desk.done("why order").output.contains("it has no timers"))
             await desk.done("timer set order a --in 0s")
@@ -26,7 +26,7 @@ import Vocabulary
     }
 
     @Test func `show in their pool once they are due`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             func since() async throws -> Value? {
                 try await timers.yard.ask("GET", "/v1/pools/shop").document["status"]?[
@@ -38,14 +38,14 @@ import Vocabulary
             await desk.done("timer set order later --in 1h")
             #expect(try await since() == nil)
             await desk.done("timer set order a --in 0s")
-            let timer = try await timers.yard.ask("GET", TimerBatcher.path + "/a").document
+            let timer = try await timers.yard.ask("GET", TimerDesk.path + "/a").document
             #expect(try await since() == timer["at"])
             #expect(await desk.done("pool list").output.contains("TIMERS DUE"))
         }
     }
 
     @Test func `say that they wait for their share of a quota`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             await timers.desk.done("tenant set default running=2")
             for key in ["a", "b"] { await timers.desk.done("timer set order \(key) --in 0s") }
             let running = try await timers.run(as: nil).map(\.cause.timer?.text)
@@ -57,7 +57,7 @@ import Vocabulary
     }
 
     @Test func `are a trouble of the job with the most when their quota is full`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             try await timers.yard.put("other", ["shell": "true", "timers": [:]])
             await desk.done("tenant set default timers=3")
@@ -71,7 +71,7 @@ import Vocabulary
     }
 
     @Test func `hide no other trouble if their tenant cannot be read`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let store = timers.yard.store
             await timers.desk.done("tenant set default timers=1")
             await timers.desk.done("timer set order a --in 1h")
@@ -94,7 +94,7 @@ import Vocabulary
         ] as [(Value, String?)]
     )
     func `keep an edit away that would fail them`(edit: Value, fault: String?) async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let spec: Value = [
                 "shell": "cat", "timers": [:], "parameters": ["n": ["type": "text"]],
             ]
@@ -113,7 +113,7 @@ import Vocabulary
     }
 
     @Test func `are in the audit log when many are cancelled at once`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             let desk = timers.desk
             for key in ["a", "b", "c"] { await desk.done("timer set order \(key) --in 1h") }
             await desk.done("timer cancel order a")
@@ -124,7 +124,7 @@ import Vocabulary
     }
 
     @Test func `are no trouble once they have expired and their job takes none`() async throws {
-        try await TimerBatcher.with { timers async throws in
+        try await TimerDesk.with { timers async throws in
             await timers.desk.done("timer set order a --in 0s")
             try await timers.run(as: nil, within: .seconds(-1))
             #expect(await timers.desk.rota("status").output.contains("expired"))

@@ -78,7 +78,7 @@ import Vocabulary
     ) throws(Problem) -> (key: String, data: TimerData)? {
         let delivery = HookDelivery(headers: headers, body: Array((body ?? self.body).utf8))
         guard let change = try delivery.change(by: hook, of: spec),
-            case .set(let setting) = change.options
+            case .set(let setting) = change.request
         else { return nil }
         return (change.key.text, setting.data)
     }

@@ -116,7 +116,7 @@ extension StoreModel {
             return call.outcome.answers.append(TimerAnswer(result: result, timer: timer))
         }
         let result: TimerAnswer.Result
-        switch change.options {
+        switch change.request {
         case .retry: result = timer?.retry(at: now) ?? .nothingToRetry
         case .set where timer == nil && call.outcome.added >= room,
             .cancel where timer == nil && call.outcome.added >= room:

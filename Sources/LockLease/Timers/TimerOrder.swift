@@ -82,13 +82,13 @@ package struct TimerChange: Equatable, Sendable {
     }
 
     package let key: TimerKey
-    package let options: Request
+    package let request: Request
     /// Identifies a cancel or retry that has an idempotency key; a setting carries its own stamp.
     package var stamp: UInt64?
 
-    package init(_ options: Request, _ key: TimerKey) {
+    package init(_ request: Request, _ key: TimerKey) {
         self.key = key
-        self.options = options
+        self.request = request
     }
 }
 

@@ -60,7 +60,7 @@ extension TimerRecord {
     func earlierResult(of change: TimerChange) -> TimerAnswer.Result? {
         guard let request = change.stamp else { return nil }
         if remembers(~request) { return .started }
-        return remembers(request) ? (change.options == .retry ? .retried : .cancelled) : nil
+        return remembers(request) ? (change.request == .retry ? .retried : .cancelled) : nil
     }
 
     /// Records the request's stamp, inverted for a cancel that came too late, to save a field.

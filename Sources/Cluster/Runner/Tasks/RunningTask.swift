@@ -8,7 +8,7 @@ internal import Vocabulary
 protocol RunningTask: Sendable {
     /// The process that leads the run's session; `nil` for a task without one.
     var processID: Int32? { get }
-    /// Signals the task's processes in `snapshot`, which must be from this turn of the loop.
+    /// Ends the task, and signals its processes in `snapshot`, which must be from this loop turn.
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot)
     /// Whether nothing of the task is left, by a snapshot taken after it ended.
     func isGone(in snapshot: ProcessSnapshot) -> Bool

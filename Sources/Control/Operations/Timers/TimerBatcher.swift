@@ -103,7 +103,7 @@ final class TimerBatcher: Sendable {
                 (lines[line] ?? []).prefix { request in
                     defer {
                         count += request.changes.count
-                        for case .set(let setting) in request.changes.map(\.options) {
+                        for case .set(let setting) in request.changes.map(\.request) {
                             bytes += setting.data.byteCount
                         }
                     }

@@ -99,7 +99,7 @@ extension TimerItem {
             }
             var change = TimerChange(operation.known == .cancel ? .cancel : .retry, key)
             // Cancel and retry both have an empty body, so one key would give them the same stamp.
-            if isKeyed { change.stamp = change.options == .retry ? stamp.byteSwapped : stamp }
+            if isKeyed { change.stamp = change.request == .retry ? stamp.byteSwapped : stamp }
             return change
         }
     }

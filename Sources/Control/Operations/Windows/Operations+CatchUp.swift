@@ -221,13 +221,13 @@ extension Operations {
         let name = record.key.name
         let timeline = try await timeline(of: record, job)
         let history = try await history(of: record, in: window)
-        let options = history.spans(owedBy: window).compactMap(timeline.backfill)
+        let owed = history.spans(owedBy: window).compactMap(timeline.backfill)
         let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))
-        guard !job.isPing, !options.isEmpty || unexplained != nil else { return true }
+        guard !job.isPing, !owed.isEmpty || unexplained != nil else { return true }
         try await requireUnpaused(record, job)
         guard try await isFree(record, job, ofJobsBehind: behind, in: window) else { return false }
         var question: Problem?
-        for options in options + [unexplained].compactMap(\.self) {
+        for options in owed + [unexplained].compactMap(\.self) {
             let trial = try await backfill(name, options, as: caller, .trial)
             let verdicts = trial.items.map(\.verdict)
             guard !verdicts.contains(.isToCome) else { return false }
@@ -244,7 +244,7 @@ extension Operations {
                 question = Refusals.windows.skipsUnexplained(name, options.from, options.to)
             }
         }
-        for (number, options) in options.enumerated() {
+        for (number, options) in owed.enumerated() {
             let id = RequestID("window \(window.id) \(record.uid) \(number)")
             try await requireKept(window)
             _ = try await backfill(name, options, as: caller, .change(id))

@@ -31,7 +31,7 @@ package struct Policy: Sendable {
         }
     }
 
-    /// Whether `incident` matches the policy and has lasted longer than its threshold.
+    /// Whether `incident` matches the policy and has lasted at least as long as its threshold.
     package func wants(_ incident: Incident, at now: Instant) -> Bool {
         let topic = incident.topic
         guard kinds.contains(topic.kind) || topic.kind.impliedBy.map(kinds.contains) == true else {

@@ -48,7 +48,7 @@ extension Field where Owner: Payload {
         .optional("\(name)_coded", path, "`\(name)` with its code and values, if it has any.")
     }
 
-    /// The field that gives the sentences in the list field `name` as structured reasons.
+    /// The field that gives the sentences in the field `name` as a list of structured reasons.
     static func coded(_ name: String, _ path: Path<[Reason]>) -> Self {
         .standard("\(name)_coded", path, "Each of `\(name)` with its code and values.")
     }

@@ -7,7 +7,7 @@ import Testing
 import Vocabulary
 
 /// A desk before the job `order`, whose timers the test runs itself.
-struct TimerBatcher {
+struct TimerDesk {
     static let path = "/v1/jobs/order/timers"
 
     let batcher: Desk
