@@ -10,17 +10,17 @@ import Vocabulary
 struct TimerDesk {
     static let path = "/v1/jobs/order/timers"
 
-    let batcher: Desk
+    let desk: Desk
     let runs: TestRuns
-    var yard: ClusterYard { batcher.yard }
+    var yard: ClusterYard { desk.yard }
 
     static func with(_ work: (Self) async throws -> Void) async throws {
-        try await Desk.with { batcher in
-            try await batcher.yard.put("order", ["shell": "true", "timers": [:]])
+        try await Desk.with { desk in
+            try await desk.yard.put("order", ["shell": "true", "timers": [:]])
             try await work(
                 Self(
-                    batcher: batcher,
-                    runs: try await TestRuns(batcher.yard, boot: BootIdentity.current)
+                    desk: desk,
+                    runs: try await TestRuns(desk.yard, boot: BootIdentity.current)
                 )
             )
         }
