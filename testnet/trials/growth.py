@@ -17,7 +17,7 @@ from growth_meters import MEMBERS, Meter, etcd_keys, postgres_blocks, psql, sqli
 from store_move import Move, server
 
 FULL = {"sqlite": Size(100_000), "postgres": Size(100_000), "etcd": Size(5_000, runs=10)}
-SHORT = {"sqlite": Size(2_000, timers=2), "postgres": Size(2_000, timers=2), "etcd": Size(600, runs=4, timers=2, logs=2, busy_runs=4)}
+SHORT = {"sqlite": Size(2_000, timers=2), "postgres": Size(2_000, timers=2), "etcd": Size(600, runs=4, timers=2, logs=5, busy_runs=4)}
 UNITS = {"sqlite": "pages", "postgres": "blocks", "etcd": "keys"}
 # Smaller counts are taken as this one, since one poll or one more level of an index would double them.
 FLOOR = 25

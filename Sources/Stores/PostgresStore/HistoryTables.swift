@@ -117,6 +117,7 @@ struct HistoryTables {
         CREATE INDEX closed_run_node ON closed_run(node, id);
         CREATE INDEX closed_run_instant ON closed_run(instant);
         CREATE INDEX closed_run_state ON closed_run(state, id) WHERE state<>'succeeded';
+        CREATE INDEX closed_run_job_state ON closed_run(uid, state, id) WHERE state<>'succeeded';
         CREATE INDEX closed_run_tenant_state ON closed_run(tenant, state, id)
             WHERE state<>'succeeded';
         CREATE TABLE failure(
