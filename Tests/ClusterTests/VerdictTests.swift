@@ -20,7 +20,7 @@ import Testing
         let verdict: String
         let setting: String?
         let text: [String]
-        let fix: [String]
+        let mend: [String]
         let runs: [Run]
         let places: [Place]
     }
@@ -106,13 +106,13 @@ import Testing
         let skipped = try await instant(of: "slow", from: start, called: "skipped", in: cluster)
         #expect(skipped.setting == "overlap=forbid")
         #expect(skipped.text.contains { $0.contains("was under way, and overlap: forbid") })
-        #expect(skipped.fix.contains { $0.contains("overlap=queue") })
+        #expect(skipped.mend.contains { $0.contains("overlap=queue") })
 
         #expect(try await cluster.rota("job", "pause", "held", "--reason", "a test").code == 0)
         let tomorrow = Self.text(Date().addingTimeInterval(86_400)).prefix(10)
         let held = try await why("held", at: "\(tomorrow)T03:00:00Z", in: cluster)
         #expect(held.verdict == "paused")
-        #expect(held.fix == ["rota job resume held"])
+        #expect(held.mend == ["rota job resume held"])
         let paused = Date().addingTimeInterval(1)
         // What fell into a pause gets its verdict when the pause ends.
         _ = try await instant(of: "held", from: paused, called: "paused", in: cluster)
