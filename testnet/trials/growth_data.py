@@ -60,7 +60,8 @@ def insert_runs(table: str, size: Size) -> str:
             SELECT uid, tenant, name, n, {end} - i * {DAY} - n * 72000 / {size.jobs} * 1000 AS at, i = 0 AND name LIKE 'bad%' AS failed
             FROM (SELECT *, row_number() OVER (ORDER BY name) AS n FROM cursor WHERE name NOT IN ('second', 'later', 'last')) AS job,
                 {series(size.runs)}
-            UNION ALL SELECT uid, tenant, name, 0, {end} - i * 1000, i = 170 FROM cursor, {series(max(200, size.jobs * size.busy_runs))} WHERE name = 'second'
+            UNION ALL SELECT uid, tenant, name, 0, {end} - i * 1000, i = 170
+            FROM cursor, {series(max(200, size.jobs * size.busy_runs))} WHERE name = 'second'
         ) AS runs ORDER BY at;"""
 
 
