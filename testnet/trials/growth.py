@@ -4,12 +4,16 @@ It fails if an everyday command reads more than twice as much. Except in the sho
 """
 
 import contextlib
+import os
 import sys
 import time
 from collections.abc import Iterator
 from itertools import pairwise
+from pathlib import Path
 from statistics import median, median_low
+from tempfile import TemporaryDirectory
 from typing import NamedTuple
+from unittest.mock import patch
 
 from cluster import STORES, Cluster, eventually
 from growth_data import FAILING_JOBS, Size, add_jobs, fill_postgres, fill_sqlite
@@ -96,11 +100,11 @@ def filled(store: str, size: Size) -> Iterator[tuple[Cluster, Meter]]:
         yield cluster, meter
 
 
-def command_cost(cluster: Cluster, meter: Meter, name: str, laps: int, smaller: Cost | None, counts_node: bool) -> Cost:
+def command_cost(cluster: Cluster, meter: Meter, name: str, laps: int, smaller: Cost | None) -> Cost:
     """The least count of `laps` calls, or of up to twenty while it is too high, since background work can only add to a count."""
     run = cluster.ask("GET", "runs", job="bad0", limit=1)["items"][0]["id"]
     line, started = COMMANDS[name], cluster.folder / "started"
-    readers = ["m1", "n1", "logs"] if counts_node and name in USING_THE_NODE else ["m1"]
+    readers = ["m1", "n1", "logs"] if name in USING_THE_NODE else ["m1"]
     reads, times = [], []
     for lap in range(1, 21):
         eventually(lambda: not cluster.ask("GET", "runs", state="running")["items"])
@@ -135,12 +139,13 @@ def background_costs(cluster: Cluster, meter: Meter, store: str) -> dict[str, Co
 
 
 def measure(store: str, size: Size, smaller: dict[str, Cost], is_full: bool) -> dict[str, Cost]:
-    with filled(store, size) as (cluster, meter):
+    with TemporaryDirectory() as faults, patch.dict(os.environ, ROTA_TEST_FAULTS=faults), filled(store, size) as (cluster, meter):
         background = background_costs(cluster, meter, store) if is_full else {}
-        # A node's checks read hundreds of keys every few seconds, and on a busy machine no call fits between two of them.
-        counts_node = is_full or store != "etcd"
+        if store == "etcd":
+            # The notifier's scan reads hundreds of keys every few seconds, and on a busy machine no command fits between two scans.
+            Path(faults, "patrol.fail").touch()
         laps = 5 if is_full else 2
-        return {name: command_cost(cluster, meter, name, laps, smaller.get(name), counts_node) for name in COMMANDS} | background
+        return {name: command_cost(cluster, meter, name, laps, smaller.get(name)) for name in COMMANDS} | background
 
 
 def compare(store: str, size: Size, is_full: bool) -> list[str]:

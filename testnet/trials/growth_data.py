@@ -11,6 +11,7 @@ from growth_meters import psql
 
 DAY = 86_400_000
 FAILING_JOBS = 5
+BULK_LOAD = "PRAGMA synchronous = OFF; PRAGMA cache_size = -2000000;"
 FIELDS = """id, uid, instant, shard, shards, attempt, tenant, name, cause, detail, by_hand, retries, losses, fence, epoch, sequence, node,
     session, state, claimed_at, finished_at, exit_kind, exit"""
 
@@ -78,11 +79,12 @@ def fill_sqlite(cluster: Cluster, size: Size) -> None:
     # Threads of a killed process may hold the file for a moment longer.
     eventually(lambda: f":{path.stat().st_ino} " not in Path("/proc/locks").read_text())
     with contextlib.closing(sqlite3.connect(path)) as store:
-        store.executescript("PRAGMA synchronous = OFF; PRAGMA cache_size = -2000000;" + insert_runs("run", size))
+        store.executescript(BULK_LOAD + insert_runs("run", size))
     (path_of_logs,) = (cluster.folder / "n1").rglob("logs.db")
     with contextlib.closing(sqlite3.connect(path_of_logs, timeout=60)) as logs:
-        logs.executescript(f"""ATTACH '{path}' AS store; {insert_logs("store.run", size)}
-            INSERT INTO chunk(log, start, size, lines) SELECT log.id, start, size, lines FROM log, chunk WHERE log.id <> chunk.log""")
+        logs.executescript(f"""{BULK_LOAD} ATTACH '{path}' AS store; {insert_logs("store.run", size)}
+            INSERT INTO chunk(log, start, size, lines)
+            SELECT log.id, start, size, lines FROM chunk CROSS JOIN log WHERE log.id <> chunk.log""")
 
 
 def fill_postgres(cluster: Cluster, size: Size) -> None:

@@ -1,6 +1,7 @@
 """PostgreSQL behind a pooler, with few connections, and with a password that changes."""
 
 import os
+import re
 import subprocess
 from concurrent.futures import ThreadPoolExecutor, wait
 
@@ -35,6 +36,17 @@ def test_a_log_store_is_listed_while_it_refuses_writing_or_pruning(table: str, p
         eventually(is_listed, 300)
         psql(cluster.admin, f"GRANT {privilege} ON rota_logs.{table} TO cron")
         eventually(lambda: not is_listed(), 300)
+
+
+def test_runs_go_on_and_status_names_the_cause_while_no_connection_is_left_for_logs() -> None:
+    with CompanyCluster(nodes=1) as cluster:
+        cluster.prepare()
+        cluster.add({"tick": {"schedule": "* * * * * *", "shell": "echo tick", "overlap": "allow", "misfire": "all(1000)"}})
+        eventually(lambda: list(cluster.all("runs", state="succeeded")))
+        psql(cluster.admin, "ALTER ROLE cron CONNECTION LIMIT 1")
+        psql(cluster.admin, f"{DROP_ALL} AND application_name !~ '/({cluster.pid_of('m1')}|{cluster.pid_of('n1')})$'")
+        eventually(lambda: re.search("its log store fails[^']*too many connections", str(cluster.ask("GET", "cluster")["attention"])), 300)
+        cluster.check_no_time_was_missed()
 
 
 def test_a_fleet_shares_a_pooler_with_an_application(is_full: bool, monkeypatch: pytest.MonkeyPatch) -> None:
