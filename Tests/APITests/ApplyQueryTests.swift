@@ -14,6 +14,6 @@ func `an apply prunes`(set: String?, prunes: Bool, named: [ManifestKind], kinds:
     var query = ApplyQuery()
     query.marking = Marking(set)
     query.prunes = prunes
-    query.prunedKinds = named.map { Word($0) }
+    query.prunedKinds = named.map { OpenEnum($0) }
     #expect(query.pruned == kinds)
 }

@@ -54,7 +54,7 @@ import Vocabulary
     @Test func `is chosen by every filter that is given`() throws {
         let view = MessageView(message())
         func admits(_ name: String, _ value: String) throws -> Bool {
-            try MessagesQuery(query: [(name, value)]).admits(view)
+            try MessagesQuery(query: [(name, value)]).matches(view)
         }
         #expect(try admits("channel", "ops") && admits("state", "waiting") && admits("q", "SEE"))
         #expect(try !admits("channel", "x") && !admits("state", "sent") && !admits("q", "Monday"))

@@ -49,7 +49,7 @@ import Vocabulary
     )
     func `tells by its state whether it is over`(word: String, goesOn: Bool, end: RunState?) {
         let step = GraphView.Step(lenient: ["state": .string(word)])
-        #expect(step.goesOn == goesOn)
+        #expect(step.isInProgress == goesOn)
         #expect(step.end == end)
     }
 
@@ -60,9 +60,9 @@ import Vocabulary
 }
 
 @Suite struct `A backfill in parts` {
-    private func part(from day: Int, _ outcome: String) -> Written<BackfillView> {
+    private func part(from day: Int, _ outcome: String) -> Encoded<BackfillView> {
         let instant = Value.string("2026-01-0\(day)T00:00:00Z")
-        return Written(reading: [
+        return Encoded(reading: [
             "from": instant, "starts": 1, "counts": .object([outcome: 1, "unknown": 1]),
             "items": [["instant": instant, "outcome": .string(outcome)]], "later": .of(day),
         ])

@@ -22,9 +22,9 @@ import Vocabulary
         )
         document = OpenAPI.document(
             of: [
-                OpenAPI.Operation(put.about, access: "tenant editor", reach: .tenant),
-                OpenAPI.Operation(health.about, access: "anybody", reach: .open),
-                OpenAPI.Operation(Endpoints.runUnsaved.about, access: "editor", reach: .tenant),
+                OpenAPI.Operation(put.descriptor, access: "tenant editor", scope: .tenant),
+                OpenAPI.Operation(health.descriptor, access: "anybody", scope: .open),
+                OpenAPI.Operation(Endpoints.runUnsaved.descriptor, access: "editor", scope: .tenant),
             ],
             summary: "A post office."
         )

@@ -5,7 +5,7 @@ import Fields
 import Vocabulary
 
 struct ParcelView: Payload {
-    enum Size: String, Worded { case small, large }
+    enum Size: String, WireEnum { case small, large }
 
     struct Label: Payload {
         var text = ""
@@ -14,7 +14,7 @@ struct ParcelView: Payload {
     }
 
     var name = ""
-    var size = Word(Size.small)
+    var size = OpenEnum(Size.small)
     var sent: Instant?
     var label: Label?
     var note: String??
@@ -26,13 +26,13 @@ struct ParcelView: Payload {
         .always("sent", \.sent, "When."),
         .optional("label", \.label, "Its label."),
         .optional("note", \.note, "Null removes it.", as: "call first"),
-        .standard("weights", \.weights, "In grams."),
+        .defaulted("weights", \.weights, "In grams."),
     ])
 }
 
 struct ParcelQuery: Payload {
     var page = PageQuery()
-    var sizes: [Word<ParcelView.Size>] = []
+    var sizes: [OpenEnum<ParcelView.Size>] = []
     var isHeavy = false
     var from: Instant?
     var wait: Duration?
@@ -40,8 +40,8 @@ struct ParcelQuery: Payload {
     static let table = FieldTable<Self>(
         .fields(of: \.page),
         [
-            .standard("size", \.sizes, "Only these."),
-            .standard("heavy", \.isHeavy, "Only heavy ones."),
+            .defaulted("size", \.sizes, "Only these."),
+            .defaulted("heavy", \.isHeavy, "Only heavy ones."),
             .optional("from", \.from, "Since when."),
             .optional("wait", \.wait, "How long.", format: .duration(in: .zero ... .seconds(9))),
         ]

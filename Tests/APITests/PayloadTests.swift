@@ -11,7 +11,7 @@ import Vocabulary
     @Test func `reads what it writes`() throws {
         let parcel = ParcelView { parcel in
             parcel.name = "books"
-            parcel.size = Word(.large)
+            parcel.size = OpenEnum(.large)
             parcel.sent = Instant(unixSeconds: 1_800_000_000)
             parcel.label = ParcelView.Label { $0.text = "up" }
             parcel.note = "ring"
@@ -42,7 +42,7 @@ import Vocabulary
         let later: Value = [
             "name": "books", "size": "huge", "label": ["text": "up", "ink": "red"],
         ]
-        let parcel = Written<ParcelView>(reading: later.with(["insured": true]))
+        let parcel = Encoded<ParcelView>(reading: later.with(["insured": true]))
         #expect(parcel.size.text == "huge" && parcel.size.known == nil && parcel.size != .small)
         #expect(parcel.label?.text == "up")
         #expect(parcel.value == later.with(["insured": true]))
@@ -75,7 +75,7 @@ import Vocabulary
 
     @Test func `fills a page by its size as JSON`() {
         let parcel = ParcelView { $0.name = String(repeating: "x", count: PageLimits.bytes / 3) }
-        var page = ListPage<Written<ParcelView>>()
+        var page = ListPage<Encoded<ParcelView>>()
         let taken = ["a", "b", "c"].map { page.add(parcel, cursor: $0) }
         #expect(taken == [true, true, false])
         #expect(Listing<ParcelView, Nothing>(page).value["next"] == "b")

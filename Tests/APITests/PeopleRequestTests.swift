@@ -41,10 +41,10 @@ import Vocabulary
 
     /// A tenant's admin may do that much to a user who has rights elsewhere.
     @Test func `is of the role alone only if it removes nothing else either`() throws {
-        #expect(try UserChangeRequest(checking: ["role": .null]).isRoleAlone)
+        #expect(try UserChangeRequest(checking: ["role": .null]).changesOnlyRole)
         for other in ["mail", "language", "zone", "cluster_role"] {
             let patch = Value.object(["role": "reader", other: .null])
-            #expect(try !UserChangeRequest(checking: patch).isRoleAlone, "\(other)")
+            #expect(try !UserChangeRequest(checking: patch).changesOnlyRole, "\(other)")
         }
     }
 

@@ -15,7 +15,7 @@ import Vocabulary
     @Test func `are read by their types, and lists add up`() throws {
         let query = try read("limit=7&size=large,small&size=large&heavy=1&wait=2s&tenant=shop")
         #expect(query.page == PageQuery(limit: 7))
-        #expect(query.sizes == [Word(.large), Word(.small), Word(.large)])
+        #expect(query.sizes == [OpenEnum(.large), OpenEnum(.small), OpenEnum(.large)])
         #expect(query.isHeavy && query.wait == .seconds(2))
     }
 
@@ -28,7 +28,7 @@ import Vocabulary
 
     @Test func `take the word that is stored for a running run, as earlier releases do`() throws {
         let query = try RunFilterQuery(query: [("state", "open,running")])
-        #expect(query.states == [Word(.open), Word(.open)])
+        #expect(query.states == [OpenEnum(.open), OpenEnum(.open)])
     }
 
     @Test func `leave a filter out if its word is empty`() throws {

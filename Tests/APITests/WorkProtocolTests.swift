@@ -14,7 +14,7 @@ import Workers
 
     private func item(_ state: WorkReport.State) throws -> WorkReport.Item {
         var report = try ReportRequest(checking: try #require(ReportRequest.example))
-        report.runs[0].state = Word(state)
+        report.runs[0].state = OpenEnum(state)
         return try #require(try WorkReport(report.value, tenant: "acme").items.first)
     }
 
@@ -54,8 +54,8 @@ import Workers
         answer.runs["refused"] = WorkAnswer.refusal
         let view = try LeasesView(checking: answer.value)
         #expect(view.value == answer.value)
-        #expect(view.orders["killed"]?.graceMilliseconds == 10_000)
-        #expect(view.orders["ended"]?.hasTakenEnd == true)
+        #expect(view.instructions["killed"]?.graceMilliseconds == 10_000)
+        #expect(view.instructions["ended"]?.isResultAccepted == true)
     }
 
     @Test func `has every field that a node tells of a worker`() throws {

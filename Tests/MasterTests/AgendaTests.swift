@@ -34,8 +34,8 @@ import Vocabulary
                 Pause(reason: "", since: hour($0), until: hour($1))
             }
         }
-        #expect(table.items.map(\.instants) == [[0, 1, 6, 7].map(hour)])
-        #expect(table.items.map { [$0.starts, $0.takenOut] } == [[4, 4]])
+        #expect(table.items.map(\.scheduledTimes) == [[0, 1, 6, 7].map(hour)])
+        #expect(table.items.map { [$0.starts, $0.suppressedStarts] } == [[4, 4]])
     }
 
     @Test func `counts a month of seconds, and has paused jobs last`() throws {
@@ -44,7 +44,7 @@ import Vocabulary
         try add("second", "* * * * * *", to: &table)
         try add("never", "0 0 1 1 *", to: &table)
         #expect(
-            table.items.map { [$0.starts, $0.instants.count, $0.takenOut] } == [
+            table.items.map { [$0.starts, $0.scheduledTimes.count, $0.suppressedStarts] } == [
                 [2_678_400, 50, 0], [0, 0, 31],
             ]
         )

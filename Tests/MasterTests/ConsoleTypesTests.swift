@@ -12,7 +12,7 @@ import Testing
         let endpoints = MasterAPI.routes(yard.master.parts).compactMap(\.endpoint)
         try await yard.end()
         var types = TypeScript()
-        let payloads = endpoints.flatMap { [$0.answerType] + $0.lineTypes } + [ProblemView.self]
+        let payloads = endpoints.flatMap { [$0.responseType] + $0.lineTypes } + [ProblemView.self]
         for payload in payloads { types.add(payload) }
         let text = """
             // Generated from the tables of the API's answers; do not edit. To renew it: make

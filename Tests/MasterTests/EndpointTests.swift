@@ -11,8 +11,8 @@ import Vocabulary
 @Suite(.tags(.integration)) struct `Every endpoint` {
     /// Those that no master serves.
     private static let ofNodes = [
-        Endpoints.nodeStatus.about, Endpoints.jobFeed.about, Endpoints.callback.about,
-        Endpoints.pollWork.about, Endpoints.reportWork.about, Endpoints.declareJobs.about,
+        Endpoints.nodeStatus.descriptor, Endpoints.jobFeed.descriptor, Endpoints.callback.descriptor,
+        Endpoints.pollWork.descriptor, Endpoints.reportWork.descriptor, Endpoints.declareJobs.descriptor,
     ]
 
     private let endpoints: [EndpointDescription]
@@ -24,12 +24,12 @@ import Vocabulary
     }
 
     private var payloads: [any Payload.Type] {
-        endpoints.flatMap { [$0.queryType, $0.bodyType, $0.answerType] + $0.lineTypes }
+        endpoints.flatMap { [$0.queryType, $0.bodyType, $0.responseType] + $0.lineTypes }
     }
 
     @Test func `has a step for each pair of braces in its pattern`() {
         #expect(!endpoints.isEmpty)
-        #expect(endpoints.filter { $0.stepCount != $0.captures.count }.map(\.pattern) == [])
+        #expect(endpoints.filter { $0.segmentCount != $0.captures.count }.map(\.pattern) == [])
     }
 
     /// A field that is tied to another one's property does not come back as it was.

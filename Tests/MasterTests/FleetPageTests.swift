@@ -28,11 +28,11 @@ struct `Pages of members and starts` {
     }
 
     @Test func `of members end at their bytes, and without a limit at nothing else`() {
-        func page(of names: [String], troubles: [String] = []) -> ListPage<Written<MemberView>> {
+        func page(of names: [String], troubles: [String] = []) -> ListPage<Encoded<MemberView>> {
             let members = names.map { name in
                 MemberView { member in
-                    member.news.name = NodeName(name)
-                    member.troubles = troubles
+                    member.gossiped.name = NodeName(name)
+                    member.incidents = troubles
                 }
             }
             return PageQuery().page(of: members)

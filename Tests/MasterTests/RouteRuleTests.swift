@@ -177,5 +177,5 @@ import Vocabulary
 }
 
 extension Call {
-    fileprivate var watches: Bool { request.parameter("watch").flatMap(Toggle.says) ?? false }
+    fileprivate var watches: Bool { request.parameter("watch").flatMap(QueryBoolean.parse) ?? false }
 }

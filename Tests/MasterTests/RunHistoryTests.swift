@@ -135,7 +135,7 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         var tally = SearchTally(limit: 50)
         var lines = LogHitsView { $0.count = 1 }
         lines.hits = [
-            Written(LogLineView { $0.text = String(repeating: "x", count: PageLimits.bytes / 4) })
+            Encoded(LogLineView { $0.text = String(repeating: "x", count: PageLimits.bytes / 4) })
         ]
         for number in 0..<5 { tally.add(run(.failed, on: number), lines) }
         #expect(tally.searched == 2)

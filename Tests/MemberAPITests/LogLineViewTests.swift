@@ -24,7 +24,7 @@ import Vocabulary
         let read = documents.map { document in
             switch LogEntry(document) {
             case .line(let line): "line \(line.text)"
-            case .stretch(let size): "stretch \(size)"
+            case .segment(let size): "stretch \(size)"
             case .end(let closing): "\(closing.end) \(closing.missing?.count ?? 0)"
             case nil: "nothing"
             }

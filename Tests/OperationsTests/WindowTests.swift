@@ -164,7 +164,7 @@ extension Workshop {
         #expect(try await shop.catchUp() == [])
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == [])
-        #expect(try await shop.windows().map(\.behind) == [["sync"]])
+        #expect(try await shop.windows().map(\.jobsToCatchUp) == [["sync"]])
         let before = try await shop.store.ledger(under: LedgerKind.window.prefix)
         try await shop.skipUntilNow("sync")
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
@@ -217,7 +217,7 @@ extension Workshop {
         let versions = try await shop.store.ledger(under: LedgerKind.version.prefix)
         try await shop.store.post(versions.map { .remove($0.key) })
         #expect(try await shop.catchUp() == ["sync 2"])
-        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-skips-unexplained"])
+        #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-skips-unexplained"])
         let options = BackfillOptions(from: Workshop.hour(1), to: Workshop.hour(2))
         _ = try await shop.operations.backfill("sync", options, as: .editor)
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
@@ -229,7 +229,7 @@ extension Workshop {
         try await edit(["schedule": "@every 1s"])
         try await shop.move(to: 4, skipping: ["sync"])
         #expect(try await shop.catchUp() == [])
-        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-outgrown"])
+        #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-outgrown"])
     }
 
     private func edit(_ patch: Value, of job: String = "sync") async throws {
@@ -265,7 +265,7 @@ extension Workshop {
         let versions = try await shop.store.ledger(under: LedgerKind.version.prefix)
         try await shop.store.post(versions.map { .remove($0.key) })
         #expect(try await shop.catchUp() == [])
-        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-cut-unexplained"])
+        #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-cut-unexplained"])
     }
 
     @Test func `goes on with a chain that was cut, once no other pause holds it`() async throws {
@@ -277,7 +277,7 @@ extension Workshop {
         try await shop.move(to: 3)
         _ = try await shop.operations.pause("load", until: Workshop.hour(4), as: .editor)
         #expect(try await shop.catchUp() == [])
-        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-awaits-pause"])
+        #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-awaits-pause"])
         try await shop.move(to: 4)
         #expect(try await shop.catchUp() == ["load 2"])
     }
@@ -355,7 +355,7 @@ extension Workshop {
         _ = try await shop.store.acceptHistory()
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == [])
-        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-in-doubt"])
+        #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-in-doubt"])
         let options = BackfillOptions(from: Workshop.hour(1), to: Workshop.hour(2), isAgain: true)
         _ = try await shop.operations.backfill("sync", options, as: .editor)
         #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
@@ -373,7 +373,7 @@ extension Workshop {
         }
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == ["load 2"])
-        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-overtaken"])
+        #expect(try await shop.windows().map(\.catchUpFailure?.code) == ["window-overtaken"])
     }
 
     @Test func `has a job wait until its precondition is caught up`() async throws {

@@ -7,7 +7,7 @@ import Testing
     @Test(arguments: CallbackRequest.End.allCases)
     func `has the fields that a runner reads`(end: CallbackRequest.End) throws {
         var request = CallbackRequest()
-        request.state = Word(end)
+        request.state = OpenEnum(end)
         request.message = "no such file"
         let outcome = try CallbackOutcome(body: JSON.bytes(request.value))
         #expect(outcome == CallbackOutcome(succeeded: end == .succeeded, message: "no such file"))

@@ -27,7 +27,7 @@ package enum LocalDoctor {
         as program: MemberProgram,
         read: (Invocation) throws -> MemberSettings
     ) async -> Int32 {
-        let items: [Written<FindingView>]
+        let items: [Encoded<FindingView>]
         do {
             items = try await program.withSettings(invocation, for: program.options) { given in
                 guard let user = user(of: given) else { return notSetUp(program) }
@@ -54,7 +54,7 @@ package enum LocalDoctor {
         return HostUser.ownID == 0 ? HostUser.owner(of: folder) ?? .own : .own
     }
 
-    private static func notSetUp(_ program: MemberProgram) -> [Written<FindingView>] {
+    private static func notSetUp(_ program: MemberProgram) -> [Encoded<FindingView>] {
         let finding = Finding.warn(
             .settings,
             "it is not set up on this host",
@@ -66,7 +66,7 @@ package enum LocalDoctor {
     private static func examine(
         _ settings: MemberSettings,
         _ program: MemberProgram
-    ) async throws -> [Written<FindingView>] {
+    ) async throws -> [Encoded<FindingView>] {
         let name = settings.name.text
         let manager = try CertificateManager.of(
             settings,

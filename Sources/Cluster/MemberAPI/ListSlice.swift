@@ -23,7 +23,7 @@ package struct ListSlice<Item> {
         of views: [View],
         more: More = More()
     ) -> Listing<View, More> {
-        var page = ListPage<Written<View>>(next: next)
+        var page = ListPage<Encoded<View>>(next: next)
         for (view, cursor) in zip(views, cursors) {
             guard page.add(view, cursor: cursor) else { break }
         }

@@ -6,7 +6,7 @@ package import HTTPService
 internal import Vocabulary
 
 /// A request decoded into its endpoint's types.
-package struct APIRequest<Path: PathSteps, Query: Payload, Body: Payload>: Sendable {
+package struct APIRequest<Path: PathParameters, Query: Payload, Body: Payload>: Sendable {
     /// The caller, tenant and headers of the request.
     package let call: Call
     package let path: Path
@@ -44,9 +44,9 @@ extension Route {
             @escaping @Sendable (APIRequest<Path, Query, Body>) async throws(Problem) ->
             Reply<Answer>
     ) {
-        let about = endpoint.about
+        let about = endpoint.descriptor
         let captures = about.captures
-        let takesBytes = about.traits.contains(.takesBytes)
+        let takesBytes = about.traits.contains(.readsRawBody)
         self.init(
             about.method.rawValue,
             about.pattern,
@@ -56,7 +56,7 @@ extension Route {
         ) { call async throws(Problem) in
             let request = APIRequest(
                 call: call,
-                path: Path(steps: captures.map(call.capture)),
+                path: Path(segments: captures.map(call.capture)),
                 query: try Query(query: call.request.query),
                 body: takesBytes ? Body() : try Body(of: call, isStrict: access.isStrict)
             )
@@ -107,6 +107,6 @@ extension Parameter {
 extension BodyRule {
     fileprivate init(_ endpoint: EndpointDescription) {
         let names = endpoint.body?.fields.map(\.name) ?? []
-        self = endpoint.traits.contains(.takesBytes) ? .bytes : .only(names, not: endpoint.refusals)
+        self = endpoint.traits.contains(.readsRawBody) ? .bytes : .only(names, not: endpoint.unsupportedFields)
     }
 }

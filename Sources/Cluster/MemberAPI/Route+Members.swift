@@ -39,13 +39,13 @@ extension Route {
 
     /// The route's OpenAPI description; `nil` for a members-only route.
     private var operation: OpenAPI.Operation? {
-        let reach: OpenAPI.Operation.Reach
+        let reach: OpenAPI.Operation.Scope
         switch access {
         case .cluster: return nil
         case .open: reach = .open
         case .role, .roleOrApp: reach = .tenant
         case .signedIn, .clusterRole, .worker: reach = .other
         }
-        return endpoint.map { OpenAPI.Operation($0, access: access.words, reach: reach) }
+        return endpoint.map { OpenAPI.Operation($0, access: access.words, scope: reach) }
     }
 }

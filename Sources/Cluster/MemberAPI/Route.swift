@@ -100,9 +100,9 @@ extension Route {
             guard isFirst || parameter.form == .words else {
                 throw Refusals.requests.parameterRepeated(name)
             }
-            guard parameter.form != .toggle || Toggle.says(value) != nil else {
+            guard parameter.form != .toggle || QueryBoolean.parse(value) != nil else {
                 let shown = String(value.prefix(40)).plain
-                throw Refusals.queries.notAFlag(name, shown)
+                throw Refusals.queries.notABoolean(name, shown)
             }
         }
     }

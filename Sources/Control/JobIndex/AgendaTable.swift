@@ -52,19 +52,19 @@ package struct AgendaTable {
             defer { start = end }
             let count = schedule.count(in: start..<end)
             guard !stretch.isPaused else {
-                item.takenOut += count
+                item.suppressedStarts += count
                 continue
             }
             item.starts += count
             var last = start.advanced(by: .zero - Self.tick)
-            while item.instants.count < Self.instantLimit, let due = schedule.next(after: last),
+            while item.scheduledTimes.count < Self.instantLimit, let due = schedule.next(after: last),
                 due < end
             {
-                item.instants.append(due)
+                item.scheduledTimes.append(due)
                 last = due
             }
         }
-        guard item.starts + item.takenOut > 0 else { return }
+        guard item.starts + item.suppressedStarts > 0 else { return }
         found.append(item)
         guard found.count > 2 * limit else { return }
         found = items
@@ -73,7 +73,7 @@ package struct AgendaTable {
 }
 
 extension AgendaView.Job {
-    fileprivate var first: Instant { instants.first ?? .endOfTime }
+    fileprivate var first: Instant { scheduledTimes.first ?? .endOfTime }
 }
 
 /// The current and planned pauses that have an end, each with the jobs that share it.

@@ -76,7 +76,7 @@ extension Operations {
         _ patch: UserChangeRequest,
         as caller: Caller
     ) async throws(Problem) -> ChangedUser {
-        try await changeUser(name, "user.update", isRoleAlone: patch.isRoleAlone, caller) {
+        try await changeUser(name, "user.update", isRoleAlone: patch.changesOnlyRole, caller) {
             user,
             state throws(Problem) in
             let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)

@@ -14,7 +14,7 @@ extension Operations {
         before cursor: Int64 = .max,
         limit: Int = PageLimits.items,
         as caller: Caller
-    ) async throws(Problem) -> ListPage<Written<JobVersionView>> {
+    ) async throws(Problem) -> ListPage<Encoded<JobVersionView>> {
         let found = try await tenancy.objectOrTombstone(caller.job(name))
         let record = if let found { found } else { try await editor.record(caller.job(name)) }
         let present = record.version.rawValue
@@ -23,7 +23,7 @@ extension Operations {
             limit: limit
         )
         let all = former.documents + (present < cursor ? [EditTrail.version(of: record)] : [])
-        var page = ListPage<Written<JobVersionView>>(limit: limit)
+        var page = ListPage<Encoded<JobVersionView>>(limit: limit)
         // Leave the oldest version of a partial read to the next page, which has its predecessor.
         for index in all.indices.dropFirst(former.isAll ? 0 : 1).reversed() {
             // The UUID allows pinging the job, which counts as starting it.

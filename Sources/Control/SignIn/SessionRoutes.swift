@@ -147,9 +147,9 @@ struct SessionRoutes: Sendable {
     ) async throws(Problem) -> CallerView {
         var view = CallerView()
         view.name = principal.name
-        view.kind = Word(principal.isMember ? .member : principal.token == nil ? .user : .token)
+        view.kind = OpenEnum(principal.isMember ? .member : principal.token == nil ? .user : .token)
         view.tenant = tenant
-        view.role = principal.role(in: tenant).map(Word.init)
+        view.role = principal.role(in: tenant).map(OpenEnum.init)
         view.rights = RightsView(roles: principal.roles, clusterRole: principal.clusterRole)
         view.app = principal.scope?.app
         view.expires = principal.scope?.expires

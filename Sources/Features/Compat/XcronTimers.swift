@@ -97,7 +97,7 @@ struct XcronTimers {
         // Set the timer again first, because cancelling has no effect on a finished timer.
         var again = TimerRequest()
         again.delay = Self.keeping
-        again.existing = Word(.replace)
+        again.existing = OpenEnum(.replace)
         let items = [TimerItem(.set, id.text, again), TimerItem(.cancel, id.text)]
         _ = try await operations.changeTimers(of: id.job, items, as: caller)
     }

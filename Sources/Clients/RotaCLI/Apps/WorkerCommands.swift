@@ -41,7 +41,7 @@ enum WorkerCommands {
         var facts = FactSheet(columns, of: found.content)
         facts.add("slots", found.slots?.description)
         if found.isAppPaused { facts.add("paused", "its app; rota worker resume \(found.app)") }
-        facts.add("seen", found.seen.map(session.times.inFull))
+        facts.add("seen", found.lastSeen.map(session.times.inFull))
         for run in found.runs ?? [] { facts.add("run", run.text) }
         session.print(found.value, as: "worker/\(name)", facts: facts)
         return .done

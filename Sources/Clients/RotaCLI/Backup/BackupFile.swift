@@ -67,7 +67,7 @@ struct BackupWriter {
 /// Reads a verified backup, keeping one page in memory at a time.
 struct BackupReader {
     /// The first page, which names the backup.
-    private(set) var head = Written<BackupHead>(reading: .null)
+    private(set) var head = Encoded<BackupHead>(reading: .null)
     /// The totals over all pages.
     private(set) var summary = BackupSummary()
     /// The file offsets of the pages after the first, in restore order.
@@ -92,12 +92,12 @@ struct BackupReader {
     }
 
     /// The page at one of ``offsets``.
-    func page(at offset: Int) throws(Failure) -> Written<BackupContents> {
+    func page(at offset: Int) throws(Failure) -> Encoded<BackupContents> {
         file.offset = offset
         guard let page = Wire.value(try line()) else {
             throw damaged("It changed while it was read.")
         }
-        return Written(reading: page)
+        return Encoded(reading: page)
     }
 
     private func checkVersion() throws(Failure) {
@@ -142,7 +142,7 @@ struct BackupReader {
                 largeOffsets.append(offset)
             }
             if head.value == .null {
-                head = Written(reading: tree)
+                head = Encoded(reading: tree)
             } else if contents.objects != nil {
                 list.append(offset)
             } else if contents.timers != nil {

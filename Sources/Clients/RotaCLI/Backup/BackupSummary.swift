@@ -16,13 +16,13 @@ struct BackupSummary {
 
     private var mark = BackupMarkView()
     private var counts: [String: Int] = [:]
-    private var missing: [Written<BackupContents.MissingLog>] = []
+    private var missing: [Encoded<BackupContents.MissingLog>] = []
 
     var id: String { mark.id }
-    var made: Instant { mark.made }
+    var made: Instant { mark.created }
 
     mutating func add(_ page: BackupPage) {
-        if let named = page.head.mark { mark = BackupMarkView(lenient: named) }
+        if let named = page.head.identity { mark = BackupMarkView(lenient: named) }
         counts.merge(page.contents.counts ?? [:], uniquingKeysWith: &+)
         missing += (page.contents.missing ?? []).prefix(Self.namedLimit - missing.count)
     }

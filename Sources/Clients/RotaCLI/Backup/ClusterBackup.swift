@@ -159,7 +159,7 @@ enum ClusterBackup {
     }
 
     private static func post<Answer>(
-        _ question: Question<Answer>,
+        _ question: EndpointRequest<Answer>,
         _ session: Session
     ) async throws(Failure) -> Answer {
         try await persisting(session) { () async throws(Failure) in

@@ -60,12 +60,12 @@ enum Calendars {
         return reader.date(at: instant)
     }
 
-    private static func find(_ session: Session) async throws(Failure) -> Written<CalendarView> {
+    private static func find(_ session: Session) async throws(Failure) -> Encoded<CalendarView> {
         try await session.api.get(Endpoints.calendar(session.invocation.argument("NAME") ?? ""))
     }
 
     private static func head(
-        _ calendar: Written<CalendarView>,
+        _ calendar: Encoded<CalendarView>,
         _ page: YearPage,
         _ session: Session
     ) -> String {
@@ -79,7 +79,7 @@ enum Calendars {
             "year": "\(page.year), \(page.dates.count.counted("day")) of it",
         ])
         for period in spec.entries(\.periods) { facts.add("period", period) }
-        ObjectNoun.addCommonFacts(of: Written(reading: calendar.value), to: &facts, session)
+        ObjectNoun.addCommonFacts(of: Encoded(reading: calendar.value), to: &facts, session)
         return facts.text(styler: session.settings.styler)
     }
 

@@ -61,7 +61,7 @@ enum ClusterKeys {
 
     static func add(_ session: Session) async throws(Failure) -> ExitCode {
         var body = KeyRequest()
-        body.forgotten = session.invocation.texts("forget").map { NodeName($0) }
+        body.excluded = session.invocation.texts("forget").map { NodeName($0) }
         let key = try await session.api.change(Endpoints.addKey(body: body)).answer
         let id = key.head.id
         let lacking = try await waited(for: id, session)

@@ -10,7 +10,7 @@ enum ClusterStatus {
         let cluster = try await allMembers(session)
         let members = cluster.items.map(\.content)
         let troubles = members.flatMap { member in
-            member.troubles.map { (name: member.name.text.plain, words: $0.plain) }
+            member.incidents.map { (name: member.name.text.plain, words: $0.plain) }
         }
         let code: ExitCode = troubles.isEmpty ? .done : .failed
         let format = session.settings.format
@@ -43,7 +43,7 @@ enum ClusterStatus {
     /// Masters of release 0.2.0 return one page, and reject `limit`.
     private static func allMembers(
         _ session: Session
-    ) async throws(Failure) -> Written<MemberListing> {
+    ) async throws(Failure) -> Encoded<MemberListing> {
         var page = try await session.api.get(Endpoints.members())
         var items = page.items
         var cursor = ""
@@ -69,7 +69,7 @@ enum ClusterStatus {
         }
         let facts = [
             states.joined(separator: ", "), "as \(observer.name) sees it",
-            "revision \(observer.revision)", "key \(observer.usedKey)",
+            "revision \(observer.revision)", "key \(observer.activeKey)",
         ]
         let verdict = troubles == 0 ? "all are well" : troubles.counted("trouble")
         return facts.joined(separator: " · ").plain + " · "

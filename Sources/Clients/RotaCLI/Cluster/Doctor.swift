@@ -17,7 +17,7 @@ enum Doctor {
 
     private static func ofCluster(
         _ session: Session
-    ) async throws(Failure) -> [Written<FindingView>] {
+    ) async throws(Failure) -> [Encoded<FindingView>] {
         if session.canAsk { session.note("Asking every member …") }
         do {
             return try await session.longTimeoutAPI.get(Endpoints.checks()).items
@@ -32,8 +32,8 @@ enum Doctor {
         }
     }
 
-    private static func ofThisHost(_ session: Session) throws(Failure) -> [Written<FindingView>] {
-        let findings = ["master", "node"].flatMap { role -> [Written<FindingView>] in
+    private static func ofThisHost(_ session: Session) throws(Failure) -> [Encoded<FindingView>] {
+        let findings = ["master", "node"].flatMap { role -> [Encoded<FindingView>] in
             var words = ["doctor"]
             if let folder = session.invocation.text("config-folder") {
                 let path = "\(folder)/\(role).conf"

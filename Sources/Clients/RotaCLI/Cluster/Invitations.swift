@@ -9,7 +9,7 @@ internal import Vocabulary
 enum Invitations {
     static func invite(_ session: Session) async throws(Failure) -> ExitCode {
         var body = InvitationRequest()
-        body.role = session.invocation.text("role").map(Word.init(text:))
+        body.role = session.invocation.text("role").map(OpenEnum.init(text:))
         body.lifetime = session.invocation.duration("ttl")
         let made = try await session.api.change(Endpoints.invite(body: body)).answer
         if let text = session.settings.format.text(of: made.value, as: [made.text]) {

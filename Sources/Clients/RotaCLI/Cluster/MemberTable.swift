@@ -27,11 +27,11 @@ struct MemberTable {
         TextTable(columns, of: members)
     }
 
-    private static let states = MemberState.spoken.map(\.word) + ["stale", "draining"]
+    private static let states = MemberState.exposedCases.map(\.word) + ["stale", "draining"]
 
     private static let always = [
         Field(.elastic("NAME")) { Cell($0.name.text, .bold) },
-        Field(.fixed("ROLE").of(MemberRole.spoken.map(\.word))) { Cell($0.role.text) },
+        Field(.fixed("ROLE").of(MemberRole.exposedCases.map(\.word))) { Cell($0.role.text) },
         Field(.fixed("STATE").of(states)) { StateSign.cell(stateWord($0)) },
         Field(.fixed("RUNS")) { Cell(runs($0)) },
         Field(.fixed("REVISION")) { Cell($0.revision.description) },

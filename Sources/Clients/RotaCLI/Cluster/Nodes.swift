@@ -34,7 +34,7 @@ enum Nodes {
         }
         var facts = FactSheet(MemberTable(.whole, clocks: true).columns, of: node.content)
         facts.add("deadline", node.deadline.map(session.times.inFull))
-        for trouble in node.troubles { facts.add("warning", trouble) }
+        for trouble in node.incidents { facts.add("warning", trouble) }
         session.print(node.value, as: node.title, facts: facts)
         return .done
     }
@@ -48,7 +48,7 @@ enum Nodes {
         }
         let open = RunsQuery { query in
             query.filter.node = name
-            query.filter.states = [Word(.open)]
+            query.filter.states = [OpenEnum(.open)]
         }
         let runs = try await session.api.list(Endpoints.runs(query: open), limit: 100)
         let effect =
@@ -85,11 +85,11 @@ enum Nodes {
             as: ["node/\(name)"]
         )
         if lost > 0 { session.note("Their processes may live on: end them on its host.") }
-        for other in node.othersOfItsHost.map(\.text) {
+        for other in node.sameHostMembers.map(\.text) {
             session.note("Its host still gets keys as \(other.plain): rota node rm \(other.plain)")
         }
         session.note("If others have its disk, change the store's password and the secrets it had.")
-        if node.knewAuthority {
+        if node.hadAuthorityKey {
             session.note("It had the authority's key, too: rota-master authority generate --help")
         }
         return .done
@@ -100,7 +100,7 @@ enum Nodes {
     }
 
     private static func ask(
-        _ question: Question<DrainView>,
+        _ question: EndpointRequest<DrainView>,
         of name: NodeName,
         done: String,
         _ session: Session
@@ -118,5 +118,5 @@ enum Nodes {
 
 extension MemberView {
     /// The name that `-o name` prints; masters use `node/` too, as node commands handle them.
-    var title: String { "node/\(news.name)" }
+    var title: String { "node/\(gossiped.name)" }
 }

@@ -22,13 +22,13 @@ enum Status {
             let lines = await lastLines(in: cluster.content, session)
             session.print(attentionText(cluster.content, lines, session))
         }
-        for (tenant, count) in cluster.elsewhere.sorted(by: { $0.key < $1.key }) {
+        for (tenant, count) in cluster.otherTenants.sorted(by: { $0.key < $1.key }) {
             session.print(
                 "\(needing(count)) in \(tenant.plain): rota status --tenant \(tenant.plain)\n"
             )
         }
         guard cluster.tenant != "*" else { return .done }
-        guard !cluster.isReading else {
+        guard !cluster.isLoadingJobs else {
             session.note("The next starts are not known yet; rota next waits for them.")
             return .done
         }
@@ -42,7 +42,7 @@ enum Status {
         let place = [settings.cluster.tenant, settings.cluster.shownURLs.first]
             .compactMap { $0 }
         let hasTenant = session.api.missingTenantNote == nil
-        let isWell = attention == 0 && cluster.elsewhere.isEmpty
+        let isWell = attention == 0 && cluster.otherTenants.isEmpty
         var needs = isWell ? "all is well" : attention == 0 ? "others need you" : needing(attention)
         if !hasTenant { needs = "no such tenant" }
         let facts = [
@@ -64,7 +64,7 @@ enum Status {
         in cluster: ClusterView,
         _ session: Session
     ) async -> [RunID: String] {
-        guard cluster.attention.contains(where: { $0.kind == Word(.failing) }) else { return [:] }
+        guard cluster.attention.contains(where: { $0.kind == OpenEnum(.failing) }) else { return [:] }
         let list = await ifAvailable { try await session.api.get(Endpoints.attention()) }
         var lines: [RunID: String] = [:]
         for item in list?.content.items ?? [] {
@@ -91,17 +91,17 @@ enum Status {
             let hint = item.hint.plain.inTenant(other)
             let end = item.run.flatMap { lastLines[$0] }.map { "\n      \($0.plain)\n" } ?? "\n"
             return "  " + (item.silence == nil ? styler.apply(.warning, "!") : "–") + " "
-                + name.filled(to: width) + "  " + session.times.localized(item.what.plain)
+                + name.filled(to: width) + "  " + session.times.localized(item.summary.plain)
                 + (marks.isEmpty ? "" : " (\(marks))")
                 + (hint.isEmpty ? "" : "    \(styler.apply(.dim, hint))") + end
         }.joined()
     }
 
     private static func marks(of item: AttentionView, _ times: TimeText) -> [String] {
-        let others = item.troubles.dropFirst().map(\.text).joined(separator: ", ")
+        let others = item.incidentKinds.dropFirst().map(\.text).joined(separator: ", ")
         return [
             item.isUnstable ? "unstable" : nil, item.isPaused ? "paused" : nil,
-            item.wellSince.map {
+            item.healthySince.map {
                 "well since \(times.absolute(Instant(unixSeconds: $0.unixSeconds)))"
             },
             others.isEmpty ? nil : "also \(others)",

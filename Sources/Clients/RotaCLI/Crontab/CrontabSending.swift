@@ -17,7 +17,7 @@ enum CrontabSending {
         _ plan: inout CrontabPlan,
         _ session: Session
     ) async throws(Failure) -> [String] {
-        let trial = ApplyQuery { $0.trial.isDryRun = true }
+        let trial = ApplyQuery { $0.dryRun.isDryRun = true }
         while !plan.jobs.isEmpty {
             var changed: [String] = []
             var reasons: [Int: String] = [:]
@@ -97,7 +97,7 @@ enum CrontabSending {
         let start: Int
         var items: [Value] = []
 
-        func question(_ query: ApplyQuery) -> Question<AppliedView> {
+        func question(_ query: ApplyQuery) -> EndpointRequest<AppliedView> {
             Endpoints.apply(query: query, body: ApplyRequest(items))
         }
     }

@@ -52,11 +52,11 @@ struct DevCluster {
         let manifests = try Wire.manifests(bytes, from: plan.examplesFile)
         let trial = try await api.change(
             Endpoints.apply(
-                query: ApplyQuery { $0.trial.isDryRun = true },
+                query: ApplyQuery { $0.dryRun.isDryRun = true },
                 body: ApplyRequest(manifests)
             )
         ).answer
-        let taken = trial.content.results.filter { $0.action == Word(.update) }.map(\.title)
+        let taken = trial.content.results.filter { $0.action == OpenEnum(.update) }.map(\.title)
         guard taken.isEmpty else {
             throw Failure(
                 .conflict,

@@ -28,7 +28,7 @@ enum Backfills {
             orSay: "There are no backfills.",
             columns: columns(session.times.near)
         )
-        if page.more.isThere { session.note("There are older ones; --limit lists more.") }
+        if page.more.hasMore { session.note("There are older ones; --limit lists more.") }
         return .done
     }
 
@@ -85,7 +85,7 @@ enum Backfills {
         ]
     }
 
-    private static func print(_ status: Written<Status>, _ session: Session) {
+    private static func print(_ status: Encoded<Status>, _ session: Session) {
         var facts = FactSheet(columns(session.times.withWeekday), of: status.content)
         facts.add("order", status.isSerial ? "one backfilled instant at a time" : nil)
         facts.add("cancelled", status.cancelledBy.map { "by \($0)" })
@@ -95,7 +95,7 @@ enum Backfills {
         guard !items.isEmpty else { return }
         let times = session.times
         let columns: [ListColumn<Status.Item>] = [
-            ListColumn(.fixed("DUE")) { times.iso($0.instant) },
+            ListColumn(.fixed("DUE")) { times.iso($0.scheduledTime) },
             ListColumn(.fixed("STATE")) { $0.state.cell }, ListColumn(.elastic("JOB")) { $0.job },
             ListColumn(.fixed("RUN")) { $0.run?.text },
         ]
@@ -111,10 +111,10 @@ extension BackfillStatusView {
 
     /// A progress summary, such as `12 of 30 succeeded, 1 running, 17 waiting`.
     fileprivate var progress: String {
-        let others = InstantState.allCases.reversed().filter {
+        let others = ItemState.allCases.reversed().filter {
             $0 != .succeeded && count(of: $0) > 0
         }
-        let good = "\(count(of: .succeeded)) of \(total) \(InstantState.succeeded.word)"
+        let good = "\(count(of: .succeeded)) of \(total) \(ItemState.succeeded.word)"
         return ([good] + others.map { "\(count(of: $0)) \($0.word)" }).joined(separator: ", ")
     }
 }

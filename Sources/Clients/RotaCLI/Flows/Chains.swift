@@ -34,7 +34,7 @@ enum Chains {
     }
 
     private static func steer(
-        _ question: Question<SteeredView>,
+        _ question: EndpointRequest<SteeredView>,
         to verb: String,
         done: String,
         _ session: Session
@@ -69,8 +69,8 @@ enum Chains {
         while true {
             if let tree = try await asking.get(Endpoints.tree(run)) {
                 let steps = tree.items.filter { job == nil || $0.name == job }
-                if !steps.contains(where: \.goesOn) {
-                    return .chain(tree, wentWell: steps.allSatisfy(\.content.isSound))
+                if !steps.contains(where: \.isInProgress) {
+                    return .chain(tree, wentWell: steps.allSatisfy(\.content.isHealthy))
                 }
             }
             try await asking.pause(.milliseconds(250), while: "it goes on: rota run tree \(run)")
@@ -84,7 +84,7 @@ enum Chains {
     static func endWithoutRun(of job: String, in graph: GraphView) throws(Failure) -> StartOutcome?
     {
         let step = graph.items.first { $0.name == job }
-        if step?.goesOn == true { return nil }
+        if step?.isInProgress == true { return nil }
         // A run that the graph shows is an earlier attempt.
         guard let step, step.run == .some(nil), let state = step.end else {
             throw Failure(
@@ -118,7 +118,7 @@ enum Chains {
         return .done
     }
 
-    static func show(_ graph: Written<GraphView>, _ session: Session) {
+    static func show(_ graph: Encoded<GraphView>, _ session: Session) {
         let picture = GraphPicture(graph.content)
         let titles = picture.jobs.map { "job/\($0.name)" }
         switch session.invocation.text(GlobalOption.output) {

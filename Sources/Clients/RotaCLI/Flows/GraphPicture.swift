@@ -23,7 +23,7 @@ struct GraphPicture {
     init(_ graph: GraphView) {
         // Valid names contain no markup characters, but do not rely on the server for that.
         func safe(_ text: String) -> String { text.plain.filter { !"<>&\"\\".contains($0) } }
-        instant = graph.instant?.description ?? ""
+        instant = graph.scheduledTime?.description ?? ""
         jobs = graph.items.map { item in
             let run = item.run ?? nil
             let approval = run?.approval

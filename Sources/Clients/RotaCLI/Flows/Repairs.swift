@@ -11,7 +11,7 @@ enum Repairs {
     static let end = Argument(
         "STATE",
         "How it is to count",
-        from: .choices(MarkRequest.End.spoken.map(\.word))
+        from: .choices(MarkRequest.End.exposedCases.map(\.word))
     )
     static let job = Option.text(
         "job",
@@ -25,9 +25,9 @@ enum Repairs {
     /// Shows what a retry of each of the runs would do.
     static func plan(_ ids: [String], _ session: Session) async throws(Failure) -> ExitCode {
         var query = RetryPlanQuery()
-        query.isAgain = session.invocation.has(again)
-        query.isOfChain = session.invocation.has(Running.graph)
-        var plans: [Written<RetryPlanView>] = []
+        query.isRerun = session.invocation.has(again)
+        query.includesChain = session.invocation.has(Running.graph)
+        var plans: [Encoded<RetryPlanView>] = []
         for id in ids {
             plans.append(try await session.api.get(Endpoints.planRetry(RunID(id), query: query)))
         }
@@ -41,10 +41,10 @@ enum Repairs {
     }
 
     private static func page(_ plan: RetryPlanView, _ session: Session) -> String {
-        let details = [plan.attempt.map { "attempt \($0)" }, plan.parts?.counted("part")]
+        let details = [plan.attempt.map { "attempt \($0)" }, plan.shards?.counted("part")]
         let first = plan.jobs.isEmpty ? ["nothing"] : plan.jobs + details.compactMap(\.self)
         let facts = FactSheet([
-            "due": session.times.withWeekday(plan.instant),
+            "due": session.times.withWeekday(plan.scheduledTime),
             "runs": first.joined(separator: ", "),
             "then": plan.following.joined(separator: ", "),
             "paused": plan.paused.joined(separator: ", "),
@@ -55,7 +55,7 @@ enum Repairs {
     static func mark(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         var body = MarkRequest()
-        body.end = Word(text: given.word(end))
+        body.end = OpenEnum(text: given.word(end))
         guard body.end?.known != nil else {
             throw .usage("STATE is \(given.word(end).quoted). Write succeeded or skipped")
         }
@@ -66,7 +66,7 @@ enum Repairs {
         let question = Endpoints.markRun(RunID(given.run), body: body)
         let mark = try await session.api.change(question, key: session.world.clock.uniqueKey())
             .answer
-        let instant = session.times.withWeekday(mark.instant)
+        let instant = session.times.withWeekday(mark.scheduledTime)
         session.report(
             "job/\(mark.job) counts as \(mark.state.text) for \(instant)",
             revision: nil,

@@ -11,7 +11,7 @@ extension RunView {
     var stateWord: String { approval == nil ? state.text : Self.approvalWord }
 
     /// The combined state of all shards if the run is a shard, or else the run's own state.
-    var wholeStateWord: String { parts?.state.text ?? stateWord }
+    var wholeStateWord: String { shards?.state.text ?? stateWord }
 }
 
 extension RunView.Parts {

@@ -70,7 +70,7 @@ enum RunSearching {
         let given = session.invocation
         var query = RunSearchQuery()
         query.text = given.word(text)
-        if given.has(anyCase) { query.letters = Word(.any) }
+        if given.has(anyCase) { query.caseMode = OpenEnum(.any) }
         query.runs.filter = try RunReading.statesAndTimes(session)
         query.runs.filter.node = given.text(node).map { NodeName($0) }
         query.runs.job = given.text(job)

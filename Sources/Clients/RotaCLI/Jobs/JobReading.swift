@@ -109,7 +109,7 @@ enum JobReading {
         facts.add("started", status.pingStart.map(times.inFull))
         facts.add("next", status.next.map(times.inFull))
         facts.add("last", status.last.map { "\($0.wholeStateWord)  \($0.id)" })
-        facts.add("parts", status.last?.parts?.words)
+        facts.add("parts", status.last?.shards?.words)
         facts.add("approval", status.last?.approval?.terms(times.absolute))
         for warning in status.warnings { facts.add("warning", warning) }
         return facts
@@ -132,7 +132,7 @@ extension JobView {
             .zoneName
                 ?? spec.timeZone
         }
-        return session.times.schedule(status.words, in: zone)
+        return session.times.schedule(status.scheduleText, in: zone)
     }
 }
 
@@ -148,7 +148,7 @@ extension JobView {
 
     /// The job's state as a table cell, which shows the number of failed shards if there are any.
     fileprivate var cell: Cell {
-        guard status.pause == nil, status.openRuns == 0, let parts = status.last?.parts,
+        guard status.pause == nil, status.openRuns == 0, let parts = status.last?.shards,
             parts.counts.failed > 0
         else { return StateSign.cell(state) }
         return StateSign.bad.cell(parts.words)
@@ -157,7 +157,7 @@ extension JobView {
 
 extension Session {
     /// The job called `name`.
-    func job(_ name: String) async throws(Failure) -> Written<JobView> {
+    func job(_ name: String) async throws(Failure) -> Encoded<JobView> {
         try await api.get(Endpoints.job(name))
     }
 }

@@ -8,7 +8,7 @@ internal import Vocabulary
 enum JobVersions {
     static func history(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("JOB") ?? ""
-        var versions: [Written<JobVersionView>] = []
+        var versions: [Encoded<JobVersionView>] = []
         var cursor: String?
         // Request the first page without parameters, because masters of release 0.2.0 reject them.
         repeat {

@@ -33,7 +33,7 @@ enum Pausing {
         }
         let question = { Endpoints.pauseJob($0, body: body) }
         let jobs = try await changeEach(by: question, session) { status in
-            let held = status.holdsUp.map { "; that holds up \($0.joined(separator: ", "))" }
+            let held = status.blockedJobs.map { "; that holds up \($0.joined(separator: ", "))" }
             if let start = body.start, let end = body.until {
                 let span =
                     "from \(session.times.absolute(start)) until \(session.times.absolute(end))"
@@ -77,12 +77,12 @@ enum Pausing {
         let given = session.invocation
         var body = ResumeRequest()
         body.reason = given.text(onlyReason)
-        body.isOfPlanned = given.has(planned)
+        body.cancelsPlanned = given.has(planned)
         let isContinuing = given.has(continuing)
         let question = { Endpoints.resumeJob($0, body: body) }
         let jobs = try await changeEach(by: question, session) { status in
             let toCome = status.plannedPauses.count.counted("planned pause")
-            guard !body.isOfPlanned else { return "has \(toCome)" }
+            guard !body.cancelsPlanned else { return "has \(toCome)" }
             let rest =
                 status.plannedPauses.isEmpty ? "" : "; it has \(toCome), which --planned takes back"
             return status.pause.map { "is paused: \($0.reasons)" } ?? "resumed" + rest
@@ -90,8 +90,8 @@ enum Pausing {
         for job in jobs {
             session.noteWarnings(job.status.warnings, about: noun.title(job.head.name))
         }
-        for job in jobs where !job.status.cut.isEmpty {
-            try await offer(job.status.cut, of: job.head.name, isContinuing: isContinuing, session)
+        for job in jobs where !job.status.skippedByPause.isEmpty {
+            try await offer(job.status.skippedByPause, of: job.head.name, isContinuing: isContinuing, session)
         }
         return .done
     }
@@ -154,7 +154,7 @@ enum Pausing {
             ? "run retry \(run.id)"
             : "job backfill \(first.plain) --from \(instant) --to \(instant)"
         var query = RetryPlanQuery()
-        query.isOfChain = true
+        query.includesChain = true
         do throws(Failure) {
             _ = try await session.api.get(Endpoints.planRetry(run.id, query: query))
             return false
@@ -195,7 +195,7 @@ enum Pausing {
 
     /// Sends the request `question` for each selected job, and reports each result using `words`.
     private static func changeEach(
-        by question: (String) -> Question<JobView>,
+        by question: (String) -> EndpointRequest<JobView>,
         _ session: Session,
         words: (JobView.Status) -> String
     ) async throws(Failure) -> [JobView] {

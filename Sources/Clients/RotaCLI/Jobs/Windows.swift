@@ -63,8 +63,8 @@ enum Windows {
         var facts = FactSheet(columns(session.times.inFull), of: window.content)
         facts.add("by", window.author)
         for silence in window.silences { facts.add("silence", silence) }
-        facts.add("behind", window.behind?.joined(separator: ", "))
-        facts.add("obstacle", window.obstacle?.text)
+        facts.add("behind", window.jobsToCatchUp?.joined(separator: ", "))
+        facts.add("obstacle", window.catchUpFailure?.text)
         session.print(window.value, as: window.title, facts: facts)
         return .done
     }
@@ -109,8 +109,8 @@ enum Windows {
             case .open, .catchingUp: window.plan.catchesUp ? "End and catch up" : "End"
             case .planned, .over, nil: "Delete"
             }
-        let query = WindowEndQuery { $0.givesUp = session.invocation.has(giveUp) }
-        try session.confirm("\(query.givesUp ? "Give up" : question) \(window.title)")
+        let query = WindowEndQuery { $0.abandonsCatchUp = session.invocation.has(giveUp) }
+        try session.confirm("\(query.abandonsCatchUp ? "Give up" : question) \(window.title)")
         let change = try await session.api.change(Endpoints.endWindow(window.id, query: query))
         let goesOn = change.answer.state == .catchingUp
         session.report(window.title, goesOn ? "has ended, and catches up" : "deleted", change)
@@ -118,7 +118,7 @@ enum Windows {
         return .done
     }
 
-    private static func named(_ session: Session) async throws(Failure) -> Written<WindowView> {
+    private static func named(_ session: Session) async throws(Failure) -> Encoded<WindowView> {
         let id = session.invocation.word(id)
         let windows = try await session.api.list(Endpoints.windows())
         guard let window = windows.first(where: { $0.id == id }) else {

@@ -32,7 +32,7 @@ extension Session {
 
     /// Prints the items of an API response in `columns`, applying `--filter` and `--limit`.
     func list<Item>(
-        _ all: [Written<Item>],
+        _ all: [Encoded<Item>],
         as title: (Item) -> String,
         orSay none: String,
         columns: [ListColumn<Item>]

@@ -4,7 +4,7 @@ internal import API
 internal import Platform
 internal import Vocabulary
 
-/// A log page with one JSON object per line; a `stretch` object is followed by raw output bytes.
+/// A log page with one JSON object per line; a `segment` object is followed by raw output bytes.
 struct LogAnswer: Sendable {
     private(set) var parts: [(entry: LogEntry, bytes: ArraySlice<UInt8>)] = []
     /// The page's trailer, or `nil` if the response was truncated.
@@ -21,7 +21,7 @@ struct LogAnswer: Sendable {
             let end = body.firstIndex(of: 0x0A, in: place..<body.count) ?? body.count
             let entry = Wire.value(Array(body[place..<end])).flatMap(LogEntry.init)
             let start = min(end + 1, body.count)
-            let size = if case .stretch(let size) = entry { size } else { 0 }
+            let size = if case .segment(let size) = entry { size } else { 0 }
             guard (0...body.count - start).contains(size) else { return }
             if let entry { parts.append((entry, body[start..<start + size])) }
             if case .end(let closing) = entry { foot = LogTrailer(closing) }

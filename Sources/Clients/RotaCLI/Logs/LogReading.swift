@@ -122,7 +122,7 @@ enum LogReading {
                     var query = writer.query(from: offset)
                     query.limit = limit
                     let question = Endpoints.log(RunID(id), query: query)
-                    let type = writer.takesStretches ? LogEntry.stretchesType : nil
+                    let type = writer.takesStretches ? LogEntry.segmentsType : nil
                     return .success(try await session.api.bytes(question, preferring: type))
                 } catch { return .failure(error) }
             }

@@ -71,7 +71,7 @@ final class LogWriter: Sendable {
     func query(from offset: Int64) -> LogQuery {
         LogQuery { query in
             query.offset = Int(offset)
-            query.streams = Word(wanted ?? .both)
+            query.streams = OpenEnum(wanted ?? .both)
         }
     }
 
@@ -139,7 +139,7 @@ final class LogWriter: Sendable {
         for entry in entries {
             switch entry {
             case .line(let line): if let text = shown(line) { texts.append(text) }
-            case .stretch: break
+            case .segment: break
             case .end(let closing):
                 // Flush the preceding lines before printing any note about the log.
                 print(exchange(&texts, with: []))
@@ -172,7 +172,7 @@ final class LogWriter: Sendable {
     }
 
     /// Returns the bytes to print for `line`; `nil` if it is a duplicate, filtered out or buffered.
-    private func shown(_ line: Written<LogLineView>) -> [UInt8]? {
+    private func shown(_ line: Encoded<LogLineView>) -> [UInt8]? {
         state.withLock { state -> [UInt8]? in
             guard accepts(line.offset, in: &state) else { return nil }
             guard streams.isEmpty || streams.contains(where: { line.stream == $0 }) else {
@@ -239,7 +239,7 @@ final class LogWriter: Sendable {
         return true
     }
 
-    private func text(of line: Written<LogLineView>, _ state: inout State) -> [UInt8] {
+    private func text(of line: Encoded<LogLineView>, _ state: inout State) -> [UInt8] {
         switch form {
         case .items: return Array(Wire.json(line.value).utf8)
         case .lines: return Array((Wire.json(line.value) + "\n").utf8)

@@ -80,12 +80,12 @@ enum ManifestCommands {
         _ items: [Value],
         pruning query: ApplyQuery = ApplyQuery(),
         _ session: Session
-    ) async throws(Failure) -> Written<AppliedView> {
+    ) async throws(Failure) -> Encoded<AppliedView> {
         if let refusal = ApplySize.refusal(of: items) { throw refusal }
         try await session.requireSecrets(for: items)
         var query = query
-        query.trial.isDryRun = true
-        let plan: Written<AppliedView>
+        query.dryRun.isDryRun = true
+        let plan: Encoded<AppliedView>
         do throws(Failure) {
             let question = Endpoints.apply(query: query, body: ApplyRequest(items))
             plan = try await session.api.change(question).answer
@@ -104,7 +104,7 @@ enum ManifestCommands {
     }
 
     /// Prints a plan, and returns exit code 1 if anything would change or 0 otherwise.
-    private static func show(_ plan: Written<AppliedView>, _ session: Session) -> ExitCode {
+    private static func show(_ plan: Encoded<AppliedView>, _ session: Session) -> ExitCode {
         let changed = plan.content.changed
         session.print(
             session.settings.format.text(of: plan.value, as: changed)
@@ -121,7 +121,7 @@ extension ApplyQuery {
     init(_ given: Invocation) throws(Failure) {
         self.init()
         prunes = given.flag("prune")
-        prunedKinds = given.texts("prune-kind").map(Word.init(text:))
+        prunedKinds = given.texts("prune-kind").map(OpenEnum.init(text:))
         marking = Marking(try given.applySet(), takesOver: given.flag("take-over"))
     }
 }

@@ -114,7 +114,7 @@ struct ManifestExport {
         if !own.isEmpty { manifests.append(Manifest(.tenant, name: nil, spec: .object(own))) }
     }
 
-    private func manifest(of object: Written<AnyObjectView>, _ kind: ManifestKind) -> Manifest {
+    private func manifest(of object: Encoded<AnyObjectView>, _ kind: ManifestKind) -> Manifest {
         let spec = kind == .job ? JobDocument.keepingTimes(of: object.spec) : object.spec
         var manifest = Manifest(.object(kind), name: object.head.name, spec: spec)
         manifest.applySet = object.head.applySet

@@ -124,7 +124,7 @@ enum Channels {
         guard session.settings.format == .table else { return }
         let incidents =
             await ifAvailable { try await session.api.list(Endpoints.incidents()) } ?? []
-        for incident in incidents where incident.kind == Word(.channelTrouble) {
+        for incident in incidents where incident.kind == OpenEnum(.channelTrouble) {
             session.warn(
                 "\(incident.reason.plain). Try: rota channel test \(incident.subject.plain)"
             )

@@ -89,7 +89,7 @@ enum Incidents {
     private static func incidents(
         calledBy word: String,
         _ session: Session
-    ) async throws(Failure) -> [Written<IncidentView>] {
+    ) async throws(Failure) -> [Encoded<IncidentView>] {
         try await session.api.list(Endpoints.incidents()).filter {
             [$0.id, $0.subject].contains(word)
         }
@@ -112,7 +112,7 @@ enum Incidents {
         var facts = FactSheet(columns(times.inFull), of: incident)
         facts.add("silent until", (incident.silence?.until).map(times.inFull))
         facts.add("unstable", incident.isUnstable ? "it comes and goes" : nil)
-        facts.add("well since", incident.wellSince.map(times.inFull))
+        facts.add("well since", incident.healthySince.map(times.inFull))
         facts.add(
             "paused",
             incident.isPaused ? "so nobody is reminded, and it does not escalate" : nil
@@ -126,14 +126,14 @@ enum Incidents {
         where name != Incident.reasonFact {
             facts.add(name, times.fact(value))
         }
-        for listener in incident.told {
+        for listener in incident.notified {
             facts.add("alert for", "\(listener.words), \(times.inFull(listener.since))")
         }
-        for listener in incident.untold { facts.add("alert for", listener.words) }
+        for listener in incident.unnotified { facts.add("alert for", listener.words) }
         let isFromMemory = [Incident.nodesSubject, Incident.storeSubject].contains(incident.subject)
-        if !incident.told.isEmpty {
+        if !incident.notified.isEmpty {
             facts.add("arrived?", "rota message list")
-        } else if incident.untold.isEmpty, !isFromMemory {
+        } else if incident.unnotified.isEmpty, !isFromMemory {
             facts.add("alert for", Cell("nobody", .warning))
         }
         return facts

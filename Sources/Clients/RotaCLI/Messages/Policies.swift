@@ -38,10 +38,10 @@ extension PolicySpec: CommandedSpec {
         )
         let runs = simulation.runs.counted("run")
         session.note("By the failures and losses among \(runs), if nobody had acknowledged.")
-        if simulation.unheardCount > 0 {
-            let more = simulation.unheardCount > simulation.unheard.count ? ", …" : ""
-            let names = simulation.unheard.joined(separator: ", ").plain + more
-            let jobs = simulation.unheardCount.counted("job")
+        if simulation.uncoveredCount > 0 {
+            let more = simulation.uncoveredCount > simulation.uncoveredJobs.count ? ", …" : ""
+            let names = simulation.uncoveredJobs.joined(separator: ", ").plain + more
+            let jobs = simulation.uncoveredCount.counted("job")
             session.note("Nobody is told of the failures of \(jobs): \(names)")
         }
         return .done

@@ -64,7 +64,7 @@ enum Sending {
     }
 
     private static func attend(
-        _ sent: [Written<MessageView>],
+        _ sent: [Encoded<MessageView>],
         isWaiting: Bool,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
@@ -98,8 +98,8 @@ enum Sending {
         var query = MessagesQuery()
         query.channel = given.text(ofChannel)
         query.job = given.text(ofJob)
-        query.state = given.text(inState).map(Word.init(text:))
-        query.words = given.text(search) ?? ""
+        query.state = given.text(inState).map(OpenEnum.init(text:))
+        query.searchText = given.text(search) ?? ""
         let since = try session.time(start) ?? .epoch
         let table = { TextTable(columns(session.times), of: $0) }
         let messages = try await session.api.list(
@@ -151,9 +151,9 @@ enum Sending {
         for attempt in message.attempts {
             let time = session.times.inFull(attempt.began)
             text += "\(time) on \(attempt.node): \(attempt.outcome.text)".lines(behind: "")
-            text += attempt.request.lines(behind: "> ") + attempt.answer.lines(behind: "< ")
+            text += attempt.request.lines(behind: "> ") + attempt.response.lines(behind: "< ")
         }
-        if message.attempts.isEmpty { text += message.answer.lines(behind: "") }
+        if message.attempts.isEmpty { text += message.response.lines(behind: "") }
         return text + (message.receipt?.status.lines(behind: "receipt: ") ?? "")
     }
 }

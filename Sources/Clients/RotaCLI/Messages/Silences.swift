@@ -112,7 +112,7 @@ enum Silences {
 
     /// Returns the columns, looking up each acknowledgement's subject by its incident id.
     private static func columns(
-        for silences: [Written<SilenceView>],
+        for silences: [Encoded<SilenceView>],
         _ time: @escaping TimeText.Writing,
         _ session: Session
     ) async throws(Failure) -> [ListColumn<SilenceView>] {

@@ -94,7 +94,7 @@ package enum Noun: Hashable, Sendable {
     ) async throws(Failure) -> [CompletionWord] {
         let api = session.api
         func names<Item, More>(
-            _ question: Question<Listing<Item, More>>,
+            _ question: EndpointRequest<Listing<Item, More>>,
             limit: Int,
             _ name: (Item) -> (String, String)
         ) async throws(Failure) -> [CompletionWord] {
@@ -105,7 +105,7 @@ package enum Noun: Hashable, Sendable {
         switch self {
         case .object(.job):
             let alike = Endpoints.jobs(query: JobsQuery(containing: text))
-            return try await names(alike, limit: limit) { ($0.head.name, $0.status.words) }
+            return try await names(alike, limit: limit) { ($0.head.name, $0.status.scheduleText) }
         case .object(let kind):
             let all = Endpoints.objects(of: kind).list()
             return try await names(all, limit: limit) { ($0.head.name, $0.purpose) }

@@ -53,11 +53,11 @@ package enum RunChoice: CaseIterable, Sendable {
             throw .usage("several runs of job/\(word.plain) wait. Name one, such as \(ids)")
         }
         // For a sharded run, the user means the shard that failed.
-        return (run.state == .open ? run.id : run.parts?.failedRun ?? run.id).text
+        return (run.state == .open ? run.id : run.shards?.failedRun ?? run.id).text
     }
 
     /// Returns the request for the candidate runs, newest first.
-    func runs(of job: String?) -> Question<RunListing> {
+    func runs(of job: String?) -> EndpointRequest<RunListing> {
         var query = RunsQuery()
         query.job = job
         query.filter = filter
@@ -65,14 +65,14 @@ package enum RunChoice: CaseIterable, Sendable {
     }
 
     private var filter: RunFilterQuery {
-        RunFilterQuery { $0.states = self == .newest || self == .retried ? [] : [Word(.open)] }
+        RunFilterQuery { $0.states = self == .newest || self == .retried ? [] : [OpenEnum(.open)] }
     }
 
     private func candidates(
         of job: String,
         limit: Int? = nil,
         _ session: Session
-    ) async throws(Failure) -> [Written<RunView>] {
+    ) async throws(Failure) -> [Encoded<RunView>] {
         let limit = limit ?? (self == .waiting ? 5 : 1)
         do throws(Failure) { return try await session.api.list(runs(of: job), limit: limit) } catch
         {
@@ -86,17 +86,17 @@ package enum RunChoice: CaseIterable, Sendable {
     private func failure(
         behind newest: RunView,
         _ session: Session
-    ) async throws(Failure) -> Written<RunView>? {
+    ) async throws(Failure) -> Encoded<RunView>? {
         // With these options, the user may well mean a successful run.
         guard ![Repairs.again, Running.graph].contains(where: session.invocation.has),
-            newest.wentWell, newest.parts?.failedRun == nil
+            newest.wentWell, newest.shards?.failedRun == nil
         else { return nil }
         let runs = try await candidates(of: newest.job, limit: Self.searched, session)
-        let latest = runs.map(\.content.instant).max()
-        guard latest != newest.instant,
-            let last = runs.first(where: { $0.content.instant == latest })
+        let latest = runs.map(\.content.scheduledTime).max()
+        guard latest != newest.scheduledTime,
+            let last = runs.first(where: { $0.content.scheduledTime == latest })
         else { return nil }
-        return last.content.wentWell && last.content.parts?.failedRun == nil ? nil : last
+        return last.content.wentWell && last.content.shards?.failedRun == nil ? nil : last
     }
 
     private func isID(_ word: String) -> Bool {

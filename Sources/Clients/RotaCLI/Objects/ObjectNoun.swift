@@ -16,7 +16,7 @@ protocol CommandedSpec: Document {
 ///
 /// Every ``ManifestKind`` has one, which its spec can customize by adopting ``CommandedSpec``.
 struct ObjectNoun: Sendable {
-    typealias Object = Written<AnyObjectView>
+    typealias Object = Encoded<AnyObjectView>
 
     /// The nouns of all kinds in help order, with jobs first.
     static let all = ([.job] + ManifestKind.allCases.filter { $0 != .job }).map(Self.init)

@@ -98,7 +98,7 @@ struct ManifestWriter: ObjectWriter {
         let saved =
             await session.settings.format.isForPeople
             ? nil : ifAvailable { try await session.object(kind, name) }
-        return Changed(answer: saved ?? Written(reading: .null), revision: change.revision)
+        return Changed(answer: saved ?? Encoded(reading: .null), revision: change.revision)
     }
 }
 
@@ -125,7 +125,7 @@ struct JobWriter: ObjectWriter {
     }
 
     private func send(
-        _ question: Question<JobView>,
+        _ question: EndpointRequest<JobView>,
         over seen: ObjectNoun.Object,
         _ session: Session
     ) async throws(Failure) -> Changed<AnyObjectView> {
@@ -134,6 +134,6 @@ struct JobWriter: ObjectWriter {
             seen.head.applySet.map { [Reasons.warnings.setMayUndo($0).text] } ?? [],
             about: seen.head.title
         )
-        return Changed(answer: Written(reading: change.answer.value), revision: change.revision)
+        return Changed(answer: Encoded(reading: change.answer.value), revision: change.revision)
     }
 }

@@ -56,7 +56,7 @@ enum Audit {
     }
 
     /// Prints the entries oldest first, like a log.
-    private static func print(_ entries: [Written<AuditEntryView>], _ session: Session) {
+    private static func print(_ entries: [Encoded<AuditEntryView>], _ session: Session) {
         let isLines = session.settings.format == .json && session.invocation.has(follow)
         let format = isLines ? .jsonl : session.settings.format
         if let text = format.text(ofAll: entries.reversed(), as: { "audit/\($0.id)" }) {

@@ -88,7 +88,7 @@ enum Tenants {
         )
     }
 
-    private static func columns(for tenants: [Written<TenantView>]) -> [ListColumn<TenantView>] {
+    private static func columns(for tenants: [Encoded<TenantView>]) -> [ListColumn<TenantView>] {
         let set = Set(tenants.flatMap { $0.spec.read().quotas.keys })
         // Always show the quotas in `Quota.earliest`, and the others only if a tenant sets them.
         let shown = Quota.allCases.filter { Quota.earliest.contains($0) || set.contains($0) }

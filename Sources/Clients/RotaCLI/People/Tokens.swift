@@ -64,7 +64,7 @@ enum Tokens {
         let given = session.invocation
         var body = TokenRequest()
         body.name = given.words(name).first ?? given.text(nameOption) ?? given.text(app) ?? ""
-        body.role = given.text(role).map(Word.init(text:))
+        body.role = given.text(role).map(OpenEnum.init(text:))
         body.app = given.text(app)
         body.lifetime = given.duration(lifetime)
         body.tenant = given.has(isForCluster) ? "*" : nil

@@ -176,8 +176,8 @@ enum Users {
             session.invocation.text(option).map { $0 == "none" ? nil : $0 }
         }
         var fields = UserChangeRequest()
-        fields.role = said("role").map { $0.map(Word.init(text:)) }
-        fields.clusterRole = said("cluster-role").map { $0.map(Word.init(text:)) }
+        fields.role = said("role").map { $0.map(OpenEnum.init(text:)) }
+        fields.clusterRole = said("cluster-role").map { $0.map(OpenEnum.init(text:)) }
         fields.profile.mail = said("mail")
         fields.profile.language = said("language")
         fields.profile.zone = said("tz")

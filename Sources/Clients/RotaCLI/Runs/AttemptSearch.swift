@@ -33,7 +33,7 @@ struct AttemptSearch {
             if let run = firstRun(in: runs) { return run }
             let question = Endpoints.triggers(query: TriggersQuery { $0.job = job })
             guard let page = try await asking.get(question) else { return .unknown }
-            let start = page.items.first { $0.instant == instant && $0.attempt >= attempt }
+            let start = page.items.first { $0.scheduledTime == instant && $0.attempt >= attempt }
             if let start { return .start(start.content) }
             guard covers(page.content) else { return .unknown }
         }
@@ -41,7 +41,7 @@ struct AttemptSearch {
     }
 
     private func runs(_ asking: inout RetryingPoller) async throws(Failure) -> RunListing? {
-        let query = RunFilterQuery { $0.instant = instant }
+        let query = RunFilterQuery { $0.scheduledTime = instant }
         return try await asking.get(Endpoints.runsOfJob(job, query: query))?.content
     }
 
@@ -49,8 +49,8 @@ struct AttemptSearch {
         runs.items.first { $0.attempt >= attempt }.map { .run($0.id) }
     }
 
-    /// Whether a page of starts, sorted by scheduled time, includes all starts for `instant`.
+    /// Whether a page of starts, sorted by scheduled time, includes all starts for `scheduledTime`.
     private func covers(_ page: TriggerListing) -> Bool {
-        !page.more.isThere || page.items.last.map { $0.instant > instant } == true
+        !page.more.hasMore || page.items.last.map { $0.scheduledTime > instant } == true
     }
 }

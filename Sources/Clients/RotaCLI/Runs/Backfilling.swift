@@ -28,9 +28,9 @@ enum Backfilling {
         options.to =
             try session.time(end, from: options.from) ?? session.world.clock.now
         options.limit = given.number("limit")
-        options.isAgain = given.flag("again")
+        options.isRerun = given.flag("again")
         options.isParallel = given.has(parallel)
-        options.isPlan = true
+        options.isDryRun = true
         let plan = try await send(options, for: name, session)
         session.noteWarnings(plan.warnings.map(\.text), about: "job/\(name)")
         // Mark these options as read, so they are not reported as unused when nothing is due.
@@ -42,7 +42,7 @@ enum Backfilling {
         }
         if !given.has(RotaTable.confirmed) { session.note(table(plan.content, session).trimmed) }
         try session.confirm("Run job/\(name) for \(plan.starts.counted("instant")) of the past")
-        options.isPlan = false
+        options.isDryRun = false
         return try await write(options, instants: plan.items.count, for: name, session)
     }
 
@@ -55,11 +55,11 @@ enum Backfilling {
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         var options = options
-        var sum: Written<BackfillView>?
+        var sum: Encoded<BackfillView>?
         while true {
             let done = sum?.items.count ?? 0
             options.limit = min(part, all - done)
-            var total: Written<BackfillView>
+            var total: Encoded<BackfillView>
             do throws(Failure) {
                 total = try await send(options, for: name, session)
             } catch {
@@ -100,7 +100,7 @@ enum Backfilling {
         _ options: BackfillRequest,
         for name: String,
         _ session: Session
-    ) async throws(Failure) -> Written<BackfillView> {
+    ) async throws(Failure) -> Encoded<BackfillView> {
         try await session.api.change(
             Endpoints.backfillJob(name, body: options),
             key: session.world.clock.uniqueKey()
@@ -109,7 +109,7 @@ enum Backfilling {
 
     /// Summarizes the plan: its time range, and the number of scheduled times per outcome.
     private static func table(_ plan: BackfillView, _ session: Session) -> String {
-        guard let first = plan.items.first?.instant, let last = plan.items.last?.instant else {
+        guard let first = plan.items.first?.scheduledTime, let last = plan.items.last?.scheduledTime else {
             return "job/\(plan.job.plain): nothing was due then\n"
         }
         let reach = "\(session.times.iso(first)) … \(session.times.iso(last))"

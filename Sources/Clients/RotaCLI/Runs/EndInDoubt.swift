@@ -15,7 +15,7 @@ struct EndInDoubt {
         // A master of release 0.2.0 does not report which lost runs are confirmed.
         let legacy = run.ending == nil ? LegacyEndings.doubt(notedIn: run.reason) : nil
         let noted = legacy ?? (run.state == .lost ? .nodeSilent : nil)
-        let told: RunView.Doubt? = run.doubt ?? noted.map { RunView.Doubt($0, on: run.node) }
+        let told: RunView.Doubt? = run.unconfirmedEnd ?? noted.map { RunView.Doubt($0, on: run.node) }
         guard let doubt = told else { return nil }
         id = run.id.text.plain
         state = run.state.text.plain

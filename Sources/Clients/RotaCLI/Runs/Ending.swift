@@ -30,7 +30,7 @@ enum Ending {
             return .done
         }
         let ordered = try await orderKill(of: run.content, session)
-        if let counts = run.parts?.counts, counts.count - counts.ended > 1 {
+        if let counts = run.shards?.counts, counts.count - counts.ended > 1 {
             session.note("That is one part; the others go on. For all: rota kill \(id) --graph")
         }
         guard given.flag("wait") else {
@@ -70,7 +70,7 @@ enum Ending {
     private static func orderKill(
         of run: RunView,
         _ session: Session
-    ) async throws(Failure) -> Written<RunView> {
+    ) async throws(Failure) -> Encoded<RunView> {
         let id = session.invocation.run
         let age = TimeText.short(run.claimed.duration(to: session.world.clock.now))
         try session.confirm("Kill run \(id) of job/\(run.job) on \(run.node), running for \(age)")
@@ -82,14 +82,14 @@ enum Ending {
     }
 
     /// Prints `run` if the output format is machine-readable.
-    private static func print(_ run: Written<RunView>, _ session: Session) {
+    private static func print(_ run: Encoded<RunView>, _ session: Session) {
         if let text = session.settings.format.text(of: run.value, as: [run.title]) {
             session.print(text)
         }
     }
 
     /// Warns if the end of `run` is in doubt; with `--wait` that is a failure.
-    private static func tellDoubt(of run: Written<RunView>, _ session: Session) throws(Failure) {
+    private static func tellDoubt(of run: Encoded<RunView>, _ session: Session) throws(Failure) {
         let isAwaited = session.invocation.flag("wait")
         guard let doubt = EndInDoubt(run.content) else { return }
         guard !isAwaited else { throw doubt.failure() }
@@ -113,7 +113,7 @@ enum Ending {
         let tree = try await session.api.get(Endpoints.tree(RunID(id)))
         var doubts: [EndInDoubt] = []
         for job in tree.items where job.state != nil {
-            let query = RunFilterQuery { $0.instant = tree.instant }
+            let query = RunFilterQuery { $0.scheduledTime = tree.scheduledTime }
             let runs = Endpoints.runsOfJob(job.name, query: query)
             for run in try await session.api.list(runs) where !run.wentWell {
                 let ended = try await Running.end(of: run.id, deadline, session)
@@ -155,18 +155,18 @@ enum Ending {
     private static func cancelStarts(
         of name: String,
         _ session: Session
-    ) async throws(Failure) -> Written<CancelledView> {
+    ) async throws(Failure) -> Encoded<CancelledView> {
         let batch = Endpoints.cancelTriggers(
             name,
             query: BatchQuery { $0.limit = PageLimits.items }
         )
-        var taken: [Written<TriggerView>] = []
+        var taken: [Encoded<TriggerView>] = []
         // Stop at the initial total: new starts could otherwise keep this loop going forever.
         var total: Int?
         var hasShownProgress = false
         defer { if hasShownProgress { session.showProgress("") } }
         while true {
-            let answer: Written<CancelledView>
+            let answer: Encoded<CancelledView>
             do throws(Failure) {
                 answer = try await session.api.change(batch).answer
             } catch {

@@ -40,7 +40,7 @@ enum RunReading {
         var instants: Set<String> = []
         let wantsOnlyApprovals =
             given.texts(states).contains(RunView.approvalWord)
-            && !given.texts(states).contains { Word<RunState>(text: $0) == .open }
+            && !given.texts(states).contains { OpenEnum<RunState>(text: $0) == .open }
         let found = try await session.api.list(
             each: queries(session).map { Endpoints.runs(query: $0) },
             by: \.id,
@@ -48,8 +48,8 @@ enum RunReading {
             keeping: session.filter(over: rows),
             folding: { run in
                 if wantsOnlyApprovals, run.state == .open { return run.approval == nil }
-                return foldsParts && run.parts != nil
-                    && !instants.insert("\(run.instant) \(run.job)").inserted
+                return foldsParts && run.shards != nil
+                    && !instants.insert("\(run.scheduledTime) \(run.job)").inserted
             },
             atEnd: { if let setting = $0.setting { trimming.insert(setting) } }
         )
@@ -87,7 +87,7 @@ enum RunReading {
         let troubles = given.has(failed) ? RunState.troubles.map(\.word).sorted() : []
         var query = RunFilterQuery()
         query.states = (given.texts(states) + troubles).map { word in
-            word == RunView.approvalWord ? Word(.open) : Word(text: word)
+            word == RunView.approvalWord ? OpenEnum(.open) : OpenEnum(text: word)
         }
         query.from = try beginning(session)
         query.to = try session.time(end, from: query.from)
@@ -137,7 +137,7 @@ enum RunReading {
                 Cell(run.node.text), Cell(session.times.near(run.claimed)), Cell(run.took),
                 Cell(run.exitWords),
             ]
-            if foldingParts, let parts = run.parts {
+            if foldingParts, let parts = run.shards {
                 row = [
                     Cell((parts.failedRun ?? run.id).text), row[1], parts.state.cell, Cell("-"),
                     row[4], Cell("-"), Cell(parts.words),
@@ -145,7 +145,7 @@ enum RunReading {
             }
             if isWide {
                 row += [
-                    Cell(run.origin.words), Cell(session.times.iso(run.instant)),
+                    Cell(run.origin.words), Cell(session.times.iso(run.scheduledTime)),
                     Cell("\(run.fence)"), Cell(run.reason),
                 ]
             }
@@ -159,7 +159,7 @@ enum RunReading {
         var lines = [
             ("run", run.id.text), ("job", run.job), ("state", run.stateWord),
             ("reason", run.reason), ("exit", run.exitWords), ("node", run.node.text),
-            ("cause", run.origin.words), ("due", times.withWeekday(run.instant)),
+            ("cause", run.origin.words), ("due", times.withWeekday(run.scheduledTime)),
             ("started", times.withWeekday(run.claimed)),
         ]
         if let end = run.finished { lines.append(("ended", times.withWeekday(end))) }
@@ -188,7 +188,7 @@ enum RunReading {
         }
         lines.append(("attempt", "\(run.attempt)"))
         if run.shard != Shard.whole.description { lines.append(("shard", run.shard)) }
-        if let parts = run.parts {
+        if let parts = run.shards {
             let other = parts.failedRun.flatMap { $0 == run.id ? nil : ": rota run show \($0)" }
             lines.append(("parts", parts.words + (other ?? "")))
         }

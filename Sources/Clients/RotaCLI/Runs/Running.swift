@@ -23,7 +23,7 @@ enum Running {
 
     /// A start request that has not been sent yet.
     private struct Order {
-        let question: Question<StartView>
+        let question: EndpointRequest<StartView>
         /// The job's name, or `nil` to take it from the response.
         let job: String?
         /// The message printed once the request is accepted.
@@ -73,7 +73,7 @@ enum Running {
         }
         if given.has(Repairs.plan) { return try await Repairs.plan(ids, session) }
         if given.has(graph) { return try await Chains.retry(session) }
-        let query = RetryQuery { $0.isAgain = given.has(Repairs.again) }
+        let query = RetryQuery { $0.isRerun = given.has(Repairs.again) }
         let orders = ids.map { id in
             Order(
                 question: Endpoints.retryRun(RunID(id), query: query),
@@ -103,7 +103,7 @@ enum Running {
         var starts: [(start: StartView, job: String)] = []
         for order in orders {
             let key = session.world.clock.uniqueKey()
-            let start: Written<StartView>
+            let start: Encoded<StartView>
             do throws(Failure) {
                 start = try await session.api.change(order.question, key: key).answer
             } catch {
@@ -120,7 +120,7 @@ enum Running {
             }
             let job = order.job ?? start.job
             for warning in start.warnings { session.warn("job/\(job): \(warning.text)".plain) }
-            if order.job == nil, let instant = start.content.instant,
+            if order.job == nil, let instant = start.content.scheduledTime,
                 session.settings.format.isForPeople
             {
                 session.note("Retrying the run due \(session.times.withWeekday(instant))")
@@ -201,7 +201,7 @@ enum Running {
         _ session: Session
     ) async throws(Failure) -> Beginning {
         if let id = start.run { return .run(id) }
-        guard let instant = start.instant else {
+        guard let instant = start.scheduledTime else {
             throw Failure(.failed, "The master did not say which run it will be")
         }
         let search = AttemptSearch(job: job, instant: instant, attempt: start.attempt)
@@ -246,7 +246,7 @@ enum Running {
     ) async throws(Failure) -> RunID? {
         guard !run.wentWell, run.successor == nil else { return run.successor }
         let number = run.attempt
-        let search = AttemptSearch(job: run.job, instant: run.instant, attempt: number + 1)
+        let search = AttemptSearch(job: run.job, instant: run.scheduledTime, attempt: number + 1)
         var asking = RetryingPoller(session, deadline)
         var hasTold = false
         while true {
@@ -277,7 +277,7 @@ enum Running {
         of id: RunID,
         _ deadline: Deadline,
         _ session: Session
-    ) async throws(Failure) -> Written<RunView> {
+    ) async throws(Failure) -> Encoded<RunView> {
         var asking = RetryingPoller(session, deadline)
         var looks = 0
         while true {

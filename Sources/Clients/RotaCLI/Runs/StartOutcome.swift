@@ -6,9 +6,9 @@ internal import Vocabulary
 /// The final outcome of a start, after all its attempts.
 enum StartOutcome {
     /// The last attempt of a single run.
-    case run(Written<RunView>)
+    case run(Encoded<RunView>)
     /// The graph of the start's shards or downstream jobs.
-    case chain(Written<GraphView>, wentWell: Bool)
+    case chain(Encoded<GraphView>, wentWell: Bool)
     /// The start succeeded without a run; `words` is the message for the user.
     case nothingToRun(step: Value, words: String)
 

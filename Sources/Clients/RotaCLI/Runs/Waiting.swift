@@ -51,8 +51,8 @@ struct RetryingPoller {
 
     /// Returns the response, or `nil` if the request failed and may be retried.
     mutating func get<Answer>(
-        _ question: Question<Answer>
-    ) async throws(Failure) -> Written<Answer>? {
+        _ question: EndpointRequest<Answer>
+    ) async throws(Failure) -> Encoded<Answer>? {
         do throws(Failure) {
             let answer = try await session.api.get(question, until: deadline)
             patience[question.path] = nil

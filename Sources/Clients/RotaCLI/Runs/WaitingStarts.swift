@@ -24,10 +24,10 @@ enum WaitingStarts {
         let from = try RunReading.beginning(session)
         let end = try session.time(RunReading.end, from: from)
         let filter = { (start: TriggerView) in
-            start.instant >= from ?? start.instant && start.instant <= end ?? start.instant
+            start.scheduledTime >= from ?? start.scheduledTime && start.scheduledTime <= end ?? start.scheduledTime
                 && terms?(start) != false
         }
-        var found: [Written<TriggerView>] = []
+        var found: [Encoded<TriggerView>] = []
         for query in [TriggersQuery()].varying(\.job, over: given.texts(RunReading.jobs)) {
             found += try await session.api.list(
                 Endpoints.triggers(query: query),
@@ -51,7 +51,7 @@ enum WaitingStarts {
         table.rows = starts.map { start in
             [
                 Cell("\(start.id)"), Cell(start.job, .bold),
-                Cell(session.times.near(start.instant)),
+                Cell(session.times.near(start.scheduledTime)),
                 Cell(start.origin.words), Cell(start.waits),
             ]
         }

@@ -17,7 +17,7 @@ enum ScheduleExplaining {
         var value: Value
 
         /// Creates an explanation without the warnings, which `job next` prints.
-        init(_ schedule: Written<ScheduleView>, of spec: SpecTree<JobSpec>? = nil) {
+        init(_ schedule: Encoded<ScheduleView>, of spec: SpecTree<JobSpec>? = nil) {
             self.schedule = schedule.content
             calendar = spec?.read().rules.calendar
             var members = schedule.value.object ?? [:]
@@ -67,7 +67,7 @@ enum ScheduleExplaining {
         if schedule.delay != .zero {
             view.notes.append("The delay is an example: every job has its own")
         }
-        return Explanation(Written(view))
+        return Explanation(Encoded(view))
     }
 
     private static func job(_ name: String, _ session: Session) async throws(Failure) -> Explanation
@@ -79,7 +79,7 @@ enum ScheduleExplaining {
         let spec = job.spec.read()
         guard spec.schedule != nil else {
             return Explanation(
-                Written(reading: ["sentence": "only by hand", "items": [], "notes": []])
+                Encoded(reading: ["sentence": "only by hand", "items": [], "notes": []])
             )
         }
         var body = ScheduleRequest()
@@ -89,7 +89,7 @@ enum ScheduleExplaining {
         body.count = count
         // Send the rules as written, to preserve values that only a newer release supports.
         let rules = job.spec.value.object?.filter { ScheduleRules.table.known.contains($0.key) }
-        let request = Written<ScheduleRequest>(reading: body.value.with(rules ?? [:]))
+        let request = Encoded<ScheduleRequest>(reading: body.value.with(rules ?? [:]))
         let preview = Endpoints.previewSchedule(Nothing(), passingOn: request)
         return Explanation(try await session.api.change(preview).answer, of: job.spec)
     }

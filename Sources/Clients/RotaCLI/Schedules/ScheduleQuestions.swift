@@ -226,7 +226,7 @@ enum ScheduleQuestions {
         query.count = given.number(count) ?? 10
         query.from = try session.time(start)
         query.to = try session.time(end, from: query.from)
-        let question = Endpoints.instantsOfJob(name, query: query)
+        let question = Endpoints.scheduledTimesOfJob(name, query: query)
         let found = try await session.api.get(question).items
         if found.isEmpty {
             session.note("Nothing is due.")

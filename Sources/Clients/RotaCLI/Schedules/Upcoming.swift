@@ -68,11 +68,11 @@ enum Upcoming {
         guard !starts.isEmpty else { return }
         session.print("\n" + session.settings.styler.apply(.bold, "NEXT") + "\n")
         let jobWidth = starts.map(\.job.plain.displayWidth).max() ?? 0
-        let timeWidth = starts.map { absolute($0.instant, session).displayWidth }.max() ?? 0
+        let timeWidth = starts.map { absolute($0.scheduledTime, session).displayWidth }.max() ?? 0
         for start in starts {
-            var cells = [absolute(start.instant, session).filled(to: timeWidth)]
+            var cells = [absolute(start.scheduledTime, session).filled(to: timeWidth)]
             if session.times.isRelative {
-                cells.append(session.times.near(start.instant).filled(to: 8))
+                cells.append(session.times.near(start.scheduledTime).filled(to: 8))
             }
             cells += [
                 start.job.plain.filled(to: jobWidth), words(of: start.content, session).plain,
@@ -85,26 +85,26 @@ enum Upcoming {
     private static func soonest(
         of limit: Int,
         _ session: Session
-    ) async throws(Failure) -> (starts: [Written<Start>], isComplete: Bool) {
+    ) async throws(Failure) -> (starts: [Encoded<Start>], isComplete: Bool) {
         let given = session.invocation
         var query = UpcomingQuery()
         query.limit = limit
         query.until = try session.time(end)
-        query.isEach = given.has(isEach)
+        query.listsEveryStart = given.has(isEach)
         let queries = [query]
             .varying(\.text, over: given.texts(matching))
             .varying(\.label, over: given.texts(labelled))
             .varying(\.node, over: given.texts(onNode).map(NodeName.init))
-        var starts: [Written<Start>] = []
+        var starts: [Encoded<Start>] = []
         var seen: Set<String> = []
         var isComplete = true
         for query in queries {
             let answer = try await soonest(query, session)
             if !answer.isComplete { isComplete = false }
-            starts += answer.items.filter { seen.insert("\($0.job) \($0.instant)").inserted }
+            starts += answer.items.filter { seen.insert("\($0.job) \($0.scheduledTime)").inserted }
         }
         // A single response is already sorted; merged responses are not.
-        if queries.count > 1 { starts.sort { $0.instant < $1.instant } }
+        if queries.count > 1 { starts.sort { $0.scheduledTime < $1.scheduledTime } }
         return (starts, isComplete)
     }
 
@@ -135,8 +135,8 @@ enum Upcoming {
         for start in starts {
             let others = start.nodes.dropFirst().map(\.text).joined(separator: ",")
             var row = [
-                Cell(absolute(start.instant, session)),
-                Cell(TimeText.short(session.times.now.duration(to: start.instant))),
+                Cell(absolute(start.scheduledTime, session)),
+                Cell(TimeText.short(session.times.now.duration(to: start.scheduledTime))),
                 start.nodes.first.map { Cell($0.text) } ?? Cell("none", .warning),
             ]
             if isWide { row.append(Cell(others.isEmpty ? "-" : others)) }
@@ -153,7 +153,7 @@ enum Upcoming {
         query.count = session.invocation.number(RotaTable.limit) ?? 5
         query.to = try session.time(end)
         let job = try await session.job(name)
-        let due = try await session.api.get(Endpoints.instantsOfJob(name, query: query))
+        let due = try await session.api.get(Endpoints.scheduledTimesOfJob(name, query: query))
         if let text = session.settings.format.text(of: due.value, as: ["job/\(name)"]) {
             session.print(text)
             return .done
@@ -175,7 +175,7 @@ enum Upcoming {
     }
 
     private static func words(of start: Start, _ session: Session) -> String {
-        session.times.schedule(start.words, in: start.timeZone)
+        session.times.schedule(start.scheduleDescription, in: start.timeZone)
     }
 
     private static func absolute(_ instant: Instant, _ session: Session) -> String {

@@ -10,14 +10,14 @@ extension APIClient {
     /// the list ends before the first that satisfies `isBeyond`. Items that satisfy `isFolded` are
     /// omitted too, and are expected to be rare.
     func list<Item, More>(
-        _ question: Question<Listing<Item, More>>,
+        _ question: EndpointRequest<Listing<Item, More>>,
         limit: Int = .max,
         keeping isWanted: ((Item) -> Bool)? = nil,
         folding isFolded: (Item) -> Bool = { _ in false },
         until isBeyond: (Item) -> Bool = { _ in false },
         atEnd: (More) -> Void = { _ in }
-    ) async throws(Failure) -> [Written<Item>] {
-        var items: [Written<Item>] = []
+    ) async throws(Failure) -> [Encoded<Item>] {
+        var items: [Encoded<Item>] = []
         var cursor: String?
         var leavesOut = isWanted != nil
         repeat {
@@ -38,14 +38,14 @@ extension APIClient {
 
     /// Merges the results of `questions`, up to `limit` items each, removing duplicates by `id`.
     func list<Item, More, ID: Hashable>(
-        each questions: [Question<Listing<Item, More>>],
+        each questions: [EndpointRequest<Listing<Item, More>>],
         by id: (Item) -> ID,
         limit: Int = .max,
         keeping isWanted: ((Item) -> Bool)? = nil,
         folding isFolded: (Item) -> Bool = { _ in false },
         atEnd: (More) -> Void = { _ in }
-    ) async throws(Failure) -> [Written<Item>] {
-        var found: [Written<Item>] = []
+    ) async throws(Failure) -> [Encoded<Item>] {
+        var found: [Encoded<Item>] = []
         for question in questions {
             let seen = Set(found.map { id($0.content) })
             let items = try await list(

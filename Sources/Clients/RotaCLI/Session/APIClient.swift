@@ -9,7 +9,7 @@ internal import Vocabulary
 
 /// The response to a write request.
 struct Changed<Answer: Payload> {
-    let answer: Written<Answer>
+    let answer: Encoded<Answer>
     /// The revision of the job list that the change created, if any.
     let revision: String?
 }
@@ -63,9 +63,9 @@ package final class APIClient: Sendable {
 
     /// Fetches one page or object, waiting no longer than `deadline`.
     func get<Answer>(
-        _ question: Question<Answer>,
+        _ question: EndpointRequest<Answer>,
         until deadline: Deadline? = nil
-    ) async throws(Failure) -> Written<Answer> {
+    ) async throws(Failure) -> Encoded<Answer> {
         try read(await request(question, until: deadline))
     }
 
@@ -73,7 +73,7 @@ package final class APIClient: Sendable {
     ///
     /// `key` is an idempotency key: the change takes effect once, however often it is sent.
     func change<Answer>(
-        _ question: Question<Answer>,
+        _ question: EndpointRequest<Answer>,
         ifVersion version: Int64? = nil,
         key: String? = nil
     ) async throws(Failure) -> Changed<Answer> {
@@ -87,12 +87,12 @@ package final class APIClient: Sendable {
     }
 
     /// Sends a replace request on the condition that the object does not exist yet.
-    func make<Answer>(_ question: Question<Answer>) async throws(Failure) -> Changed<Answer> {
+    func make<Answer>(_ question: EndpointRequest<Answer>) async throws(Failure) -> Changed<Answer> {
         try await change(question, headers: [("If-None-Match", "*")])
     }
 
     private func change<Answer>(
-        _ question: Question<Answer>,
+        _ question: EndpointRequest<Answer>,
         headers: [(name: String, value: String)]
     ) async throws(Failure) -> Changed<Answer> {
         let answer = try await askingForNewTenant { more async throws(Failure) in
@@ -111,8 +111,8 @@ package final class APIClient: Sendable {
             state.withLock { $0.minimumRevision = revision }
             memory.remember(revision)
         }
-        let written: Written<Answer> =
-            answer.body.isEmpty ? Written(reading: .null) : try read(answer, mayBeEmpty: true)
+        let written: Encoded<Answer> =
+            answer.body.isEmpty ? Encoded(reading: .null) : try read(answer, mayBeEmpty: true)
         return Changed(answer: written, revision: revision ?? written.value["rev"]?.string)
     }
 
@@ -132,7 +132,7 @@ package final class APIClient: Sendable {
 
     /// Returns the raw response body; `type` is a media type to prefer over JSON.
     func bytes(
-        _ question: Question<Nothing>,
+        _ question: EndpointRequest<Nothing>,
         preferring type: String?
     ) async throws(Failure) -> [UInt8] {
         let headers = type.map { [(name: "Accept", value: "\($0), application/json;q=0.9")] } ?? []
@@ -142,7 +142,7 @@ package final class APIClient: Sendable {
     /// Streams a response to `receive`; returns `nil` if the connection dropped or `deadline`
     /// passed, in which case the caller may retry.
     func stream(
-        _ question: Question<Nothing>,
+        _ question: EndpointRequest<Nothing>,
         until deadline: Deadline,
         receive: @escaping @Sendable ([UInt8]) -> Void
     ) async throws(Failure) -> APIAnswer? {
@@ -170,7 +170,7 @@ package final class APIClient: Sendable {
     }
 
     private func request<Answer>(
-        _ question: Question<Answer>,
+        _ question: EndpointRequest<Answer>,
         headers: [(name: String, value: String)] = [],
         until deadline: Deadline? = nil
     ) async throws(Failure) -> APIAnswer {
@@ -250,7 +250,7 @@ package final class APIClient: Sendable {
     }
 
     private func call<Answer>(
-        _ question: Question<Answer>,
+        _ question: EndpointRequest<Answer>,
         at master: String,
         _ headers: [(name: String, value: String)],
         timeout: (_ bodyBytes: Int) -> Duration?
@@ -293,7 +293,7 @@ package final class APIClient: Sendable {
     private func read<Answer>(
         _ answer: APIAnswer,
         mayBeEmpty: Bool = false
-    ) throws(Failure) -> Written<Answer> {
+    ) throws(Failure) -> Encoded<Answer> {
         let value = Wire.value(answer.body)
         let isMarked = answer.headers.contains { $0.name.lowercased().hasPrefix("rota-") }
         guard let value, isMarked || Answer.resembles(value) || mayBeEmpty && value == [:] else {
@@ -304,7 +304,7 @@ package final class APIClient: Sendable {
                 next: "rota context show"
             )
         }
-        return Written(reading: value)
+        return Encoded(reading: value)
     }
 
     private func unreachable(_ reasons: [String]) -> Failure {

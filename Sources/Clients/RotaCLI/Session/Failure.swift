@@ -143,7 +143,7 @@ package struct Failure: Error, Equatable, Sendable {
         }
         var named = Self(code, what, why: why, next: next, requestID: requestID, faults: faults)
         named.answer = answer
-        let field = ProblemView.name(of: \.faults)
+        let field = ProblemView.name(of: \.errors)
         guard let written = answer?[field]?.array else { return named }
         // Add the `object` field, to match the output of `apply --check`.
         let titled = written.map { fault in
@@ -176,7 +176,7 @@ package struct Failure: Error, Equatable, Sendable {
     }
 
     private static func faults(in problem: ProblemView) -> [Fault] {
-        problem.faults.filter { !$0.detail.isEmpty }.map { fault in
+        problem.errors.filter { !$0.detail.isEmpty }.map { fault in
             let place = fault.pointer.dropFirst(fault.pointer.hasPrefix("#/") ? 2 : 0)
             return Fault(place: String(place), detail: fault.detail)
         }

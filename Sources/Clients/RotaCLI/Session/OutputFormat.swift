@@ -45,7 +45,7 @@ package enum OutputFormat: String, CaseIterable, Sendable {
     }
 
     /// Formats a list of response items exactly as the master sent them.
-    func text<Item>(ofAll items: [Written<Item>], as title: (Item) -> String) -> String? {
+    func text<Item>(ofAll items: [Encoded<Item>], as title: (Item) -> String) -> String? {
         guard self == .name else { return text(ofAll: items.map(\.value)) { _ in "" } }
         return text(of: .null, as: items.map { title($0.content) })
     }

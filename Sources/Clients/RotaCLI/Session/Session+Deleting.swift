@@ -30,7 +30,7 @@ extension Session {
     func delete<Answer>(
         _ title: String,
         with belongings: String? = nil,
-        by question: Question<Answer>,
+        by question: EndpointRequest<Answer>,
         ifVersion version: Int64? = nil,
         at client: APIClient? = nil
     ) async throws(Failure) -> Answer {

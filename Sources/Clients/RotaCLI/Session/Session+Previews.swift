@@ -67,7 +67,7 @@ extension Session {
     private func notePreviews(of jobs: [(title: String, preview: ScheduleView)]) {
         if settings.format.isForPeople {
             for (title, preview) in jobs.prefix(Self.previewLimit) {
-                note("  \(title): \(preview.words); \(nextStarts(in: preview))".plain)
+                note("  \(title): \(preview.scheduleDescription); \(nextStarts(in: preview))".plain)
             }
             if jobs.count > Self.previewLimit {
                 note("  For the other jobs, once saved: rota job list")

@@ -132,7 +132,7 @@ package struct Session: Sendable {
 
     /// Prints `items` in the machine-readable format, or as a table built by `row`.
     func print<Item>(
-        _ items: [Written<Item>],
+        _ items: [Encoded<Item>],
         as title: (Item) -> String,
         under headings: [String],
         orSay none: String,
@@ -149,7 +149,7 @@ package struct Session: Sendable {
 
     /// Prints `items` in the machine-readable format, or as their `table`.
     func print<Item>(
-        _ items: [Written<Item>],
+        _ items: [Encoded<Item>],
         as title: (Item) -> String,
         orSay none: String,
         table: ([Item]) -> TextTable

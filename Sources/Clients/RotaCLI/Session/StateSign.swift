@@ -33,16 +33,16 @@ enum StateSign {
 }
 
 /// A state type whose values each have a display symbol.
-protocol Signed: Worded {
+protocol Signed: WireEnum {
     var sign: StateSign { get }
 }
 
 extension Signed {
     /// The state names that a list can show and a filter accepts.
-    static var words: [String] { spoken.map(\.word) }
+    static var words: [String] { exposedCases.map(\.word) }
 }
 
-extension Word where Known: Signed {
+extension OpenEnum where Known: Signed {
     var cell: Cell { (known?.sign ?? .other).cell(text) }
 }
 
@@ -94,7 +94,7 @@ extension BackfillStatusView.State: Signed {
     }
 }
 
-extension BackfillStatusView.InstantState: Signed {
+extension BackfillStatusView.ItemState: Signed {
     var sign: StateSign {
         switch self {
         case .waiting, .unknown: .other

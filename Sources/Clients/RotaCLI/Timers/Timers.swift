@@ -61,7 +61,7 @@ enum Timers {
         }
         let parameters = try given.assignments(Running.parameter)
         if !parameters.isEmpty { body.parameters = .object(parameters.mapValues(Value.string)) }
-        if given.has(replace) { body.existing = Word(.replace) }
+        if given.has(replace) { body.existing = OpenEnum(.replace) }
         body.latest = try session.time(latest).map { .at($0) }
         let question = Endpoints.setTimer(
             try path(given.word(key), of: given.word(job)),
@@ -122,7 +122,7 @@ enum Timers {
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let query = TimersQuery { $0.state = given.text(state).map(Word.init(text:)) }
+        let query = TimersQuery { $0.state = given.text(state).map(OpenEnum.init(text:)) }
         let question = Endpoints.timers(given.word(job), query: query)
         let timers = try await session.api.list(
             question,
@@ -218,7 +218,7 @@ enum Timers {
         of job: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        let question = Endpoints.timers(job, query: TimersQuery { $0.state = Word(text: word) })
+        let question = Endpoints.timers(job, query: TimersQuery { $0.state = OpenEnum(text: word) })
         var page = try await session.api.get(question.adding(PageQuery(limit: PageLimits.items)))
         let total = page.more.counts[word] ?? 0
         if total > 0, operation == .cancel {

@@ -101,19 +101,19 @@ package struct Finding: Equatable, Sendable {
 
 extension [Finding] {
     /// Converts the findings to API views; `member` is empty for the cluster as a whole.
-    package func views(of member: String) -> [Written<FindingView>] {
+    package func views(of member: String) -> [Encoded<FindingView>] {
         (Finding.isInImage ? map(\.forImage) : self).map { finding in
             var view = FindingView()
             view.member = member
-            view.check = Word(finding.check)
-            view.status = Word(finding.status)
+            view.check = OpenEnum(finding.check)
+            view.status = OpenEnum(finding.status)
             view.detail = finding.detail
             view.fix = finding.fix
             if finding.status != .ok {
                 view.reason = finding.reason
                 view.remedy = finding.remedy
             }
-            return Written(view)
+            return Encoded(view)
         }
     }
 }

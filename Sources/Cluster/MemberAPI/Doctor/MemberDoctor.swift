@@ -108,7 +108,7 @@ package struct MemberDoctor: Sendable {
     }
 
     /// Parses the findings in a response from ``route(_:)``; `nil` if it is invalid.
-    package static func findings(in answer: HTTPAnswer) -> [Written<FindingView>]? {
+    package static func findings(in answer: HTTPAnswer) -> [Encoded<FindingView>]? {
         guard answer.status == 200, let document = JSON.parseIfValid(answer.body) else {
             return nil
         }

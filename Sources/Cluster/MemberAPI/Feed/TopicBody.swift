@@ -168,7 +168,7 @@ final class TopicBody: HTTPBodyStream {
     }
 
     private func change(
-        _ type: EventView.Happening,
+        _ type: EventView.EventType,
         _ kind: String,
         _ object: Value,
         at position: FeedPosition
@@ -216,7 +216,7 @@ extension RunEvent {
                 skip.first = range.from
                 skip.last = range.through
                 skip.count = range.count
-                skip.reason = Word(range.reason)
+                skip.reason = OpenEnum(range.reason)
             }.value
         }
     }

@@ -29,7 +29,7 @@ package enum LogFormat: Sendable {
         self =
             accept.contains("text/event-stream")
             ? .events
-            : accept.contains(LogEntry.stretchesType)
+            : accept.contains(LogEntry.segmentsType)
                 ? .stretches : accept.contains("json") ? .lines : .plain
     }
 
@@ -38,7 +38,7 @@ package enum LogFormat: Sendable {
         case .plain: "text/plain; charset=utf-8"
         case .lines: "application/x-ndjson"
         case .events: "text/event-stream"
-        case .stretches: LogEntry.stretchesType
+        case .stretches: LogEntry.segmentsType
         }
     }
 }

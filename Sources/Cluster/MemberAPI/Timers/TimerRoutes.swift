@@ -165,7 +165,7 @@ package struct TimerRoutes: Sendable {
         let start = try request.query.page.cursor.map(TimerCursor.init)
         let wanted = request.query.state?.known
         let now = SystemClock.wall
-        var page = ListPage<Written<TimerView>>(limit: request.query.page.limit ?? 100)
+        var page = ListPage<Encoded<TimerView>>(limit: request.query.page.limit ?? 100)
         for state in TimerCursor.order.drop(while: { $0 != start?.state ?? $0 })
         where state == wanted ?? state {
             let after = start?.state == state ? start?.place : nil
@@ -185,13 +185,13 @@ package struct TimerRoutes: Sendable {
         let sent = request.call.request
         let delivery = HookDelivery(headers: sent.headers, body: sent.body)
         guard let answer = try await operations.deliver(delivery, to: request.path.job) else {
-            return .json(HookView { $0.result = Word(.ignored) }, status: 200)
+            return .json(HookView { $0.result = OpenEnum(.ignored) }, status: 200)
         }
         guard let timer = answer.timer else {
             throw Refusals.timers.tooManyTimers(request.path.job.tenant)
         }
         var view = HookView()
-        view.result = Word(answer.result == .created ? .accepted : .repeated)
+        view.result = OpenEnum(answer.result == .created ? .accepted : .repeated)
         view.key = timer.id.key.text
         return .json(view)
     }
@@ -214,7 +214,7 @@ private struct TimerCursor {
     init(_ text: String) throws(Problem) {
         let numbers = text.split(separator: ".").compactMap { Int64($0) }
         guard numbers.count == 3, let state = TimerState(code: numbers[0]) else {
-            throw .noCursor(text)
+            throw .invalidCursor(text)
         }
         self.state = state
         place = TimerPlace(at: Instant(unixMilliseconds: numbers[1]), mark: TimerHash(numbers[2]))

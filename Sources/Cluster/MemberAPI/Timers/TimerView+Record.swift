@@ -11,11 +11,11 @@ extension TimerView {
         self.init()
         self.job = job
         key = timer.id.key.text
-        state = Word(timer.state)
+        state = OpenEnum(timer.state)
         due = timer.plan.due
         at = timer.at
         latest = timer.plan.latest
-        following = timer.next?.due
+        nextDue = timer.next?.due
         let text = timer.plan.data.payload
         payload = text.isEmpty ? nil : JSON.portable(text) ?? .string(text)
         if let payload, !JSON.bytes(payload).elementsEqual(text.utf8) { payloadText = text }
@@ -74,9 +74,9 @@ extension TimerChangeView {
             case .nothingToRetry: .nothingToRetry
             case .overQuota: .overQuota
             }
-        result = Word(told)
+        result = OpenEnum(told)
         guard let timer = answer.timer else { return }
-        state = Word(timer.state)
+        state = OpenEnum(timer.state)
         due = timer.round == 0 ? nil : (timer.next ?? timer.plan).due
         run = timer.hasStarted ? timer.run?.run : nil
         // A repeated cancel refers to a round that has since been replaced.

@@ -26,7 +26,7 @@ struct ApplyRoutes: Sendable {
                 pruning: query.pruned,
                 marking: query.marking,
                 as: master.caller(call),
-                try call.intent(query.trial)
+                try call.intent(query.dryRun)
             )
         } catch .namesNo(.job) where query.prunes {
             throw Refusals.routes.wouldPruneAllJobs(call.tenant).with(
@@ -34,7 +34,7 @@ struct ApplyRoutes: Sendable {
             )
         }
         var view = AppliedView(applied)
-        view.isDryRun = query.trial.isDryRun
+        view.isDryRun = query.dryRun.isDryRun
         view.applySet = query.marking.applySet
         return .json(view, headers: [applied.revision.header])
     }
@@ -48,7 +48,7 @@ extension AppliedView {
             Result { result in
                 result.kind = step.subject.word
                 result.name = step.name
-                result.action = Word(step.action)
+                result.action = OpenEnum(step.action)
                 result.diff = step.diff
                 result.preview = step.preview
                 result.warnings = step.warnings.map(\.text)

@@ -70,20 +70,20 @@ struct ClusterRoutes: Sendable {
         }
         view.running = running.count + timers.count
         view.masters = members.count { $0.role == .master && $0.state == .alive }
-        view.isReading = await master.upcoming.isCompleting
+        view.isLoadingJobs = await master.upcoming.isCompleting
         view.attention = troubles.items.map(\.namingItsMember)
-        if call.principal.clusterRole != nil { view.elsewhere = troubles.elsewhere }
+        if call.principal.clusterRole != nil { view.otherTenants = troubles.elsewhere }
         return view
     }
 }
 
 extension AttentionView {
-    /// A copy with the member's name in `what`, for clients that show only that field.
+    /// A copy with the member's name in `summary`, for clients that show only that field.
     fileprivate var namingItsMember: Self {
         guard let member, let reason else { return self }
         var view = self
         view.reason = Reasons.troubles.memberHasTrouble(member, reason)
-        view.what = view.reason?.text ?? what
+        view.summary = view.reason?.text ?? summary
         return view
     }
 }

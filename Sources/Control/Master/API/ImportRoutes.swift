@@ -89,16 +89,16 @@ extension CrontabView {
             view.text = line.text
             switch line.outcome {
             case .noted(let note):
-                view.outcome = Word(.note)
+                view.outcome = OpenEnum(.note)
                 view.notes = [note]
             case .refused(let why):
-                view.outcome = Word(.refuse)
+                view.outcome = OpenEnum(.refuse)
                 view.notes = [why]
             case .job(let name, let words, let notes):
-                view.outcome = Word(.job(steps[name]?.action ?? .unchanged))
+                view.outcome = OpenEnum(.job(steps[name]?.action ?? .unchanged))
                 view.preview = steps[name]?.preview
                 view.job = name
-                view.words = words
+                view.scheduleText = words
                 view.notes = notes
             }
             return view

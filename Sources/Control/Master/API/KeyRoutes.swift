@@ -33,13 +33,13 @@ struct KeyRoutes: Sendable {
             key.author = label.author
             key.holders = holders.holding(label.id)
             key.lacking = holders.lacking(label.id)
-            key.sealing = holders.answers.filter { $0.value?.used == label.id }.keys.sorted()
+            key.encrypting = holders.answers.filter { $0.value?.used == label.id }.keys.sorted()
             return key
         }
         var whole = KeyRingView()
         whole.cluster = ring.clusterFingerprint
         whole.version = ring.version
-        whole.usedKey = Int(ring.used.rawValue)
+        whole.activeKey = Int(ring.used.rawValue)
         return Listing(all: keys, more: whole)
     }
 
@@ -49,7 +49,7 @@ struct KeyRoutes: Sendable {
         _ request: APIRequest<Nothing, Nothing, KeyRequest>
     ) async throws(Problem) -> Reply<ChangedKeyView> {
         let call = request.call
-        let forgetting = request.body.forgotten
+        let forgetting = request.body.excluded
         let alive = master.gossip.members.filter(\.isPresent).map(\.name)
         for name in forgetting where alive.contains(name) {
             throw Refusals.hosts.memberToForgetPresent("\(name)")
@@ -130,7 +130,7 @@ struct KeyRoutes: Sendable {
         var view = RemovedKeyView()
         view.id = Int(id.rawValue)
         view.version = changed.version
-        view.usedKey = Int(changed.used.rawValue)
+        view.activeKey = Int(changed.used.rawValue)
         return view
     }
 
@@ -188,9 +188,9 @@ extension KeyHead {
         id = Int(key.rawValue)
         self.fingerprint = fingerprint
         switch ring.duty(of: key) {
-        case .waiting: state = Word(.waiting)
-        case .used: state = Word(.used)
-        case .retired, nil: state = Word(.retired)
+        case .waiting: state = OpenEnum(.waiting)
+        case .used: state = OpenEnum(.used)
+        case .retired, nil: state = OpenEnum(.retired)
         }
     }
 }

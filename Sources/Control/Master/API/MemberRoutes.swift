@@ -66,11 +66,11 @@ struct MemberRoutes: Sendable {
         observer.cluster = snapshot.ring.clusterFingerprint
         observer.revision = snapshot.head.revision
         observer.zoneData = ZoneInfoFiles.version
-        observer.usedKey = Int(snapshot.ring.used.rawValue)
+        observer.activeKey = Int(snapshot.ring.used.rawValue)
         observer.clockOffsetMilliseconds = await master.gossip.clockOffset?.milliseconds
         observer.limits.skewedMilliseconds = MemberSnapshot.clockWarning.milliseconds
         observer.limits.outMilliseconds = MemberSnapshot.clockLimit.milliseconds
-        observer.troubleCount = members.reduce(0) { $0 + $1.troubles.count }
+        observer.incidentCount = members.reduce(0) { $0 + $1.incidents.count }
         return Listing(request.query.page(of: members), more: observer)
     }
 }
@@ -80,8 +80,8 @@ extension PageQuery {
     ///
     /// Without `limit`, only the size limit applies, since clients of earlier releases expect one
     /// page.
-    func page(of members: [MemberView]) -> ListPage<Written<MemberView>> {
-        var page = ListPage<Written<MemberView>>(limit: limit ?? .max)
+    func page(of members: [MemberView]) -> ListPage<Encoded<MemberView>> {
+        var page = ListPage<Encoded<MemberView>>(limit: limit ?? .max)
         for member in members where member.name.text > cursor ?? "" {
             guard page.add(member, cursor: member.name.text) else { break }
         }

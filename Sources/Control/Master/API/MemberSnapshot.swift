@@ -76,8 +76,8 @@ struct MemberSnapshot: Sendable {
         let position = position(of: member)
         let offset = clocks.offset(of: member)
         var view = MemberView()
-        view.news = MemberNewsView(member, tags: filter.tags(of: member))
-        view.news.isDraining = member.flags[.draining] || draining.keys.contains(member.name)
+        view.gossiped = MemberNewsView(member, tags: filter.tags(of: member))
+        view.gossiped.isDraining = member.flags[.draining] || draining.keys.contains(member.name)
         view.deadline = draining[member.name] ?? nil
         view.gossipAddress = member.address.text
         view.revision = position.revision
@@ -87,13 +87,13 @@ struct MemberSnapshot: Sendable {
         view.session = session?.id.rawValue
         view.key = key(of: member).map { Int($0.rawValue) }
         view.clockOffsetMilliseconds = offset?.milliseconds
-        view.clock = Word(Self.clock(offset))
+        view.clock = OpenEnum(Self.clock(offset))
         view.roundTripMilliseconds = member.roundTrip.map(Self.fine)
-        view.burden = Int(member.burden)
-        view.codedTroubles = troubles(of: member)
-        view.troubles = view.codedTroubles.map(\.text)
+        view.healthScore = Int(member.burden)
+        view.codedIncidents = troubles(of: member)
+        view.incidents = view.codedIncidents.map(\.text)
         if member.name == me {
-            view.news.zoneData = ZoneInfoFiles.version
+            view.gossiped.zoneData = ZoneInfoFiles.version
             view.roundTripMilliseconds = 0
         }
         return view

@@ -89,7 +89,7 @@ extension ObjectStatus {
         self.init()
         let values = SealedValues(of: record)
         missingSecrets = values.missingFields(for: vault)
-        valueSet = values.writtenAt
-        if missingSecrets.isEmpty, valueSet == nil { return nil }
+        valueChangedAt = values.writtenAt
+        if missingSecrets.isEmpty, valueChangedAt == nil { return nil }
     }
 }

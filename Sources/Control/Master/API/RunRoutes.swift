@@ -102,7 +102,7 @@ struct RunRoutes: Sendable {
     private func view(of run: RunRecord) async throws(Problem) -> RunView {
         var view = try await RunViewer(master: master).views(of: [run])[0]
         let doubt = try await master.logs.unconfirmedEnd(of: run, isLost: view.isLost)
-        view.doubt = .some(doubt.map { RunView.Doubt($0, on: run.node) })
+        view.unconfirmedEnd = .some(doubt.map { RunView.Doubt($0, on: run.node) })
         return view
     }
 
@@ -126,7 +126,7 @@ struct RunRoutes: Sendable {
         let call = request.call
         let trigger = try await master.operations.retry(
             request.path,
-            isAgain: request.query.isAgain,
+            isAgain: request.query.isRerun,
             as: master.caller(call),
             try call.requestID()
         )
@@ -139,17 +139,17 @@ struct RunRoutes: Sendable {
         _ request: APIRequest<RunID, RetryPlanQuery, Nothing>
     ) async throws(Problem) -> RetryPlanView {
         let query = request.query
-        guard !query.isAgain || !query.isOfChain else { throw Refusals.starts.againOrGraph() }
+        guard !query.isRerun || !query.includesChain else { throw Refusals.starts.againOrGraph() }
         let plan = try await master.operations.planRetry(
             of: request.path,
-            isAgain: query.isAgain,
-            isOfChain: query.isOfChain,
+            isAgain: query.isRerun,
+            isOfChain: query.includesChain,
             as: master.caller(request.call)
         )
         return RetryPlanView { view in
-            view.instant = plan.instant
+            view.scheduledTime = plan.instant
             view.attempt = plan.attempt
-            view.parts = plan.parts
+            view.shards = plan.parts
             view.jobs = plan.jobs
             view.following = plan.following
             view.paused = plan.paused
@@ -186,11 +186,11 @@ extension RunFilter {
         self.tenant = tenant
         states = Set(query.states.compactMap(\.known))
         node = query.node
-        guard query.instant == nil || query.from == nil && query.to == nil else {
+        guard query.scheduledTime == nil || query.from == nil && query.to == nil else {
             throw Refusals.routes.instantOrStretch()
         }
-        from = query.instant ?? query.from
-        through = query.instant ?? query.to
+        from = query.scheduledTime ?? query.from
+        through = query.scheduledTime ?? query.to
         if let from, let through, through < from {
             throw Problem(
                 .badRequest,
@@ -199,7 +199,7 @@ extension RunFilter {
         }
         guard let cursor = query.page.cursor else { return }
         guard cursor.utf8.count == 26, cursor.utf8.allSatisfy({ $0 > 0x2F && $0 < 0x5B }) else {
-            throw .noCursor(cursor)
+            throw .invalidCursor(cursor)
         }
         before = RunID(cursor)
     }

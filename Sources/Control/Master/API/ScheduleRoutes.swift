@@ -75,7 +75,7 @@ struct ScheduleRoutes: Sendable {
 
     private static func instant(_ text: String) throws(Problem) -> Instant {
         if let instant = Instant(rfc3339: text) { return instant }
-        throw Refusals.queries.notAnInstant(nil, text).at("#/after", Refusals.routes.notRfc3339())
+        throw Refusals.queries.notATimestamp(nil, text).at("#/after", Refusals.routes.notRfc3339())
     }
 
     /// Resolves `use` to a calendar rule, and throws if one of its calendars is missing.

@@ -42,7 +42,7 @@ struct TriggerRoutes: Sendable {
             Set(try await store.dueTriggers(perJob: .max).map(\.id))
         }
         let now = master.clock.now
-        var page = ListPage<Written<TriggerView>>(limit: limit)
+        var page = ListPage<Encoded<TriggerView>>(limit: limit)
         var finder = BlockerFinder(master)
         for trigger in found {
             let view = try await finder.view(
@@ -54,7 +54,7 @@ struct TriggerRoutes: Sendable {
         }
         // The stores can list triggers only from the beginning, so there is no cursor.
         page.next = nil
-        return Listing(page, more: RestView { $0.isThere = page.items.count < found.count })
+        return Listing(page, more: RestView { $0.hasMore = page.items.count < found.count })
     }
 
     private func cancelOfJob(
@@ -82,7 +82,7 @@ struct TriggerRoutes: Sendable {
     private func view(of cancelled: [Trigger], left: Int? = nil) -> CancelledView {
         let now = master.clock.now
         return CancelledView { view in
-            view.items = cancelled.map { Written(TriggerView($0, waiting: $0.wait(at: now))) }
+            view.items = cancelled.map { Encoded(TriggerView($0, waiting: $0.wait(at: now))) }
             view.left = left
         }
     }
@@ -125,7 +125,7 @@ extension TriggerView {
         id = trigger.id.rawValue
         job = trigger.name.name
         tenant = trigger.name.tenant
-        instant = trigger.key.instant
+        scheduledTime = trigger.key.instant
         attempt = trigger.key.attempt
         origin = CauseView(trigger.cause)
         notBefore = trigger.notBefore

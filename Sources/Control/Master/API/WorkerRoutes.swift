@@ -39,9 +39,9 @@ struct WorkerRoutes: Sendable {
         let tenant = request.call.tenant
         let drains = try await master.operations.apps.drained(in: tenant).map { host in
             WorkerView { drain in
-                drain.kind = Word(.drain)
+                drain.kind = OpenEnum(.drain)
                 drain.name = host
-                drain.state = Word(.drained)
+                drain.state = OpenEnum(.drained)
             }
         }
         let all = try await workers(of: tenant) + drains
@@ -108,7 +108,7 @@ struct WorkerRoutes: Sendable {
             }
         }
         let workers = Dictionary(grouping: told) { [$0.app, $0.name] }.values.compactMap { views in
-            var newest = views.max { $0.seen ?? .epoch < $1.seen ?? .epoch }
+            var newest = views.max { $0.lastSeen ?? .epoch < $1.lastSeen ?? .epoch }
             newest?.handlers = Set(views.flatMap { $0.handlers ?? [] }).sorted()
             return newest
         }
@@ -119,10 +119,10 @@ struct WorkerRoutes: Sendable {
 extension WorkerView {
     fileprivate init(_ executor: AppRegistry.Executor) {
         self.init()
-        kind = Word(.executor)
+        kind = OpenEnum(.executor)
         app = executor.app
         name = executor.address
-        state = Word(executor.isDrained ? .draining : .registered)
-        seen = executor.seen
+        state = OpenEnum(executor.isDrained ? .draining : .registered)
+        lastSeen = executor.seen
     }
 }

@@ -29,7 +29,7 @@ struct AttentionRoutes: Sendable {
         )
         try await story.add(to: &list.items, from: troubles)
         list.total = items.count
-        if call.principal.clusterRole != nil { list.elsewhere = troubles.elsewhere }
+        if call.principal.clusterRole != nil { list.otherTenants = troubles.elsewhere }
         return list
     }
 
@@ -39,7 +39,7 @@ struct AttentionRoutes: Sendable {
         from troubles: TroubleList
     ) async throws(Problem) -> [AttentionView] {
         var failures: [Int: RunRecord] = [:]
-        for (index, item) in items.enumerated() where item.kind == Word(.failing) {
+        for (index, item) in items.enumerated() where item.kind == OpenEnum(.failing) {
             guard let id = item.run else { continue }
             failures[index] = try await master.ask { store async throws(StoreError) in
                 try await store.run(id)

@@ -85,7 +85,7 @@ extension AttentionView {
     fileprivate init(_ trouble: Reason, of member: Member) {
         self.init(.member, trouble, hint: "rota doctor")
         self.member = member.name
-        memberState = Word(member.state)
+        memberState = OpenEnum(member.state)
     }
 }
 

@@ -204,7 +204,7 @@ extension TroubleList.Entry {
     init(_ topic: Incident.Topic, _ view: AttentionView, since: Instant) {
         let detail = topic.kind == .memberTrouble ? view.reason?.code : nil
         self.init(
-            incident: Incident(seen: topic, detail: detail, since: since, reason: view.what),
+            incident: Incident(seen: topic, detail: detail, since: since, reason: view.summary),
             view: view
         )
     }
@@ -359,11 +359,11 @@ extension TroubleList.Entry {
         let topic = incident.topic
         view.tenant = topic.kind.subject == .member ? nil : topic.tenant
         view.incident = incident.id
-        view.troubles = kinds.map { Word($0) }
+        view.incidentKinds = kinds.map { OpenEnum($0) }
         view.silence = silence.map(SilenceView.init)
         view.isUnstable = incident.isUnstable
         view.isPaused = incident.isPaused
-        view.wellSince = incident.wellSince
+        view.healthySince = incident.wellSince
         return view
     }
 }

@@ -104,7 +104,7 @@ extension AttentionView.Notice {
         channel = address.channel
         recipient = address.recipient
         at = time
-        self.state = Word(state)
+        self.state = OpenEnum(state)
     }
 
     /// Creates the notice from the first of `alerts` to `address`; `nil` if it was never a

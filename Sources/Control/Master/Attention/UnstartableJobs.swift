@@ -38,7 +38,7 @@ struct UnstartableJobs: Sendable {
         let entries = try await waiting(names.prefix(Self.lookLimit), listed).map { job in
             let what = Reasons.troubles.jobHomeless(job.since, job.reason)
             var view = AttentionView(.homeless, job: job.name, what, hint: "rota why \(job.name)")
-            view.obstacle = job.reason?.text ?? ""
+            view.ineligibility = job.reason?.text ?? ""
             let topic = Incident.Topic(.noNode, job.name, in: tenant)
             var entry = TroubleList.Entry(topic, view, since: job.since)
             entry.obstacle = job.reason

@@ -23,7 +23,7 @@ struct BackupRoutes: Sendable {
             Route(Endpoints.backup, .to(.backUpCluster)) { request async throws(Problem) in
                 let (page, next) = try await page(at: request.query.cursor, for: request.call)
                 var view = BackupView()
-                view.page = Written(page)
+                view.page = Encoded(page)
                 view.next = next?.text
                 return .json(view, headers: [(name: "Cache-Control", value: "no-store")])
             }
@@ -48,7 +48,7 @@ struct BackupRoutes: Sendable {
         } catch {
             master.log.warning("backup.not-audited", ["backup": mark.id, "error": "\(error)"])
         }
-        page.head.mark = mark.value
+        page.head.identity = mark.value
         page.head.pageFormat = Self.format
         page.head.release = rotaVersion
         return (page, .objects(after: nil, since: mark.revision))
@@ -82,7 +82,7 @@ struct BackupRoutes: Sendable {
         case .skips(let place):
             let (skips, next) = try await backup.skips(at: place)
             var page = BackupContents()
-            page.past = BackupForm.text(of: skips)
+            page.history = BackupForm.text(of: skips)
             page.counts = ["skips": skips.count]
             return (page, next.map { .skips($0) } ?? .runs(before: nil))
         case .runs(let last):

@@ -46,7 +46,7 @@ struct RestoreRoutes: Sendable {
         let call = request.call
         let restore = try master.operations.restore(as: master.caller(call))
         guard request.body.pageFormat == BackupRoutes.format,
-            let mark = request.body.mark.flatMap(BackupMark.init)
+            let mark = request.body.identity.flatMap(BackupMark.init)
         else { throw Self.unreadable }
         // A cluster without nodes is refused before anything is changed.
         _ = try LogRestore(master.logs)
@@ -61,7 +61,7 @@ struct RestoreRoutes: Sendable {
         let restore = try master.operations.restore(as: master.caller(request.call))
         let mark = try await restore.backup(request.path)
         let page = request.body
-        let past = try Self.read(page.past, by: BackupForm.past)
+        let past = try Self.read(page.history, by: BackupForm.past)
         let logs = try Self.read(page.logs.map(Value.array), by: SavedLog.all)
         let objects = try Self.read(page.objects, by: BackupForm.objects)
         let ledger = try Self.read(page.ledger, by: BackupForm.ledger)

@@ -33,9 +33,9 @@ struct RunPage {
     var contents: BackupContents {
         let past = runs.map { $0.state.isOpen ? RunEvent.claimed($0) : .ended($0) }
         return BackupContents { page in
-            page.past = BackupForm.text(of: past)
+            page.history = BackupForm.text(of: past)
             page.logs = logs
-            page.missing = missing.map(Written.init)
+            page.missing = missing.map(Encoded.init)
             page.counts = counts
         }
     }

@@ -20,18 +20,18 @@ struct GraphViewer {
     func view(around name: String, at asked: Instant?) async throws(Problem) -> GraphView {
         let (chain, jobs, instants) = try await chain(of: name)
         var view = GraphView()
-        view.instant = asked ?? instants.last
-        view.instants = instants.suffix(100)
+        view.scheduledTime = asked ?? instants.last
+        view.scheduledTimes = instants.suffix(100)
         var items = places()
-        if let instant = view.instant {
+        if let instant = view.scheduledTime {
             let (steps, goesOn) = try await steps(of: jobs, at: instant)
             for (name, step) in zip(chain, steps) {
                 guard let item = items[name] else { continue }
                 items[name] = try await adding(step, at: instant, isToCome: goesOn, to: item)
             }
         }
-        view.items = graph.order.compactMap { items[$0] }.map(Written.init)
-        view.isOver = !items.values.contains(where: \.goesOn)
+        view.items = graph.order.compactMap { items[$0] }.map(Encoded.init)
+        view.isOver = !items.values.contains(where: \.isInProgress)
         return view
     }
 
@@ -39,22 +39,22 @@ struct GraphViewer {
     func grid(around name: String, count: Int) async throws(Problem) -> GridView {
         let (chain, jobs, instants) = try await chain(of: name)
         var grid = GridView()
-        grid.instants = instants.suffix(count)
+        grid.scheduledTimes = instants.suffix(count)
         grid.items = chain.map { name in
             GridView.Row { row in
                 row.name = name
-                row.states = grid.instants.map { _ in nil }
+                row.states = grid.scheduledTimes.map { _ in nil }
             }
         }
         let deadline = SystemClock.monotonic.advanced(by: Self.patience)
-        for (column, instant) in grid.instants.enumerated().reversed()
+        for (column, instant) in grid.scheduledTimes.enumerated().reversed()
         where SystemClock.monotonic < deadline {
             let (steps, goesOn) = try await steps(of: jobs, at: instant)
             for (row, step) in steps.enumerated() {
                 // Most steps are finished, and need no further read.
                 grid.items[row].states[column] =
                     if let step, step.phase != .begun {
-                        Word(StepState(step, run: nil))
+                        OpenEnum(StepState(step, run: nil))
                     } else {
                         try await adding(
                             step,
@@ -116,7 +116,7 @@ struct GraphViewer {
             guard let spec = graph.members[name]?.job.spec else { continue }
             items[name] = GraphView.Step { item in
                 item.name = name
-                item.after = spec.flow.after.mapValues(Word.init)
+                item.after = spec.flow.after.mapValues(OpenEnum.init)
                 item.first = graph.firsts[name]
                 item.schedule = spec.schedule
                 item.column = place.column
@@ -160,10 +160,10 @@ struct GraphViewer {
             }
         )
         guard let step else {
-            item.state = Word(run.map { .run($0.state) } ?? (isToCome ? .waiting : .notRun))
+            item.state = OpenEnum(run.map { .run($0.state) } ?? (isToCome ? .waiting : .notRun))
             return item
         }
-        item.state = Word(StepState(step, run: run))
+        item.state = OpenEnum(StepState(step, run: run))
         item.reasons =
             run?.approvalWait(job.spec).map { [$0] } ?? step.reasons(under: job.spec.flow)
         if let run, step.phase == .passed {
@@ -172,8 +172,8 @@ struct GraphViewer {
         }
         item.note = item.reasons.map(\.text).joined(separator: "; ")
         item.results = step.results
-        item.cutAt = isDroppedTail(item.name) ? nil : step.cutAt
-        if step.parts.count > 0 { item.parts = GraphView.Parts(step.parts) }
+        item.pausedAt = isDroppedTail(item.name) ? nil : step.cutAt
+        if step.parts.count > 0 { item.shards = GraphView.Parts(step.parts) }
         return item
     }
 }
@@ -187,11 +187,11 @@ extension GraphView {
         let item = Step { item in
             item.name = run.name.name
             item.first = run.name.name
-            item.state = Word(.run(run.state))
+            item.state = OpenEnum(.run(run.state))
             item.run = .some(RunView(run))
         }
-        instant = run.key.instant
-        items = [Written(item)]
+        scheduledTime = run.key.instant
+        items = [Encoded(item)]
         isOver = !run.state.isOpen
     }
 }

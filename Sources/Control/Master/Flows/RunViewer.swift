@@ -27,7 +27,7 @@ struct RunViewer {
                 view.ending = reason
                 view.reason = reason.text
             }
-            if run.cause.isPart { view.parts = parts[run.key.whole] }
+            if run.cause.isPart { view.shards = parts[run.key.whole] }
             if view.state == .open {
                 if specs[run.key.job] == nil {
                     specs[run.key.job] = .some(
@@ -54,7 +54,7 @@ struct RunViewer {
                 guard let step, step.parts.count > 0 else { continue }
                 var parts = RunView.Parts()
                 parts.counts = GraphView.Parts(step.parts)
-                parts.state = Word(step.isOver ? step.state : .open)
+                parts.state = OpenEnum(step.isOver ? step.state : .open)
                 parts.failedRun = try await store.failedPart(of: step, key)?.id
                 found[key] = parts
             }

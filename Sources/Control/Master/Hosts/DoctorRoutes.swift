@@ -59,7 +59,7 @@ struct DoctorRoutes: Sendable {
         }
     }
 
-    private func findings() async -> [Written<FindingView>] {
+    private func findings() async -> [Encoded<FindingView>] {
         let members = await master.listedMembers()
         async let asked = master.client.ask(
             members.filter(\.isPresent),

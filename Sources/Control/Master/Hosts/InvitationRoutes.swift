@@ -61,7 +61,7 @@ struct InvitationRoutes: Sendable {
             case .master: .master
             case .client: nil
             }
-        let lifetime = request.body.lifetime ?? InvitationRequest.usualLifetime
+        let lifetime = request.body.lifetime ?? InvitationRequest.defaultLifetime
         if role != nil { _ = try authority() }
         let end = master.clock.now.advanced(by: lifetime)
         let ticket = role.map { Ticket(for: $0, until: end, key: master.keys.keys.ring.usedKey) }
@@ -76,7 +76,7 @@ struct InvitationRoutes: Sendable {
         master.log.info("invitation.made", ["role": word, "by": call.principal.name])
         var view = InvitationView()
         view.text = invitation.text
-        view.role = Word(invited)
+        view.role = OpenEnum(invited)
         view.command =
             role == nil
             ? "rota context add fleet --invitation \(text) --token-file -"

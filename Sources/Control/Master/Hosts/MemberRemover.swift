@@ -37,8 +37,8 @@ struct MemberRemover: Sendable {
         view.name = name
         view.lostRuns = lost
         view.key = Int(key.rawValue)
-        view.othersOfItsHost = await othersOfItsHost()
-        view.knewAuthority = role == .master && master.settings.tls?.authorityKeyFile != nil
+        view.sameHostMembers = await othersOfItsHost()
+        view.hadAuthorityKey = role == .master && master.settings.tls?.authorityKeyFile != nil
         return view
     }
 

@@ -40,7 +40,7 @@ struct BackfillRoutes: Sendable {
             limit: limit,
             as: master.caller(request.call)
         )
-        var page = ListPage<Written<BackfillStatusView>>(limit: limit)
+        var page = ListPage<Encoded<BackfillStatusView>>(limit: limit)
         for progress in found {
             var view = BackfillStatusView(progress)
             view.items = nil
@@ -49,7 +49,7 @@ struct BackfillRoutes: Sendable {
         page.next = nil
         return Listing(
             page,
-            more: RestView { $0.isThere = hasMore || page.items.count < found.count }
+            more: RestView { $0.hasMore = hasMore || page.items.count < found.count }
         )
     }
 
@@ -58,7 +58,7 @@ struct BackfillRoutes: Sendable {
     ) async throws(Problem) -> Reply<BackfillView> {
         let call = request.call
         let options = try BackfillOptions(request.body)
-        let isPlan = request.body.isPlan || request.query.isDryRun
+        let isPlan = request.body.isDryRun || request.query.isDryRun
         let id = try call.requestID()
         let backfill = try await master.operations.backfill(
             request.path,
@@ -68,7 +68,7 @@ struct BackfillRoutes: Sendable {
             isPlan ? .trial : .change(id)
         )
         var view = BackfillView(backfill, of: options)
-        view.isPlan = isPlan
+        view.isDryRun = isPlan
         if let job = await ifAvailable({ try await master.replica.record(backfill.job) }) {
             view.warnings = await master.overlapWarnings(of: job.uid)
         }
@@ -86,7 +86,7 @@ extension BackfillView {
         for verdict in BackfillVerdict.allCases {
             counts[verdict.outcome.word] = backfill.items.count { $0.verdict == verdict }
         }
-        items = backfill.items.map { Written(Item($0.instant, $0.verdict.outcome)) }
+        items = backfill.items.map { Encoded(Item($0.instant, $0.verdict.outcome)) }
         next = backfill.next
         pause = backfill.pause.map(PauseView.init)
         id = backfill.id
@@ -109,18 +109,18 @@ extension BackfillStatusView {
         isSerial = record.isSerial
         cancelledBy = record.cancelledBy
         total = progress.items.count
-        for state in InstantState.allCases {
+        for state in ItemState.allCases {
             counts[state.word] = progress.items.count { $0.state == state }
         }
         let goesOn = count(of: .waiting) + count(of: .running) > 0
         let hasGaps = count(of: .failed) + count(of: .cut) + count(of: .notRun) > 0
-        state = Word(
+        state = OpenEnum(
             goesOn ? .running : cancelledBy != nil ? .cancelled : hasGaps ? .failed : .succeeded
         )
         items = progress.items.map { found in
             Item { item in
-                item.instant = found.instant
-                item.state = Word(found.state)
+                item.scheduledTime = found.instant
+                item.state = OpenEnum(found.state)
                 item.job = found.run?.name.name ?? found.pausedJob
                 item.run = found.run?.id
             }

@@ -16,7 +16,7 @@ struct JobRoutes: Sendable {
         [
             Route(Endpoints.jobs, .role(.reader), replying: list),
             Route(Endpoints.job, .role(.reader), replying: show),
-            Route(Endpoints.instantsOfJob, .role(.reader), instants),
+            Route(Endpoints.scheduledTimesOfJob, .role(.reader), instants),
         ]
     }
 
@@ -64,7 +64,7 @@ struct JobRoutes: Sendable {
         }
         return InstantsView { view in
             view.items = due.prefix(query.count ?? 10).filter { $0 <= query.to ?? $0 }
-            view.words = job.spec.words(for: schedule)
+            view.scheduleDescription = job.spec.words(for: schedule)
             view.timeZone = schedule?.zoneName
             view.pause = job.pause(at: now).map(PauseView.init)
         }

@@ -52,8 +52,8 @@ struct JobViewer {
             view.status.pingStart = try await master.store.pingState(of: record.uid).started
         }
         view.status.next = try await pause == nil ? next(of: record.uid, job, schedule, now) : nil
-        view.status.words = job.spec.words(for: schedule, in: detail.wording.language)
-        view.status.codedWords = job.spec.reasonInPlace(of: schedule)
+        view.status.scheduleText = job.spec.words(for: schedule, in: detail.wording.language)
+        view.status.codedScheduleText = job.spec.reasonInPlace(of: schedule)
         return view
     }
 
@@ -72,14 +72,14 @@ struct JobViewer {
         } catch {
             view.spec = SpecTree(ObjectDocument.spec(of: record) ?? .null)
             view.unreadable = error.description
-            view.status.pause = ObjectDocument.pause(of: record).map(Written.init(reading:))
+            view.status.pause = ObjectDocument.pause(of: record).map(Encoded.init(reading:))
             let reason = Reasons.due.specUnreadable(error.faults.first?.reason)
-            view.status.words = reason.text
-            view.status.codedWords = reason
+            view.status.scheduleText = reason.text
+            view.status.codedScheduleText = reason
         }
         if let job {
             view.spec = SpecTree(job.spec.written)
-            view.status.pause = job.pause(at: now).map { Written(PauseView($0)) }
+            view.status.pause = job.pause(at: now).map { Encoded(PauseView($0)) }
             view.status.plannedPauses = job.plannedPauses.filter { $0.since > now }.map(
                 PauseView.init
             )
@@ -120,7 +120,7 @@ struct JobViewer {
                 try await store.speaking(for: last)
             }
             if speaker != last { status.last = RunView(speaker) }
-            status.last?.parts = try await RunViewer(master: master).parts(of: [last])[
+            status.last?.shards = try await RunViewer(master: master).parts(of: [last])[
                 last.key.whole
             ]
         }
@@ -145,7 +145,7 @@ extension MasterParts {
     /// The response for a job whose spec was saved, with a preview of its schedule.
     func reply(
         withSaved record: ObjectRecord,
-        to request: APIRequest<some PathSteps, TrialQuery, some Payload>,
+        to request: APIRequest<some PathParameters, TrialQuery, some Payload>,
         status: Int = 200
     ) async throws(Problem) -> Reply<JobView> {
         try await reply(withJob: record, to: request, status: status) {
@@ -165,7 +165,7 @@ extension MasterParts {
     /// Once the change is committed, a failed read is only a warning.
     func reply(
         withJob record: ObjectRecord,
-        to request: APIRequest<some PathSteps, TrialQuery, some Payload>,
+        to request: APIRequest<some PathParameters, TrialQuery, some Payload>,
         status: Int = 200,
         complete: (inout JobView) async throws(Problem) -> Void = { _ in }
     ) async throws(Problem) -> Reply<JobView> {

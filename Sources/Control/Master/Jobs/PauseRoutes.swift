@@ -37,7 +37,7 @@ struct PauseRoutes: Sendable {
             let graph = await ifAvailable {
                 try await master.operations.graph(around: name, as: master.caller(call))
             }
-            job.status.holdsUp = graph?.followers(of: name)
+            job.status.blockedJobs = graph?.followers(of: name)
         }
     }
 
@@ -47,13 +47,13 @@ struct PauseRoutes: Sendable {
         let call = request.call
         let operations = master.operations
         let body = request.body
-        guard body.isOfPlanned || body.start == nil else {
+        guard body.cancelsPlanned || body.start == nil else {
             throw .field("from", Refusals.routes.fromNeedsPlanned())
         }
         let expectation = try Conditions(call.request).expectation
         let intent = try call.intent(request.query)
         let record =
-            if body.isOfPlanned {
+            if body.cancelsPlanned {
                 try await operations.cancelPlannedPauses(
                     of: request.path,
                     for: body.reason,
@@ -72,8 +72,8 @@ struct PauseRoutes: Sendable {
                 )
             }
         return try await master.reply(withJob: record, to: request) { job async throws(Problem) in
-            guard job.status.pause == nil, !request.body.isOfPlanned else { return }
-            job.status.cut = try await operations.cutInstants(of: record)
+            guard job.status.pause == nil, !request.body.cancelsPlanned else { return }
+            job.status.skippedByPause = try await operations.cutInstants(of: record)
         }
     }
 }

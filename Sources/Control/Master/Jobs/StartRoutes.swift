@@ -67,7 +67,7 @@ extension MasterParts {
         var start = StartView()
         start.trigger = trigger.id.rawValue
         start.job = trigger.name.name
-        start.instant = trigger.key.instant
+        start.scheduledTime = trigger.key.instant
         start.attempt = trigger.key.attempt
         start.warnings = await overlapWarnings(of: trigger.key.job)
         var filter = RunFilter()

@@ -31,7 +31,7 @@ struct VersionRoutes: Sendable {
     ) async throws(Problem) -> JobVersionListing {
         var before = Int64.max
         if let cursor = request.query.cursor {
-            guard let version = Int64(cursor), version >= 0 else { throw .noCursor(cursor) }
+            guard let version = Int64(cursor), version >= 0 else { throw .invalidCursor(cursor) }
             before = version
         }
         return Listing(

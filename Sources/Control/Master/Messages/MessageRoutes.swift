@@ -45,7 +45,7 @@ struct MessageRoutes: Sendable {
                 limit: query.page.limit ?? 50,
                 since: start,
                 among: id.map { id in { $0.run == id.text } },
-                where: query.admits
+                where: query.matches
             )
         )
     }

@@ -111,8 +111,8 @@ struct MessageRuleRoutes: Sendable {
         let unheard = try await master.jobs(in: caller.tenant).filter {
             !coverage.covers($0.key, owner: $0.writtenOwner, labels: $0.writtenLabels)
         }
-        view.unheard = unheard.firstNames
-        view.unheardCount = unheard.count
+        view.uncoveredJobs = unheard.firstNames
+        view.uncoveredCount = unheard.count
         return view
     }
 }

@@ -104,9 +104,9 @@ struct AgendaRoutes: Sendable {
                     try await master.editor.graph(around: item.job, tenant: tenant)
                 })
             else { continue }
-            view.items[index].followers = graph.followers(
+            view.items[index].downstreamJobs = graph.followers(
                 onSuccessOf: item.job,
-                at: item.instants.first
+                at: item.scheduledTimes.first
             )
         }
     }

@@ -43,7 +43,7 @@ struct NextRoutes: Sendable {
             label = query.label?.lowercased()
             node = query.node
             until = query.until
-            perJob = query.perJob ?? (query.isEach ? PageLimits.items : 1)
+            perJob = query.perJob ?? (query.listsEveryStart ? PageLimits.items : 1)
         }
 
         func wants(_ record: ObjectRecord, _ job: Job) -> Bool {
@@ -72,10 +72,10 @@ struct NextRoutes: Sendable {
         let found = await master.upcoming.order(of: call.tenant, after: now, until: deadline)
         let (items, isAll) = try await items(found.order, filter, tenant: call.tenant)
         return UpcomingView { view in
-            view.items = items.map(Written.init)
+            view.items = items.map(Encoded.init)
             view.jobs = found.jobs
             view.isComplete = found.isComplete && isAll
-            view.answered = now
+            view.respondedAt = now
         }
     }
 
@@ -153,12 +153,12 @@ struct NextRoutes: Sendable {
         let able = placement.able
         return UpcomingView.Start { start in
             start.job = row.record.key.name
-            start.instant = row.due
-            start.words = row.job.spec.words(for: row.schedule)
+            start.scheduledTime = row.due
+            start.scheduleDescription = row.job.spec.words(for: row.schedule)
             start.timeZone = row.schedule.zoneName
             start.node = able.first
             start.nodes = Array(able.prefix(5))
-            start.obstacle = able.isEmpty ? placement.ineligibleSummary?.text ?? "" : ""
+            start.ineligibility = able.isEmpty ? placement.ineligibleSummary?.text ?? "" : ""
         }
     }
 }

@@ -22,7 +22,7 @@ struct WindowRoutes: Sendable {
             Route(Endpoints.endWindow, .to(.resumeJob)) { request async throws(Problem) in
                 try await master.operations.endWindow(
                     request.path,
-                    givingUp: request.query.givesUp,
+                    givingUp: request.query.abandonsCatchUp,
                     as: master.caller(request.call)
                 )
             },

@@ -52,7 +52,7 @@ extension AuditQuestion {
         limit = query.page.limit ?? limit
         after = Int64(query.after ?? 0)
         guard let cursor = query.page.cursor else { return }
-        guard let number = Int64(cursor), number >= 0 else { throw .noCursor(cursor) }
+        guard let number = Int64(cursor), number >= 0 else { throw .invalidCursor(cursor) }
         before = number
     }
 }

@@ -51,7 +51,7 @@ struct UserRoutes: Sendable {
         let caller = master.caller(request.call)
         let (user, sessions) = try await master.operations.user(request.path, as: caller)
         var view = UserView(user)
-        view.sessions = sessions.map { Written($0.view) }
+        view.sessions = sessions.map { Encoded($0.view) }
         return view
     }
 

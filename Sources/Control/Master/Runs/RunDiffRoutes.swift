@@ -54,7 +54,7 @@ struct RunDiffRoutes: Sendable {
             beside: theirs.lines.map(\.line.text)
         )
         view.lines = places.suffix(Self.lineLimit).map { ours.lines[$0] }.map {
-            Written(reading: $0.line.value(at: $0.offset))
+            Encoded(reading: $0.line.value(at: $0.offset))
         }
         view.hasAllLines =
             !run.state.isOpen && ours.isWhole && theirs.isWhole && places.count <= Self.lineLimit

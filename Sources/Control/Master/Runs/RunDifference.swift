@@ -79,7 +79,7 @@ extension UInt8 {
 extension RunDiffView.Change {
     init(_ kind: Kind, _ name: String = "", from before: String?, to after: String?) {
         self.init()
-        self.kind = Word(kind)
+        self.kind = OpenEnum(kind)
         self.name = name
         self.before = before
         self.after = after

@@ -23,7 +23,7 @@ struct RunSearchRoutes: Sendable {
         let query = request.query
         var words = LogSearchQuery()
         words.text = query.text
-        words.letters = query.letters
+        words.caseMode = query.caseMode
         words.limit = 3
         let question = try LogQuestion(words)
         let finder = try await RunFinder(query.runs, request.call, master)
@@ -43,7 +43,7 @@ struct RunSearchRoutes: Sendable {
             item.run = run
             item.hits = found.lines.hits
             item.count = found.lines.count
-            return Written(item)
+            return Encoded(item)
         }
         view.next = (tally.searched < runs.count ? tally.last?.id : next)?.text
         view.searched = tally.searched

@@ -13,7 +13,7 @@ extension VerdictView {
         job = facts.name
         self.uid = uid
         at = facts.at
-        verdict = Word(report.verdict)
+        verdict = OpenEnum(report.verdict)
         lateMilliseconds = report.lateness?.milliseconds
         setting = report.setting
         lines = report.lines
@@ -34,12 +34,12 @@ extension VerdictView {
         before = facts.before
         after = facts.after
         next = facts.next
-        places = facts.placement.places.enumerated().map { rank, place in
+        nodeRanks = facts.placement.places.enumerated().map { rank, place in
             Place { view in
                 view.node = place.node
                 view.rank = rank
-                view.obstacle = place.obstacle?.text
-                view.codedObstacle = place.obstacle
+                view.ineligibility = place.obstacle?.text
+                view.codedIneligibility = place.obstacle
             }
         }
     }

@@ -133,7 +133,7 @@ package struct MessageLog: Sendable {
         since start: Instant? = nil,
         among fit: ((Message) -> Bool)? = nil,
         where isWanted: (MessageView) -> Bool
-    ) async throws(Problem) -> ListPage<Written<MessageView>> {
+    ) async throws(Problem) -> ListPage<Encoded<MessageView>> {
         let prefix = MessageKeys.log(of: tenant)
         var range = LedgerRange(under: prefix)
         range.after += cursor ?? ""
@@ -144,7 +144,7 @@ package struct MessageLog: Sendable {
         } catch { throw Problem(error) }
         let place = { (line: LedgerEntry) in String(line.key.dropFirst(prefix.count)) }
         let looked = lines.prefix(PageLimits.items)
-        var page = ListPage<Written<MessageView>>(
+        var page = ListPage<Encoded<MessageView>>(
             limit: limit,
             next: lines.count > looked.count ? looked.last.map(place) : nil
         )

@@ -9,7 +9,7 @@ package struct BackfillOptions: Equatable, Sendable {
     /// The maximum number of scheduled times without an explicit limit.
     package static let unasked = 1_000
     /// The maximum number of scheduled times in one request.
-    package static let most = BackfillRequest.mostInstants
+    package static let most = BackfillRequest.maxLimit
 
     package let from: Instant
     /// The inclusive end of the range.
@@ -38,7 +38,7 @@ package struct BackfillOptions: Equatable, Sendable {
             let name = BackfillRequest.name(of: request.from == nil ? \.from : \.to)
             throw Self.fault(name, Refusals.starts.backfillEndNoInstant(name))
         }
-        self.init(from: from, to: to, limit: request.limit, isAgain: request.isAgain)
+        self.init(from: from, to: to, limit: request.limit, isAgain: request.isRerun)
         isParallel = request.isParallel
         continued = request.continued
     }

@@ -8,7 +8,7 @@ package import Vocabulary
 package struct BackfillProgress: Equatable, Sendable {
     package struct Item: Equatable, Sendable {
         package let instant: Instant
-        package let state: BackfillStatusView.InstantState
+        package let state: BackfillStatusView.ItemState
         /// The run that is in progress or has failed, otherwise the last run.
         package var run: RunRecord?
         /// The job whose pause stopped the chain.

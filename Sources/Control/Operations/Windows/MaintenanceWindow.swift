@@ -80,12 +80,12 @@ package struct MaintenanceWindow: Equatable, Sendable {
         var view = WindowView()
         view.id = id
         view.plan = plan
-        view.state = Word(state(at: now))
+        view.state = OpenEnum(state(at: now))
         view.author = author
         view.starts = starts
         view.silences = silences
-        view.behind = behind
-        view.obstacle = obstacle
+        view.jobsToCatchUp = behind
+        view.catchUpFailure = obstacle
         return view
     }
 }

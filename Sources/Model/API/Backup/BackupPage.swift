@@ -17,14 +17,14 @@ package struct BackupPage: Payload {
 /// Identifies a backup.
 package struct BackupMarkView: Payload {
     package var id = ""
-    package var made = Instant.epoch
+    package var created = Instant.epoch
     package var revision = Revision.zero
 
     package init() {}
 
     package static let table = FieldTable<Self>([
         .always("id", \.id, "By which the steps of its restore name it.", as: "5f0c9a7e3b1d4c62"),
-        .always("made", \.made, "When it was begun."),
+        .always("made", \.created, "When it was begun."),
         .always("revision", \.revision, "That of the list at that time."),
     ])
 }
@@ -33,7 +33,7 @@ package struct BackupMarkView: Payload {
 package struct BackupHead: Payload {
     /// The backup's identity, left undecoded until ``pageFormat`` shows that this release can read
     /// it.
-    package var mark: Value?
+    package var identity: Value?
     package var pageFormat: Int64?
     package var release: String?
 
@@ -42,7 +42,7 @@ package struct BackupHead: Payload {
     package static let table = FieldTable<Self>([
         .optional(
             "backup",
-            \.mark,
+            \.identity,
             "Which backup it is.",
             format: Value.wireFormat.described(as: BackupMarkView.format.shape)
         ),
@@ -73,10 +73,10 @@ package struct BackupContents: Payload {
 
     package var objects: String?
     package var ledger: String?
-    package var past: String?
+    package var history: String?
     package var timers: String?
     package var logs: [Value]?
-    package var missing: [Written<MissingLog>]?
+    package var missing: [Encoded<MissingLog>]?
     package var counts: [String: Int]?
 
     package init() {}
@@ -85,7 +85,7 @@ package struct BackupContents: Payload {
     package static let table = FieldTable<Self>([
         Field.optional("objects", \.objects, "Objects of the list, packed.", as: "").readingNull,
         Field.optional("ledger", \.ledger, "Entries of the ledger, packed.", as: "").readingNull,
-        Field.optional("past", \.past, "Runs or skips, packed.", as: "").readingNull,
+        Field.optional("past", \.history, "Runs or skips, packed.", as: "").readingNull,
         Field.optional("timers", \.timers, "Timers, packed; restore them after their jobs.", as: "")
             .readingNull,
         Field.optional("logs", \.logs, "Parts of the logs of those runs.").readingNull,

@@ -39,13 +39,13 @@ package struct BackupQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("cursor", \.cursor, "The last page's `next`; none begins a backup.", as: "")
+        .defaulted("cursor", \.cursor, "The last page's `next`; none begins a backup.", as: "")
     ])
 }
 
 /// One page of a backup, and the cursor of the next.
 package struct BackupView: Payload {
-    package var page = Written<BackupPage>(reading: .null)
+    package var page = Encoded<BackupPage>(reading: .null)
     package var next: String?
 
     package init() {}

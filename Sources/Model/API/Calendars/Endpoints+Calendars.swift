@@ -7,23 +7,23 @@ package import Vocabulary
 extension Endpoints {
     package static let calendars = Endpoint<Nothing, CalendarsQuery, Nothing, CalendarListing>(
         .get,
-        ManifestKind.calendar.pathOfAll,
+        ManifestKind.calendar.collectionPath,
         "Lists or watches calendars",
         media: EndpointDescription.feed,
         [.listsAllTenants]
     )
     package static let calendar = Endpoint<String, Nothing, Nothing, CalendarView>(
         .get,
-        ManifestKind.calendar.pathOfOne,
+        ManifestKind.calendar.itemPath,
         "Shows a calendar",
         statuses: [200, 304]
     )
     package static let replaceCalendar = Endpoint<
         String, TrialQuery, ObjectRequest<CalendarSpec>, CalendarView
-    >(.put, ManifestKind.calendar.pathOfOne, "Replaces or adds a calendar", statuses: [200, 201])
+    >(.put, ManifestKind.calendar.itemPath, "Replaces or adds a calendar", statuses: [200, 201])
     package static let patchCalendar = Endpoint<
         String, TrialQuery, SpecRequest<CalendarSpec>, CalendarView
-    >(.patch, ManifestKind.calendar.pathOfOne, "Changes some fields of a calendar")
+    >(.patch, ManifestKind.calendar.itemPath, "Changes some fields of a calendar")
     package static let deleteCalendar = objects(of: .calendar).delete
     package static let previewCalendar = Endpoint<
         Nothing, YearQuery, SpecRequest<CalendarSpec>, DaysView
@@ -93,7 +93,7 @@ package struct CalendarView: Payload {
             .storedSpec(\.spec),
             .unreadable(\.unreadable),
             .always("status", \.status, "Who goes by it; null in lists."),
-            .trial(\.isDryRun),
+            .dryRun(\.isDryRun),
         ]
     )
 }
@@ -132,7 +132,7 @@ package struct ICalendarQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("days_off", \.areDaysOff, "Its events take days out of the calendar.")
+        .defaulted("days_off", \.areDaysOff, "Its events take days out of the calendar.")
     ])
 }
 

@@ -5,7 +5,7 @@ package import Messages
 package import Vocabulary
 
 /// The delivery state of an incident's notification to one recipient.
-package enum NoticeState: Worded {
+package enum NoticeState: WireEnum {
     case message(Message.State)
     /// No message is written yet.
     case planned
@@ -26,14 +26,14 @@ extension AttentionView {
         package var channel = ""
         package var recipient = ""
         package var at = Instant.epoch
-        package var state = Word(NoticeState.planned)
+        package var state = OpenEnum(NoticeState.planned)
         package var message: String?
 
         package init() {}
 
         package static let table = FieldTable<Self>([
             .always("channel", \.channel, "By which way.", as: "ops"),
-            .standard("to", \.recipient, "Who there, if the channel needs to know.", as: "ada"),
+            .defaulted("to", \.recipient, "Who there, if the channel needs to know.", as: "ada"),
             .always("at", \.at, "When it was written, or will be."),
             .always("state", \.state, "Its message's; `refused` also while that is tried again."),
             .optional("message", \.message, "The id of its message.", as: "9c41e07a5b3d28f6e1a0"),

@@ -31,8 +31,8 @@ package struct ClusterView: Payload {
     package var running = 0
     package var masters = 0
     package var attention: [AttentionView] = []
-    package var elsewhere: [String: Int] = [:]
-    package var isReading = false
+    package var otherTenants: [String: Int] = [:]
+    package var isLoadingJobs = false
 
     package init() {}
 
@@ -55,21 +55,21 @@ package struct ClusterView: Payload {
         .always("running", \.running, "How many runs are under way."),
         .always("masters", \.masters, "How many are alive."),
         .always("attention", \.attention, "What needs somebody."),
-        .elsewhere(\.elsewhere),
-        .standard("reading", \.isReading, "The master has not read all jobs yet."),
+        .otherTenants(\.otherTenants),
+        .defaulted("reading", \.isLoadingJobs, "The master has not read all jobs yet."),
     ])
 }
 
 /// One problem that needs attention.
 package struct AttentionView: Payload {
     /// The category of a problem.
-    package enum Kind: String, Worded {
+    package enum Kind: String, WireEnum {
         case failing, homeless, blocking, unreadable, member, messages, restore, sealed
         case waiting, approval, worker, store, timers
 
-        package init(_ trouble: Incident.Kind) {
+        package init(_ incidentKind: Incident.Kind) {
             self =
-                switch trouble {
+                switch incidentKind {
                 case .failed, .lost, .succeeded, .killed: .failing
                 case .noNode: .homeless
                 case .unreadable: .unreadable
@@ -89,26 +89,26 @@ package struct AttentionView: Payload {
         }
     }
 
-    package var kind = Word<Kind>(text: "")
+    package var kind = OpenEnum<Kind>(text: "")
     package var job = ""
-    package var what = ""
+    package var summary = ""
     package var reason: Reason?
     package var hint = ""
     package var run: RunID?
-    package var obstacle: String?
+    package var ineligibility: String?
     package var member: NodeName?
-    package var memberState: Word<MemberState>?
+    package var memberState: OpenEnum<MemberState>?
     package var failuresInARow: Int?
     /// The failed run's last log line; `.some(nil)` if it was not fetched, or there is none.
     package var lastLine: String??
     package var lastRun: RunView?
     package var tenant: String?
     package var incident: String?
-    package var troubles: [Word<Incident.Kind>] = []
+    package var incidentKinds: [OpenEnum<Incident.Kind>] = []
     package var silence: SilenceView?
     package var isUnstable = false
     package var isPaused = false
-    package var wellSince: Instant?
+    package var healthySince: Instant?
     package var since: Instant?
     package var notices: [Notice]?
     package var notRun = 0
@@ -118,9 +118,9 @@ package struct AttentionView: Payload {
 
     /// Creates an item; `job` is empty for a problem that concerns no job.
     package init(_ kind: Kind, job: String = "", _ reason: Reason, hint: String) {
-        self.kind = Word(kind)
+        self.kind = OpenEnum(kind)
         self.job = job
-        what = reason.text
+        summary = reason.text
         self.reason = reason
         self.hint = hint
     }
@@ -129,11 +129,11 @@ package struct AttentionView: Payload {
         [
             .always("kind", \.kind, "What sort of trouble it is."),
             .always("job", \.job, "The job that has it; empty if it is of none.", as: "report"),
-            .always("what", \.what, "The trouble in words.", as: "failed at 2026-12-01T06:00:00Z"),
+            .always("what", \.summary, "The trouble in words.", as: "failed at 2026-12-01T06:00:00Z"),
             .coded("what", \.reason),
             .always("hint", \.hint, "What to type next.", as: "rota run logs report"),
             .optional("run", \.run, "The run that has failed, or holds its job up."),
-            .optional("obstacle", \.obstacle, "What keeps all nodes out.", as: "web1 drains"),
+            .optional("obstacle", \.ineligibility, "What keeps all nodes out.", as: "web1 drains"),
         ],
         [
             .optional("name", \.member, "The member that has the trouble."),
@@ -154,16 +154,16 @@ package struct AttentionView: Payload {
                 "The id of its incident.",
                 as: IncidentView.exampleID
             ),
-            .standard("troubles", \.troubles, "The kinds of all its incidents, that one's first."),
+            .defaulted("troubles", \.incidentKinds, "The kinds of all its incidents, that one's first."),
             .optional("silence", \.silence, "Who has taken it on, or has asked for quiet."),
-            .standard("unstable", \.isUnstable, "Whether it comes and goes.", as: true),
-            .standard("paused", \.isPaused, "Whether its job is paused.", as: true),
-            .optional("well_since", \.wellSince, "If it has been well for too short a time."),
+            .defaulted("unstable", \.isUnstable, "Whether it comes and goes.", as: true),
+            .defaulted("paused", \.isPaused, "Whether its job is paused.", as: true),
+            .optional("well_since", \.healthySince, "If it has been well for too short a time."),
         ],
         [
             .optional("since", \.since, "In `/v1/attention`, as the rest: when it began."),
             .optional("notices", \.notices, "Who was told, and who is next, if that is known."),
-            .standard("not_run", \.notRun, "How many jobs after it have not run for it.", as: 4),
+            .defaulted("not_run", \.notRun, "How many jobs after it have not run for it.", as: 4),
             .optional("approval", \.approval, "What it waits for, if that is a person."),
         ]
     )
@@ -191,21 +191,21 @@ package struct AttentionQuery: Payload {
 package struct AttentionListView: Payload {
     package var items: [AttentionView] = []
     package var total = 0
-    package var elsewhere: [String: Int] = [:]
+    package var otherTenants: [String: Int] = [:]
 
     package init() {}
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "Troubles of members come first, and failures last."),
         .always("total", \.total, "How many there are in all."),
-        .elsewhere(\.elsewhere),
+        .otherTenants(\.otherTenants),
     ])
 }
 
 extension Field where Owner: Payload {
-    fileprivate static func elsewhere(_ path: Path<[String: Int]>) -> Self {
+    fileprivate static func otherTenants(_ path: Path<[String: Int]>) -> Self {
         let help =
             "For a role in the whole cluster: how many things need somebody in other tenants."
-        return .standard("elsewhere", path, help, as: ["shop": 2])
+        return .defaulted("elsewhere", path, help, as: ["shop": 2])
     }
 }

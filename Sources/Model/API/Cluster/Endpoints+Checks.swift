@@ -14,13 +14,13 @@ extension Endpoints {
 /// What one check has found, and what fixes it.
 package struct FindingView: Payload {
     /// What is checked.
-    package enum Check: String, Worded {
+    package enum Check: String, WireEnum {
         case settings, members, versions, ports, clock, tzdata, store, replica
         case certificate, session, runner, cgroups, disk, notifier = "courier", traces, background
     }
 
     /// The severity of a finding, from best to worst.
-    package enum Status: String, Worded {
+    package enum Status: String, WireEnum {
         case ok = "OK"
         /// Jobs run, but an operator should investigate.
         case warn = "WARN"
@@ -28,8 +28,8 @@ package struct FindingView: Payload {
     }
 
     package var member = ""
-    package var check = Word<Check>(text: "")
-    package var status = Word<Status>(text: "")
+    package var check = OpenEnum<Check>(text: "")
+    package var status = OpenEnum<Status>(text: "")
     package var detail = ""
     package var fix = ""
     package var reason: Reason?
@@ -55,11 +55,11 @@ package struct FindingView: Payload {
 
 /// A member's findings on its own host, as reported to masters and `rota doctor --local`.
 package struct HostFindingsView: Payload {
-    package var items: [Written<FindingView>] = []
+    package var items: [Encoded<FindingView>] = []
 
     package init() {}
 
-    package init(_ items: [Written<FindingView>]) { self.items = items }
+    package init(_ items: [Encoded<FindingView>]) { self.items = items }
 
     package static let table = FieldTable<Self>([.always("items", \.items, "One for each check.")])
 }

@@ -19,33 +19,33 @@ extension Endpoints {
         .post,
         "/v1/cluster/members:join",
         "Admits a host by its invitation's ticket",
-        [.takesBytes]
+        [.readsRawBody]
     )
 }
 
 /// The role that an invited host gets.
-package enum InvitedRole: String, Worded {
+package enum InvitedRole: String, WireEnum {
     case node, master, client
 }
 
 /// A request for an invitation, with its role and lifetime.
 package struct InvitationRequest: Payload {
     /// The default lifetime of an invitation.
-    package static let usualLifetime = Duration.seconds(15 * 60)
+    package static let defaultLifetime = Duration.seconds(15 * 60)
 
     /// The host's role; `nil` means a node.
-    package var role: Word<InvitedRole>?
+    package var role: OpenEnum<InvitedRole>?
     package var lifetime: Duration?
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .refusingNull(.optional("role", \.role, "What the host becomes; by default `node`.")),
-        .refusingNull(
+        .rejectingNull(.optional("role", \.role, "What the host becomes; by default `node`.")),
+        .rejectingNull(
             .optional(
                 "ttl",
                 \.lifetime,
-                "How long it holds; by default \(DurationText.format(usualLifetime)).",
+                "How long it holds; by default \(DurationText.format(defaultLifetime)).",
                 as: "1h",
                 format: .duration(in: .seconds(1) ... .seconds(86_400))
             )
@@ -56,7 +56,7 @@ package struct InvitationRequest: Payload {
 /// An invitation that has just been made.
 package struct InvitationView: Payload {
     package var text = ""
-    package var role = Word(InvitedRole.node)
+    package var role = OpenEnum(InvitedRole.node)
     package var command = ""
     package var expires: Instant?
     package var isForOneHost = false

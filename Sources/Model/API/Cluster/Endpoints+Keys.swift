@@ -34,23 +34,23 @@ package typealias KeyListing = Listing<KeyView, KeyRingView>
 package struct KeyRingView: Payload {
     package var cluster = ""
     package var version: Int64 = 0
-    package var usedKey = 0
+    package var activeKey = 0
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .clusterFingerprint(\.cluster), .ringVersion(\.version), .usedKey(\.usedKey),
+        .clusterFingerprint(\.cluster), .ringVersion(\.version), .activeKey(\.activeKey),
     ])
 }
 
 /// The fields common to every response about a key, inlined into that response.
 package struct KeyHead: Payload {
     /// A key's stage in the rotation.
-    package enum State: String, Worded { case waiting, used, retired }
+    package enum State: String, WireEnum { case waiting, used, retired }
 
     package var id = 0
     package var fingerprint = ""
-    package var state = Word<State>(text: "")
+    package var state = OpenEnum<State>(text: "")
 
     package init() {}
 
@@ -68,7 +68,7 @@ package struct KeyView: Payload {
     package var author = ""
     package var holders: [NodeName] = []
     package var lacking: [NodeName] = []
-    package var sealing: [NodeName] = []
+    package var encrypting: [NodeName] = []
 
     package init() {}
 
@@ -79,21 +79,21 @@ package struct KeyView: Payload {
             .always("by", \.author, "Who has added it.", as: "ada"),
             .always("held_by", \.holders, "The members that have it."),
             .always("lacking", \.lacking, "Those that have not, or did not answer.", as: ["web2"]),
-            .always("sealing", \.sealing, "Those that seal with it."),
+            .always("sealing", \.encrypting, "Those that seal with it."),
         ]
     )
 }
 
 /// The options for adding a key.
 package struct KeyRequest: Payload {
-    package var forgotten: [NodeName] = []
+    package var excluded: [NodeName] = []
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        Field.standard(
+        Field.defaulted(
             "forget",
-            \.forgotten,
+            \.excluded,
             "Absent members that are not to get the key.",
             format: names
         )
@@ -102,10 +102,10 @@ package struct KeyRequest: Payload {
 
     /// Rejects the list if any name is invalid, since ignoring one could hand the key to an
     /// attacker.
-    private static let names = Format<[NodeName]>([NodeName].wireFormat.shape) { value, place in
+    private static let names = Format<[NodeName]>([NodeName].wireFormat.shape) { value, location in
         guard let names = value.array?.compactMap(\.string), names.count == value.array?.count
         else {
-            place.wrong(value, write: #"a list of names, such as ["n3"]"#)
+            location.wrong(value, write: #"a list of names, such as ["n3"]"#)
             return nil
         }
         return names.map { NodeName($0) }
@@ -135,14 +135,14 @@ package struct ChangedKeyView: Payload {
 package struct RemovedKeyView: Payload {
     package var id = 0
     package var version: Int64 = 0
-    package var usedKey = 0
+    package var activeKey = 0
 
     package init() {}
 
     package static let table = FieldTable<Self>([
         .always("id", \.id, "The number that it had."),
         .ringVersion(\.version),
-        .usedKey(\.usedKey),
+        .activeKey(\.activeKey),
     ])
 }
 
@@ -151,7 +151,7 @@ extension Field where Owner: Payload {
         .always("cluster", path, "The cluster's fingerprint.", as: "00f1e2d3c4b5a697")
     }
 
-    static func usedKey(_ path: Path<Int>) -> Self {
+    static func activeKey(_ path: Path<Int>) -> Self {
         .always("use", path, "The key that members are to seal with.", as: 2)
     }
 

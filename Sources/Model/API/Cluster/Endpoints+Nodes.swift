@@ -37,12 +37,12 @@ extension Endpoints {
     )
 }
 
-extension NodeName: PathSteps {
-    package static let stepCount = 1
+extension NodeName: PathParameters {
+    package static let segmentCount = 1
 
-    package init(steps: [String]) { self.init(steps.joined()) }
+    package init(segments: [String]) { self.init(segments.joined()) }
 
-    package var steps: [String] { [text] }
+    package var segments: [String] { [text] }
 }
 
 /// A page of members, with the reference values of the master that lists them.
@@ -70,10 +70,10 @@ package struct ObserverView: Payload {
     package var revision = Revision.zero
     package var zoneData = ""
     package var release = rotaVersion
-    package var usedKey = 0
+    package var activeKey = 0
     package var clockOffsetMilliseconds: Int64?
     package var limits = Limits()
-    package var troubleCount = 0
+    package var incidentCount = 0
 
     package init() {}
 
@@ -83,17 +83,17 @@ package struct ObserverView: Payload {
         .always("revision", \.revision, "That of its copy of the list."),
         .zoneData("zone_data", \.zoneData),
         .release("release", \.release),
-        .usedKey(\.usedKey),
+        .activeKey(\.activeKey),
         .clockOffset(\.clockOffsetMilliseconds, "How far its clock is off the others'."),
         .always("limits", \.limits, "By which it judges clocks."),
-        .always("troubles", \.troubleCount, "How many all members have, on all pages.", as: 0),
+        .always("troubles", \.incidentCount, "How many all members have, on all pages.", as: 0),
     ])
 }
 
 /// The state of every member, as one member sees it.
 package struct ViewpointView: Payload {
     package var name = NodeName("")
-    package var states: [String: Word<MemberState>]?
+    package var states: [String: OpenEnum<MemberState>]?
 
     package init() {}
 
@@ -132,7 +132,7 @@ package struct DrainView: Payload {
         .memberName(\.name),
         .draining(\.isDraining),
         .always("rev", \.revision, "The revision of the list that says so."),
-        .trial(\.isDryRun),
+        .dryRun(\.isDryRun),
     ])
 }
 
@@ -142,8 +142,8 @@ package struct RemovedMemberView: Payload {
     private var isRemoved = true
     package var lostRuns = 0
     package var key = 0
-    package var othersOfItsHost: [NodeName] = []
-    package var knewAuthority = false
+    package var sameHostMembers: [NodeName] = []
+    package var hadAuthorityKey = false
 
     package init() {}
 
@@ -154,10 +154,10 @@ package struct RemovedMemberView: Payload {
         .always("key", \.key, "The new key, which it has not got.", as: 2),
         .always(
             "same_host",
-            \.othersOfItsHost,
+            \.sameHostMembers,
             "Absent members of its host, which still get keys.",
             as: ["web1-master"]
         ),
-        .always("knew_authority", \.knewAuthority, "Whether it had the authority's key."),
+        .always("knew_authority", \.hadAuthorityKey, "Whether it had the authority's key."),
     ])
 }

@@ -4,19 +4,19 @@ package import Fields
 package import Gossip
 package import Vocabulary
 
-extension MemberRole: Worded {
+extension MemberRole: WireEnum {
     package var word: String { "\(self)" }
 }
 
-extension MemberState: Worded {
+extension MemberState: WireEnum {
     package var word: String { "\(self)" }
 }
 
 /// The properties of a member that gossip spreads, and that all members therefore see alike.
 package struct MemberNewsView: Payload {
     package var name = NodeName("")
-    package var role = Word<MemberRole>(text: "")
-    package var state = Word<MemberState>(text: "")
+    package var role = OpenEnum<MemberRole>(text: "")
+    package var state = OpenEnum<MemberState>(text: "")
     package var isDraining = false
     package var isStale = false
     package var address = ""
@@ -30,8 +30,8 @@ package struct MemberNewsView: Payload {
     /// Creates the view; `tags` are the member's tags that the caller may see.
     package init(_ member: Member, tags: [String: String]) {
         name = member.name
-        role = Word(member.role)
-        state = Word(member.state)
+        role = OpenEnum(member.role)
+        state = OpenEnum(member.state)
         isDraining = member.flags[.draining]
         isStale = member.flags[.stale]
         address = member.httpAddress
@@ -59,7 +59,7 @@ package struct MemberNewsView: Payload {
 @dynamicMemberLookup
 package struct MemberView: Payload {
     /// The accuracy of a member's clock.
-    package enum Clock: String, Worded {
+    package enum Clock: String, WireEnum {
         case ok, skewed, out
         case unknown = ""
     }
@@ -82,7 +82,7 @@ package struct MemberView: Payload {
         ])
     }
 
-    package var news = MemberNewsView()
+    package var gossiped = MemberNewsView()
     package var deadline: Instant?
     package var gossipAddress = ""
     package var revision = Revision.zero
@@ -92,21 +92,21 @@ package struct MemberView: Payload {
     package var session: Int64?
     package var key: Int?
     package var clockOffsetMilliseconds: Int64?
-    package var clock = Word(Clock.unknown)
+    package var clock = OpenEnum(Clock.unknown)
     package var roundTripMilliseconds: Double?
-    package var burden = 0
-    package var troubles: [String] = []
-    package var codedTroubles: [Reason] = []
+    package var healthScore = 0
+    package var incidents: [String] = []
+    package var codedIncidents: [Reason] = []
 
     package init() {}
 
     /// Forwards to the member's gossiped properties.
     package subscript<Property>(dynamicMember path: KeyPath<MemberNewsView, Property>) -> Property {
-        news[keyPath: path]
+        gossiped[keyPath: path]
     }
 
     package static let table = FieldTable<Self>(
-        .fields(of: \.news),
+        .fields(of: \.gossiped),
         [
             .always("deadline", \.deadline, "When its drain kills the runs that are left."),
             .always("gossip", \.gossipAddress, "Where it gossips.", as: "192.0.2.7:7946"),
@@ -126,14 +126,14 @@ package struct MemberView: Payload {
                 roundTrip.orNull,
                 help: "From this master to it and back."
             ).demanded,
-            .always("burden", \.burden, "How much it doubts its own health, from 0 to 8.", as: 0),
+            .always("burden", \.healthScore, "How much it doubts its own health, from 0 to 8.", as: 0),
             .always(
                 "troubles",
-                \.troubles,
+                \.incidents,
                 "What is wrong with it, in sentences.",
                 as: ["its list is too old to decide by"]
             ),
-            .coded("troubles", \.codedTroubles),
+            .coded("troubles", \.codedIncidents),
         ]
     )
 

@@ -10,7 +10,7 @@ package struct OpenAPI {
     /// An endpoint as one member serves it.
     package struct Operation: Sendable {
         /// The scope of the resources that an operation accesses.
-        package enum Reach: Sendable {
+        package enum Scope: Sendable {
             /// Anybody may call it without signing in.
             case open
             /// The resources of the request's tenant.
@@ -21,13 +21,13 @@ package struct OpenAPI {
 
         let endpoint: EndpointDescription
         let access: String
-        let reach: Reach
+        let scope: Scope
 
         /// Creates an operation; `access` describes in words who may call it.
-        package init(_ endpoint: EndpointDescription, access: String, reach: Reach) {
+        package init(_ endpoint: EndpointDescription, access: String, scope: Scope) {
             self.endpoint = endpoint
             self.access = access
-            self.reach = reach
+            self.scope = scope
         }
     }
 
@@ -41,7 +41,7 @@ package struct OpenAPI {
             let method = operation.endpoint.method.rawValue.lowercased()
             paths[operation.endpoint.pattern, default: [:]][method] = writer.value(of: operation)
         }
-        let refusal: Value = [
+        let problem: Value = [
             "description": "A refusal, as in RFC 9457.",
             "content": .object([ProblemView.mediaType: writer.content(of: ProblemView.self)]),
         ]
@@ -58,26 +58,26 @@ package struct OpenAPI {
             "paths": .object(paths.mapValues(Value.object)),
             "components": [
                 "schemas": .object(writer.components.schemas), "securitySchemes": schemes,
-                "responses": ["Refusal": refusal],
+                "responses": ["Refusal": problem],
             ],
         ]
     }
 
     private mutating func value(of operation: Operation) -> Value {
         let endpoint = operation.endpoint
-        let words = endpoint.pattern.split { !$0.isLetter && !$0.isNumber }.map(String.init)
+        let segments = endpoint.pattern.split { !$0.isLetter && !$0.isNumber }.map(String.init)
             .filter { $0 != "v1" }
-        let id = ([endpoint.method.rawValue.lowercased()] + words).joined(separator: "_")
+        let id = ([endpoint.method.rawValue.lowercased()] + segments).joined(separator: "_")
         var members: [String: Value] = [
             "operationId": .string(id), "summary": .string(endpoint.summary),
-            "tags": [.string(words.first ?? "index")], "x-access": .string(operation.access),
+            "tags": [.string(segments.first ?? "index")], "x-access": .string(operation.access),
             "parameters": .array(parameters(of: operation)), "responses": responses(of: endpoint),
         ]
-        if operation.reach == .open { members["security"] = [] }
+        if operation.scope == .open { members["security"] = [] }
         if let body = endpoint.body {
             // Inlined, because a request must not have additional fields, whereas a response may.
             let schema = components.mapping(of: body.fields)
-                .with(endpoint.traits.contains(.takesBytes) ? [:] : ["additionalProperties": false])
+                .with(endpoint.traits.contains(.readsRawBody) ? [:] : ["additionalProperties": false])
             let content: Value = ["schema": schema, "example": endpoint.bodyType.example ?? [:]]
             members["requestBody"] = ["content": ["application/json": content]]
         }
@@ -91,14 +91,14 @@ package struct OpenAPI {
             let lines = endpoint.lineTypes.map { content(of: $0) }
             types[EndpointDescription.lines] = ["x-lines": .array(lines)]
         }
-        if let answer = endpoint.answer {
-            let example = endpoint.answerType.example ?? [:]
+        if let response = endpoint.responseSchema {
+            let example = endpoint.responseType.example ?? [:]
             types["application/json"] = [
-                "schema": components.schema(of: answer), "example": example,
+                "schema": components.schema(of: response), "example": example,
             ]
         }
-        let refusal: Value = ["$ref": "#/components/responses/Refusal"]
-        var responses = ["4XX": refusal, "503": refusal, "507": refusal]
+        let problem: Value = ["$ref": "#/components/responses/Refusal"]
+        var responses = ["4XX": problem, "503": problem, "507": problem]
         for status in endpoint.statuses {
             responses["\(status)"] =
                 [204, 304].contains(status)
@@ -112,16 +112,16 @@ package struct OpenAPI {
     }
 
     private mutating func parameters(of operation: Operation) -> [Value] {
-        let places = [
-            ("path", operation.endpoint.captures.map(FieldDescription.step)),
+        let locations = [
+            ("path", operation.endpoint.captures.map(FieldDescription.pathParameter)),
             ("query", operation.query), ("header", operation.headers),
         ]
         var parameters: [Value] = []
-        for (place, fields) in places {
+        for (location, fields) in locations {
             for field in fields {
                 parameters.append([
-                    "name": .string(field.name), "in": .string(place),
-                    "required": .bool(place == "path"), "description": .string(field.help),
+                    "name": .string(field.name), "in": .string(location),
+                    "required": .bool(location == "path"), "description": .string(field.help),
                     "schema": components.schema(of: field),
                 ])
             }

@@ -7,7 +7,7 @@ extension OpenAPI.Operation {
     /// The endpoint's query parameters, plus `tenant` where it applies.
     var query: [FieldDescription] {
         let listsAll = endpoint.traits.contains(.listsAllTenants)
-        guard listsAll || reach == .tenant, !endpoint.captures.contains("tenant") else {
+        guard listsAll || scope == .tenant, !endpoint.captures.contains("tenant") else {
             return endpoint.query
         }
         let help = listsAll ? "Whose things; `*` for all that the caller may see." : "Whose things."
@@ -17,19 +17,19 @@ extension OpenAPI.Operation {
     /// The endpoint's headers, plus those common to routes with its HTTP method.
     var headers: [FieldDescription] {
         let method = endpoint.method
-        let isOfObject = endpoint.captures.contains("name")
+        let targetsObject = endpoint.captures.contains("name")
         var headers = endpoint.headers
-        if method != .get, isOfObject {
+        if method != .get, targetsObject {
             headers.append(.text("If-Match", "The version that it is based on, or `*`.", as: "*"))
         }
-        if method == .put, isOfObject {
+        if method == .put, targetsObject {
             let help = "Only if there is no such object yet."
             headers.append(FieldDescription("If-None-Match", .word(["*"]), help: help))
         }
-        if method != .get, reach != .open {
+        if method != .get, scope != .open {
             headers.append(.text("Idempotency-Key", "Makes a repeated request take effect once."))
         }
-        if method != .get, reach == .tenant {
+        if method != .get, scope == .tenant {
             let help = "Refuses a change that would make a tenant."
             headers.append(.text("Rota-New-Tenant", help, as: "refuse"))
         }
@@ -39,7 +39,7 @@ extension OpenAPI.Operation {
 
 extension FieldDescription {
     /// Returns the description of the path parameter `name`.
-    static func step(_ name: String) -> Self {
+    static func pathParameter(_ name: String) -> Self {
         let known: [Self] = [
             .text("name", "A name; write a slash in it as `%2F`.", as: "report"),
             .text("tenant", "A tenant's name.", as: "default"),

@@ -27,7 +27,7 @@ extension Endpoints {
 /// The topics, mode and starting position of a feed.
 package struct EventsQuery: Payload {
     package var since: String?
-    package var mode: Word<FeedMode>?
+    package var mode: OpenEnum<FeedMode>?
     package var topics: [String] = []
 
     package init() {}
@@ -35,7 +35,7 @@ package struct EventsQuery: Payload {
     package static let table = FieldTable<Self>([
         .optional("since", \.since, "The `rev` behind which the feed goes on.", as: "1.4172"),
         .optional("mode", \.mode, "Every change, which is the default, or only the newest state."),
-        .standard(
+        .defaulted(
             "topics",
             \.topics,
             "Kinds of objects in the plural, `runs`, `skips` or `nodes`; by default all objects.",
@@ -47,32 +47,32 @@ package struct EventsQuery: Payload {
 /// One event of a feed.
 package struct EventView: Payload {
     /// The type of an event.
-    package enum Happening: String, Worded { case put, delete, bookmark, lagging, reset }
+    package enum EventType: String, WireEnum { case put, delete, bookmark, lagging, reset }
 
     /// Why a reader has to list again.
-    package enum ResetReason: String, Worded { case compacted, epoch, future }
+    package enum ResetReason: String, WireEnum { case compacted, epoch, future }
 
-    package var type = Word(Happening.bookmark)
+    package var type = OpenEnum(EventType.bookmark)
     package var position: String?
     package var kind: String?
     package var object: Value?
     package var lag: Int64?
     package var head: Revision?
-    package var reason: Word<ResetReason>?
+    package var reason: OpenEnum<ResetReason>?
     package var detail: String?
 
     package init() {}
 
     /// Creates an event; a new feed can resume from `position` without a gap.
-    package init(_ type: Happening, at position: some CustomStringConvertible) {
-        self.type = Word(type)
+    package init(_ type: EventType, at position: some CustomStringConvertible) {
+        self.type = OpenEnum(type)
         self.position = position.description
     }
 
     /// Creates the last event of a feed that cannot continue.
     package init(reset reason: ResetReason, _ detail: String, head: Revision? = nil) {
-        type = Word(.reset)
-        self.reason = Word(reason)
+        type = OpenEnum(.reset)
+        self.reason = OpenEnum(reason)
         self.detail = detail
         self.head = head
     }
@@ -123,7 +123,7 @@ package struct ChangedObjectView: Payload {
             ),
             .optional("pause", \.pause, "A job's pause, as it is stored."),
             .optional("status", \.status, "Of a channel that lacks secrets: which ones."),
-            .standard("deleted", \.isDeleted, "True if it is gone."),
+            .defaulted("deleted", \.isDeleted, "True if it is gone."),
         ]
     )
 
@@ -139,7 +139,7 @@ package struct SkipEventView: Payload {
     package var first = Instant.epoch
     package var last = Instant.epoch
     package var count = 0
-    package var reason = Word<SkipReason>(text: "")
+    package var reason = OpenEnum<SkipReason>(text: "")
 
     package init() {}
 

@@ -47,7 +47,7 @@ package struct GraphQuery: Payload {
 
     package init() {}
 
-    package init(at instant: Instant?) { at = instant }
+    package init(at time: Instant?) { at = time }
 
     package static let table = FieldTable<Self>([
         .optional("at", \.at, "An instant of the chain; its newest by default.")

@@ -18,7 +18,7 @@ package struct GridQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("n", \.count, "At most so many instants.", as: 10, format: .integer(in: 1...100))
+        .defaulted("n", \.count, "At most so many instants.", as: 10, format: .integer(in: 1...100))
     ])
 }
 
@@ -27,7 +27,7 @@ package struct GridView: Payload {
     /// One job.
     package struct Row: Payload {
         package var name = ""
-        package var states: [Word<StepState>?] = []
+        package var states: [OpenEnum<StepState>?] = []
 
         package init() {}
 
@@ -42,13 +42,13 @@ package struct GridView: Payload {
         ])
     }
 
-    package var instants: [Instant] = []
+    package var scheduledTimes: [Instant] = []
     package var items: [Row] = []
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("instants", \.instants, "Oldest first."),
+        .always("instants", \.scheduledTimes, "Oldest first."),
         .always("items", \.items, "The jobs, each behind those that it comes after."),
     ])
 }

@@ -3,10 +3,10 @@
 package import Fields
 package import Vocabulary
 
-extension WantedEnd: Worded {}
+extension WantedEnd: WireEnum {}
 
 /// The state of one job of a chain at one scheduled time.
-package enum StepState: Worded {
+package enum StepState: WireEnum {
     /// The job is waiting for its upstream jobs, or for a node.
     case waiting
     /// The job is running or finished; it may have had several runs, or none.
@@ -27,16 +27,16 @@ package enum StepState: Worded {
 
 /// The job graph that `rota job graph`, `rota run tree` and the console draw.
 package struct GraphView: Payload {
-    package var instant: Instant?
-    package var instants: [Instant] = []
+    package var scheduledTime: Instant?
+    package var scheduledTimes: [Instant] = []
     package var isOver = false
-    package var items: [Written<Step>] = []
+    package var items: [Encoded<Step>] = []
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("instant", \.instant, "What the states are of; null if the chain never began."),
-        .always("instants", \.instants, "The last hundred instants of the chain, oldest first."),
+        .always("instant", \.scheduledTime, "What the states are of; null if the chain never began."),
+        .always("instants", \.scheduledTimes, "The last hundred instants of the chain, oldest first."),
         .always("over", \.isOver, "True if no job of the chain waits or runs at this instant."),
         .always("items", \.items, "The jobs, each behind those that it comes after."),
     ])
@@ -46,27 +46,27 @@ extension GraphView {
     /// One job and its position in the graph; only jobs of the requested chain have a state.
     package struct Step: Payload {
         package var name = ""
-        package var after: [String: Word<WantedEnd>] = [:]
+        package var after: [String: OpenEnum<WantedEnd>] = [:]
         package var first: String?
         package var schedule: String?
         package var column = 0
         package var row = 0
-        package var state: Word<StepState>?
+        package var state: OpenEnum<StepState>?
         package var note: String?
         package var reasons: [Reason] = []
         /// The job's run; `nil` if it has no state, `.some(nil)` if it has no run at this time.
         package var run: RunView??
         package var results: [String: String]?
-        package var parts: Parts?
-        package var cutAt: Instant?
+        package var shards: Parts?
+        package var pausedAt: Instant?
 
         package init() {}
 
         /// Whether the job has neither ended badly nor been skipped because of a pause.
-        package var isSound: Bool { cutAt == nil && end?.wentWell != false }
+        package var isHealthy: Bool { pausedAt == nil && end?.wentWell != false }
 
         /// Whether the job is still waiting or running at this scheduled time.
-        package var goesOn: Bool { [.waiting, .run(.open)].contains(state?.known) }
+        package var isInProgress: Bool { [.waiting, .run(.open)].contains(state?.known) }
 
         /// The final state; `nil` if the job is unfinished, was not run, or is in another chain.
         package var end: RunState? {
@@ -86,8 +86,8 @@ extension GraphView {
             .coded("note", \.reasons),
             .optional("run", \.run, "Its newest run then; of parts, one that ended as the whole."),
             .optional("results", \.results, "What `::set` has said.", as: ["rows": "1200"]),
-            .optional("parts", \.parts, "How far its parts are, if it has any."),
-            .optional("cut_at", \.cutAt, "When it was passed over because it was paused."),
+            .optional("parts", \.shards, "How far its parts are, if it has any."),
+            .optional("cut_at", \.pausedAt, "When it was passed over because it was paused."),
         ])
     }
 

@@ -11,12 +11,12 @@ package struct BackfillStatusView: Payload {
     package static let exampleID = "5f0c9a41d2"
 
     /// The state of a backfill as a whole.
-    package enum State: String, Worded {
+    package enum State: String, WireEnum {
         case running, succeeded, failed, cancelled
     }
 
     /// The state of one scheduled time, across all jobs of its chain.
-    package enum InstantState: String, Worded {
+    package enum ItemState: String, WireEnum {
         case waiting, running, succeeded, failed
         /// A job of its chain was paused when its turn came.
         case cut
@@ -28,15 +28,15 @@ package struct BackfillStatusView: Payload {
 
     /// The status of one scheduled time.
     package struct Item: Payload {
-        package var instant = Instant.epoch
-        package var state = Word(InstantState.unknown)
+        package var scheduledTime = Instant.epoch
+        package var state = OpenEnum(ItemState.unknown)
         package var job: String?
         package var run: RunID?
 
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("instant", \.instant, "When it was due."),
+            .always("instant", \.scheduledTime, "When it was due."),
             .always("state", \.state, "How it stands in the whole chain."),
             .always(
                 "job",
@@ -55,17 +55,17 @@ package struct BackfillStatusView: Payload {
     package var from = Instant.epoch
     package var to = Instant.epoch
     package var isSerial = false
-    package var state = Word(State.running)
+    package var state = OpenEnum(State.running)
     package var cancelledBy: String?
     package var total = 0
-    /// The number of scheduled times in each ``InstantState``, keyed by its `word`.
+    /// The number of scheduled times in each ``ItemState``, keyed by its `word`.
     package var counts: [String: Int] = [:]
     package var items: [Item]?
 
     package init() {}
 
     /// Returns how many scheduled times are in `state`.
-    package func count(of state: InstantState) -> Int { counts[state.word] ?? 0 }
+    package func count(of state: ItemState) -> Int { counts[state.word] ?? 0 }
 
     package static let table = FieldTable<Self>([
         .always("id", \.id, "By which it is shown and cancelled.", as: .of(exampleID)),

@@ -30,13 +30,13 @@ extension Endpoints {
 /// The past time range to backfill, and which of its scheduled times to run.
 package struct BackfillRequest: Payload {
     /// The highest `limit`.
-    package static let mostInstants = 10_000
+    package static let maxLimit = 10_000
 
     package var from: Instant?
     package var to: Instant?
     package var limit: Int?
-    package var isAgain = false
-    package var isPlan = false
+    package var isRerun = false
+    package var isDryRun = false
     package var isParallel = false
     package var continued: String?
 
@@ -45,19 +45,19 @@ package struct BackfillRequest: Payload {
     package static let table = FieldTable<Self>([
         .optional("from", \.from, "The first instant that counts.").demanded,
         .optional("to", \.to, "The last instant that counts; it has to be past.").demanded,
-        .refusingNull(
+        .rejectingNull(
             .optional(
                 "limit",
                 \.limit,
                 "Only the oldest so many; without it, a long stretch is refused.",
                 as: 100,
-                format: Int.wireFormat.described(as: .integer(1...mostInstants))
+                format: Int.wireFormat.described(as: .integer(1...maxLimit))
             )
         ),
-        .refusingNull(.standard("again", \.isAgain, "Also instants that have run, or may have.")),
-        .refusingNull(.standard("plan", \.isPlan, "The same as the parameter `dry_run`.")),
-        .refusingNull(
-            .standard(
+        .rejectingNull(.defaulted("again", \.isRerun, "Also instants that have run, or may have.")),
+        .rejectingNull(.defaulted("plan", \.isDryRun, "The same as the parameter `dry_run`.")),
+        .rejectingNull(
+            .defaulted(
                 "parallel",
                 \.isParallel,
                 "Several instants may be in the job's chain at once."
@@ -75,7 +75,7 @@ package struct BackfillRequest: Payload {
 /// What a backfill has done, or would do.
 package struct BackfillView: Payload {
     /// What a backfill does with one scheduled time.
-    package enum Outcome: String, Worded {
+    package enum Outcome: String, WireEnum {
         case start
         case startAgain = "start-again"
         case hasRun = "has-run"
@@ -86,30 +86,30 @@ package struct BackfillView: Payload {
 
     /// One scheduled time in the range, and its outcome.
     package struct Item: Payload {
-        package var instant = Instant.epoch
-        package var outcome = Word(Outcome.unknown)
+        package var scheduledTime = Instant.epoch
+        package var outcome = OpenEnum(Outcome.unknown)
 
         package init() {}
 
-        package init(_ instant: Instant, _ outcome: Outcome) {
-            self.instant = instant
-            self.outcome = Word(outcome)
+        package init(_ scheduledTime: Instant, _ outcome: Outcome) {
+            self.scheduledTime = scheduledTime
+            self.outcome = OpenEnum(outcome)
         }
 
         package static let table = FieldTable<Self>([
-            .always("instant", \.instant, "When it was due."),
+            .always("instant", \.scheduledTime, "When it was due."),
             .always("outcome", \.outcome, "It runs for `start` and `start-again` only."),
         ])
     }
 
     package var job = ""
-    package var isPlan = false
+    package var isDryRun = false
     package var from = Instant.epoch
     package var to = Instant.epoch
     package var starts = 0
     /// The number of scheduled times with each ``Outcome``, keyed by its `word`.
     package var counts: [String: Int] = [:]
-    package var items: [Written<Item>] = []
+    package var items: [Encoded<Item>] = []
     package var next: Instant?
     package var pause: PauseView?
     package var id: String?
@@ -130,14 +130,14 @@ package struct BackfillView: Payload {
 
     package static let table = FieldTable<Self>([
         .job(\.job),
-        .always("plan", \.isPlan, "True if nothing was started."),
+        .always("plan", \.isDryRun, "True if nothing was started."),
         .always("from", \.from, "As it was asked for."),
         .always("to", \.to, "As it was asked for."),
         .always("starts", \.starts, "How many of the instants run."),
         .always("counts", \.counts, "How many instants have each outcome.", as: ["start": 1]),
         .always("items", \.items, "The instants, oldest first."),
         .always("next", \.next, "The `from` to go on with, if `limit` has cut the stretch."),
-        .standard("warnings", \.warnings, "Names an earlier run that may still be alive."),
+        .defaulted("warnings", \.warnings, "Names an earlier run that may still be alive."),
         .always("paused", \.pause, "The job's pause, during which none of them starts."),
         .optional(
             "id",
@@ -146,13 +146,13 @@ package struct BackfillView: Payload {
             as: .of(BackfillStatusView.exampleID)
         ),
         .optional("serial", \.isSerial, "Of a chain: whether these instants take turns in it."),
-        .standard(
+        .defaulted(
             "paused_followers",
             \.pausedFollowers,
             "The later jobs at which each instant will stop, since they are paused.",
             as: ["mail"]
         ),
-        .standard(
+        .defaulted(
             "preconditions",
             \.preconditions,
             "The jobs by whose ends each instant is judged.",

@@ -19,7 +19,7 @@ package struct JobStatsQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard(
+        .defaulted(
             "days",
             \.days,
             "So many days up to today.",
@@ -77,6 +77,6 @@ package struct JobStatsView: Payload {
             as: 1_250
         ),
         .always("trend", \.trend, "Null if there are too few runs, or little has changed."),
-        .standard("omits_timers", \.omitsTimers, "The job has timers, whose runs are not in it."),
+        .defaulted("omits_timers", \.omitsTimers, "The job has timers, whose runs are not in it."),
     ])
 }

@@ -7,33 +7,33 @@ package import Vocabulary
 extension Endpoints {
     package static let jobs = Endpoint<Nothing, JobsQuery, Nothing, JobListing>(
         .get,
-        ManifestKind.job.pathOfAll,
+        ManifestKind.job.collectionPath,
         "Lists or watches jobs",
         media: EndpointDescription.feed,
         [.listsAllTenants, .selectsFields]
     )
     package static let job = Endpoint<String, JobDetailQuery, Nothing, JobView>(
         .get,
-        ManifestKind.job.pathOfOne,
+        ManifestKind.job.itemPath,
         "Shows a job",
         statuses: [200, 304],
         media: ["application/yaml"]
     )
     package static let addJob = Endpoint<Nothing, TrialQuery, ObjectRequest<JobSpec>, JobView>(
         .post,
-        ManifestKind.job.pathOfAll,
+        ManifestKind.job.collectionPath,
         "Adds a job",
         statuses: [200, 201]
     )
     package static let replaceJob = Endpoint<String, TrialQuery, ObjectRequest<JobSpec>, JobView>(
         .put,
-        ManifestKind.job.pathOfOne,
+        ManifestKind.job.itemPath,
         "Replaces or adds a job",
         statuses: [200, 201]
     )
     package static let patchJob = Endpoint<String, TrialQuery, SpecRequest<JobSpec>, JobView>(
         .patch,
-        ManifestKind.job.pathOfOne,
+        ManifestKind.job.itemPath,
         "Changes some fields of a job"
     )
     package static let deleteJob = objects(of: .job).delete
@@ -162,7 +162,7 @@ package struct PauseRequest: Payload {
             "Why; pauses with different reasons stand side by side.",
             as: "moving the disk"
         ),
-        .refusingNull(
+        .rejectingNull(
             .optional("from", \.start, "When it begins, within a year; then it needs `until`.")
         ),
         .optional(
@@ -177,20 +177,20 @@ package struct PauseRequest: Payload {
 /// Which pause of a job is to end.
 package struct ResumeRequest: Payload {
     package var reason: String?
-    package var isOfPlanned = false
+    package var cancelsPlanned = false
     package var start: Instant?
 
     package init() {}
 
     package static let table = FieldTable<Self>([
         .optional("reason", \.reason, "Only the pause with this reason.", as: "moving the disk"),
-        .refusingNull(
-            .standard(
+        .rejectingNull(
+            .defaulted(
                 "planned",
-                \.isOfPlanned,
+                \.cancelsPlanned,
                 "Take back pauses that are still to begin, and end none."
             )
         ),
-        .refusingNull(.optional("from", \.start, "With `planned`: only what begins then.")),
+        .rejectingNull(.optional("from", \.start, "With `planned`: only what begins then.")),
     ])
 }

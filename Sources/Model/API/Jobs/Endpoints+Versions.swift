@@ -24,8 +24,8 @@ extension Endpoints {
 }
 
 /// One version of one job.
-package struct VersionPath: PathSteps {
-    package static let stepCount = 2
+package struct VersionPath: PathParameters {
+    package static let segmentCount = 2
 
     package let job: String
     /// The version as typed; a non-numeric one is treated as a version that is not retained.
@@ -36,9 +36,9 @@ package struct VersionPath: PathSteps {
         self.version = version
     }
 
-    package init(steps: [String]) { self.init(job: steps.first ?? "", version: steps.last ?? "") }
+    package init(segments: [String]) { self.init(job: segments.first ?? "", version: segments.last ?? "") }
 
-    package var steps: [String] { [job, version] }
+    package var segments: [String] { [job, version] }
 }
 
 /// A page of a job's versions.
@@ -60,7 +60,7 @@ package struct JobVersionView: Payload {
         [
             .optional("spec", \.spec, "What it said; a deletion has none."),
             .optional("pause", \.pause, "The pause that it had.", format: Pause.format.asWritten),
-            .standard("deleted", \.isDeleted, "True if this edit has deleted it.", as: true),
+            .defaulted("deleted", \.isDeleted, "True if this edit has deleted it.", as: true),
             .diff(\.diff),
         ]
     )

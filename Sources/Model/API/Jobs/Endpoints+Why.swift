@@ -11,7 +11,7 @@ extension Endpoints {
     )
 }
 
-extension SkipReason: Worded {}
+extension SkipReason: WireEnum {}
 
 /// Selects the scheduled time to explain.
 package struct WhyQuery: Payload {
@@ -31,7 +31,7 @@ package struct VerdictView: Payload {
     package var job = ""
     package var uid = UID("")
     package var at = Instant.epoch
-    package var verdict = Word(WhyVerdict.pending)
+    package var verdict = OpenEnum(WhyVerdict.pending)
     package var lateMilliseconds: Int64?
     package var setting: String?
     package var lines: [String] = []
@@ -45,7 +45,7 @@ package struct VerdictView: Payload {
     package var before: Instant?
     package var after: Instant?
     package var next: Instant?
-    package var places: [Place] = []
+    package var nodeRanks: [Place] = []
 
     package init() {}
 
@@ -59,12 +59,12 @@ package struct VerdictView: Payload {
             .always("setting", \.setting, "The field of the job that decided.", as: "overlap"),
             .always("text", \.lines, "All of it for people, line by line.", as: ["It ran."]),
             .always("mend", \.fixes, "Commands that may help.", as: ["rota job run report"]),
-            .standard(
+            .defaulted(
                 "text_coded",
                 \.codedLines,
                 "The lines of `text` but `mend`, with their codes."
             ),
-            .standard("mend_coded", \.remedies, "Each of `mend` in its parts."),
+            .defaulted("mend_coded", \.remedies, "Each of `mend` in its parts."),
         ],
         [
             .always("runs", \.runs, "Every attempt at it, oldest first."),
@@ -74,7 +74,7 @@ package struct VerdictView: Payload {
             .always("before", \.before, "The job's instant before this one."),
             .always("after", \.after, "The job's instant after this one."),
             .always("next", \.next, "When the job is next due from now on."),
-            .always("places", \.places, "The nodes as they stand now, first the one that claims."),
+            .always("places", \.nodeRanks, "The nodes as they stand now, first the one that claims."),
         ]
     )
 }
@@ -82,7 +82,7 @@ package struct VerdictView: Payload {
 extension VerdictView {
     /// Consecutive scheduled times that were skipped.
     package struct Skip: Payload {
-        package var reason = Word(SkipReason.overlap)
+        package var reason = OpenEnum(SkipReason.overlap)
         package var count = 0
         package var after = Instant.epoch
         package var through = Instant.epoch
@@ -90,7 +90,7 @@ extension VerdictView {
         package init() {}
 
         package init(_ range: SkipRange) {
-            reason = Word(range.reason)
+            reason = OpenEnum(range.reason)
             count = range.count
             after = range.from
             through = range.through
@@ -125,16 +125,16 @@ extension VerdictView {
     package struct Place: Payload {
         package var node = NodeName("")
         package var rank = 0
-        package var obstacle: String?
-        package var codedObstacle: Reason?
+        package var ineligibility: String?
+        package var codedIneligibility: Reason?
 
         package init() {}
 
         package static let table = FieldTable<Self>([
             .always("node", \.node, "Its name."),
             .always("rank", \.rank, "Its place in this list, from 0.", as: 0),
-            .always("obstacle", \.obstacle, "Why it cannot run the job.", as: "is draining"),
-            .coded("obstacle", \.codedObstacle),
+            .always("obstacle", \.ineligibility, "Why it cannot run the job.", as: "is draining"),
+            .coded("obstacle", \.codedIneligibility),
         ])
     }
 }

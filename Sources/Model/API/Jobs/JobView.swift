@@ -20,7 +20,7 @@ package struct JobView: Payload {
             .storedSpec(\.spec),
             .unreadable(\.unreadable),
             .always("status", \.status, "What the cluster says of it now."),
-            .trial(\.isDryRun),
+            .dryRun(\.isDryRun),
         ]
     )
 }
@@ -28,19 +28,19 @@ package struct JobView: Payload {
 extension JobView {
     /// When a job is due, and how its runs have gone.
     package struct Status: Payload {
-        package var words = ""
-        package var codedWords: Reason?
+        package var scheduleText = ""
+        package var codedScheduleText: Reason?
         package var next: Instant?
         /// The current pause; for an unreadable job, it is passed through as stored.
-        package var pause: Written<PauseView>?
+        package var pause: Encoded<PauseView>?
         package var plannedPauses: [PauseView] = []
-        package var cut: [Instant] = []
+        package var skippedByPause: [Instant] = []
         package var openRuns = 0
         package var pingStart: Instant?
         package var last: RunView?
         package var runs: [BriefRun]?
         package var followers: [String] = []
-        package var holdsUp: [String]?
+        package var blockedJobs: [String]?
         package var preview: ScheduleView?
         package var warnings: [String] = []
         package var codedWarnings: [Reason] = []
@@ -48,14 +48,14 @@ extension JobView {
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .scheduleWords(\.words),
-            .coded("words", \.codedWords),
+            .scheduleDescription(\.scheduleText),
+            .coded("words", \.codedScheduleText),
             .always("next", \.next, "When it is next due; null while it is paused, or if never."),
             .always("paused", \.pause, "Its pause, if one lasts."),
-            .standard("planned_pauses", \.plannedPauses, "Its pauses that are still to begin."),
-            .standard(
+            .defaulted("planned_pauses", \.plannedPauses, "Its pauses that are still to begin."),
+            .defaulted(
                 "cut",
-                \.cut,
+                \.skippedByPause,
                 "In the answer to a resume: the instants of its chain that the pause has cut."
             ),
             .always("open_runs", \.openRuns, "How many of its runs are under way."),
@@ -66,10 +66,10 @@ extension JobView {
             ),
             .always("last", \.last, "Its newest run; of parts, one that says why they failed."),
             .optional("runs", \.runs, "With the parameter `runs`: the newest, newest first."),
-            .standard("followers", \.followers, "The jobs that come after it.", as: ["mail"]),
+            .defaulted("followers", \.followers, "The jobs that come after it.", as: ["mail"]),
             .optional(
                 "holds_up",
-                \.holdsUp,
+                \.blockedJobs,
                 "In the answer to a pause: all jobs that wait for it, directly or not.",
                 as: ["mail"]
             ),
@@ -85,10 +85,10 @@ extension JobView {
     /// The summary of a run that a row of recent runs shows.
     package struct BriefRun: Payload {
         package var id = RunID("")
-        package var state = Word<RunState>(text: "")
+        package var state = OpenEnum<RunState>(text: "")
         package var claimed = Instant.epoch
         package var durationMilliseconds: Int64?
-        package var instant: Instant?
+        package var scheduledTime: Instant?
         package var shard: String?
 
         package init() {}
@@ -99,7 +99,7 @@ extension JobView {
             claimed = run.claimed
             durationMilliseconds = run.durationMilliseconds
             guard run.shard != Shard.whole.description else { return }
-            instant = run.instant
+            scheduledTime = run.scheduledTime
             shard = run.shard
         }
 
@@ -108,13 +108,13 @@ extension JobView {
             .always("state", \.state, "What has become of it.", as: "failed"),
             .always("claimed", \.claimed, "When it was started."),
             .always("duration_ms", \.durationMilliseconds, "From start to end.", as: 1_250),
-            .optional("instant", \.instant, "Of a part: when it was due."),
+            .optional("instant", \.scheduledTime, "Of a part: when it was due."),
             .optional("shard", \.shard, "Of a part: which one.", as: "2/4"),
         ])
     }
 }
 
-extension Pause.Owner.Kind: Worded {}
+extension Pause.Owner.Kind: WireEnum {}
 
 /// Why and until when a job is paused.
 ///
@@ -124,14 +124,14 @@ package struct PauseView: Payload {
     package struct Part: Payload {
         package var reason = ""
         package var until: Instant?
-        package var owner: Word<Pause.Owner.Kind>?
+        package var owner: OpenEnum<Pause.Owner.Kind>?
 
         package init() {}
 
         init(_ part: Pause.Part) {
             reason = part.reason
             until = part.until
-            owner = Word(part.owner.kind)
+            owner = OpenEnum(part.owner.kind)
         }
 
         package static let table = FieldTable<Self>([
@@ -166,9 +166,9 @@ package struct PauseView: Payload {
     package static let table = FieldTable<Self>(
         [.always("since", \.since, "When it began.")],
         [
-            Field.standard("reason", \.reason, "Why, a line for each part.", as: "moving the disk"),
-            Field.standard("until", \.until, "When its last part ends; null: when it is resumed."),
-            Field.standard("parts", \.parts, "The pauses that it is made of, oldest first."),
+            Field.defaulted("reason", \.reason, "Why, a line for each part.", as: "moving the disk"),
+            Field.defaulted("until", \.until, "When its last part ends; null: when it is resumed."),
+            Field.defaulted("parts", \.parts, "The pauses that it is made of, oldest first."),
         ].map { $0.written { _ in true } }
     )
 }
@@ -176,7 +176,7 @@ package struct PauseView: Payload {
 extension Field where Owner: Payload {
     /// The field `warnings` of a response about a spec.
     static func warnings(_ path: Path<[String]>) -> Self {
-        .standard(
+        .defaulted(
             "warnings",
             path,
             "What the spec may say, and probably should not.",

@@ -7,7 +7,7 @@ extension VerdictView {
     /// One line of the explanation of a scheduled time.
     package struct Line: Payload {
         /// What a line is about.
-        package enum Topic: String, Worded {
+        package enum Topic: String, WireEnum {
             case due, era, calendar, paused, attempt, ran, approval, turn, skipped, missed
             case notRun = "not-run"
             case deleted, pending, pruned, waiting, chain, pool, quota, refused, timers, place, next
@@ -15,13 +15,13 @@ extension VerdictView {
             case more
         }
 
-        package var topic = Word(Topic.more)
+        package var topic = OpenEnum(Topic.more)
         package var reason = Reason.relaying("")
 
         package init() {}
 
         package init(_ topic: Topic, _ reason: Reason) {
-            self.topic = Word(topic)
+            self.topic = OpenEnum(topic)
             self.reason = reason
         }
 
@@ -34,20 +34,20 @@ extension VerdictView {
     /// A command that runs a scheduled time late, or changes the outcome of the next one.
     package struct Remedy: Payload {
         /// The kind of action, for clients that offer a button instead of the command.
-        package enum Action: String, Worded {
+        package enum Action: String, WireEnum {
             case backfill
             case backfillAgain = "backfill-again"
             case resume, edit, retry, look
         }
 
-        package var action = Word(Action.look)
+        package var action = OpenEnum(Action.look)
         package var command = ""
         package var effect: Reason?
 
         package init() {}
 
         package init(_ action: Action, _ command: String, _ effect: Reason? = nil) {
-            self.action = Word(action)
+            self.action = OpenEnum(action)
             self.command = command
             self.effect = effect
         }

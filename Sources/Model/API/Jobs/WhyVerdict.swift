@@ -1,7 +1,7 @@
 // The verdicts of `rota why`.
 
 /// The past or expected outcome of a scheduled time.
-package enum WhyVerdict: String, Worded {
+package enum WhyVerdict: String, WireEnum {
     /// Started by the node whose turn it was, when it was due.
     case ran
     /// Started later than it was due, or caught up.

@@ -20,7 +20,7 @@ extension Endpoints {
 }
 
 /// Which of a log's lines are wanted.
-package enum LogStreams: String, Worded {
+package enum LogStreams: String, WireEnum {
     /// Both streams, and Rota's own notes.
     case both
     case out
@@ -32,12 +32,12 @@ package struct LogQuery: Payload {
     package var follows = false
     package var offset: Int?
     package var limit: Int?
-    package var streams = Word(LogStreams.both)
+    package var streams = OpenEnum(LogStreams.both)
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("follow", \.follows, "Go on until the run ends."),
+        .defaulted("follow", \.follows, "Go on until the run ends."),
         .optional(
             "offset",
             \.offset,
@@ -52,40 +52,40 @@ package struct LogQuery: Payload {
             as: 65_536,
             format: .integer(in: 0 ... .max)
         ),
-        .standard("stream", \.streams, "Only standard output, or only standard error.", as: "err"),
+        .defaulted("stream", \.streams, "Only standard output, or only standard error.", as: "err"),
     ])
 }
 
 /// The query parameters of a log search.
 package struct LogSearchQuery: Payload {
     /// Whether the search is case-sensitive.
-    package enum Letters: String, Worded { case exact, any }
+    package enum CaseMode: String, WireEnum { case exact, any }
 
     /// How many lines can be asked for.
     package static let limits = 0...10_000
 
     package var text = ""
     package var limit = 200
-    package var letters = Word(Letters.exact)
+    package var caseMode = OpenEnum(CaseMode.exact)
 
     package init() {}
 
     package static let table = FieldTable<Self>([
         .always("q", \.text, "The text to look for.", as: "error"),
-        .standard(
+        .defaulted(
             "limit",
             \.limit,
             "At most so many lines are answered; all are counted.",
             as: 50,
             format: .integer(in: limits)
         ),
-        .standard("letters", \.letters, "With `any`, capitals make no difference.", as: "any"),
+        .defaulted("letters", \.caseMode, "With `any`, capitals make no difference.", as: "any"),
     ])
 }
 
 /// The lines of a log that contain the search string.
 package struct LogHitsView: Payload {
-    package var hits: [Written<LogLineView>] = []
+    package var hits: [Encoded<LogLineView>] = []
     package var count = 0
     package var end: Int64 = 0
     package var missing: Range<Int64>?

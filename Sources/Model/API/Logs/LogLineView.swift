@@ -8,11 +8,11 @@ package import Vocabulary
 /// For speed, members encode lines without this table; a test checks that the two agree.
 package struct LogLineView: Payload {
     /// The source of a line.
-    package enum Stream: String, Worded { case out, err, note }
+    package enum Stream: String, WireEnum { case out, err, note }
 
     package var offset: Int64 = 0
     private var writtenTime = ""
-    package var stream = Word<Stream>(text: "")
+    package var stream = OpenEnum<Stream>(text: "")
     package var text = ""
     package var base64: String?
     package var isOpen = false
@@ -24,7 +24,7 @@ package struct LogLineView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("o", \.offset, "Where it begins in the log, in bytes.", as: 120),
-        Field.standard(
+        Field.defaulted(
             "t",
             \.writtenTime,
             "When it was printed.",
@@ -34,7 +34,7 @@ package struct LogLineView: Payload {
         .always("s", \.stream, "Standard output, standard error, or a note of Rota's own."),
         .always("l", \.text, "Its text, without the newline.", as: "1200 rows"),
         .optional("b", \.base64, "Text that is no UTF-8, once more in base64.", as: "/w=="),
-        .standard("open", \.isOpen, "True if no newline followed."),
+        .defaulted("open", \.isOpen, "True if no newline followed."),
     ])
 }
 
@@ -46,8 +46,8 @@ package struct LogEndView: Payload {
         case reached(Bool)
 
         package static var wireFormat: Format<Self> {
-            Format(.oneOf([Int64.wireFormat.shape, .flag])) { value, place in
-                value.bool.map(reached) ?? Int64.wireFormat.read(value, place).map(offset)
+            Format(.oneOf([Int64.wireFormat.shape, .flag])) { value, location in
+                value.bool.map(reached) ?? Int64.wireFormat.read(value, location).map(offset)
             } write: { end in
                 switch end {
                 case .offset(let offset): .integer(offset)
@@ -79,14 +79,14 @@ package struct LogEndView: Payload {
 
 /// Any document in a line-by-line log response.
 package enum LogEntry: Sendable {
-    case line(Written<LogLineView>)
+    case line(Encoded<LogLineView>)
     /// A header followed by `size` raw bytes of the task's output.
-    case stretch(size: Int)
+    case segment(size: Int)
     case end(LogEndView)
 
-    /// The media type of a response that may contain `stretch` entries.
-    package static let stretchesType = "application/vnd.rota.log"
-    /// The name of the size field, which a `stretch` entry has instead of a line's text.
+    /// The media type of a response that may contain `segment` entries.
+    package static let segmentsType = "application/vnd.rota.log"
+    /// The name of the size field, which a `segment` entry has instead of a line's text.
     package static let sizeField = "n"
     private static let offsetField = LogLineView.name(of: \.offset)
 
@@ -94,9 +94,9 @@ package enum LogEntry: Sendable {
     package init?(_ value: Value) {
         guard value.object != nil else { return nil }
         if let size = value.count(Self.sizeField) {
-            self = .stretch(size: size)
+            self = .segment(size: size)
         } else if value[Self.offsetField]?.integer != nil {
-            self = .line(Written(reading: value))
+            self = .line(Encoded(reading: value))
         } else {
             self = .end(LogEndView(lenient: value))
         }
@@ -107,9 +107,9 @@ extension Field where Owner: Payload {
     /// The field `missing` of a response about a log.
     static func missingBytes(_ path: Path<Range<Int64>?>) -> Self {
         let pair = Format<[Int64]>.list(of: Int64.wireFormat, count: 2)
-        let range: Format<Range<Int64>> = pair.converted { bounds, place in
+        let range: Format<Range<Int64>> = pair.converted { bounds, location in
             guard bounds.count == 2, 0 <= bounds[0], bounds[0] <= bounds[1] else {
-                place.fault(Reasons.requests.rangeInvalid())
+                location.fault(Reasons.requests.rangeInvalid())
                 return nil
             }
             return bounds[0]..<bounds[1]

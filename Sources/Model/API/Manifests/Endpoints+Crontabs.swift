@@ -38,11 +38,11 @@ package struct CrontabRequest: Payload {
 
     package static let table = FieldTable<Self>([
         .optional("text", \.text, "The crontab, as `crontab -l` prints it.").demanded,
-        .standard("prefix", \.prefix, "What stands before the name of each job."),
+        .defaulted("prefix", \.prefix, "What stands before the name of each job."),
         .optional(zoneField, \.timeZone, "That of lines without `CRON_TZ`; UTC by default."),
         .optional("user", \.user, "As whom the commands run."),
-        .refusingNull(
-            .standard("user_field", \.hasUserField, "Each line names its user, as in /etc/crontab.")
+        .rejectingNull(
+            .defaulted("user_field", \.hasUserField, "Each line names its user, as in /etc/crontab.")
         ),
         .optional(
             selectorField,
@@ -56,7 +56,7 @@ package struct CrontabRequest: Payload {
 /// The result of importing a crontab, or of a dry run.
 package struct CrontabView: Payload {
     /// The result for one line.
-    package enum Outcome: Worded {
+    package enum Outcome: WireEnum {
         case job(Manifest.Action)
         /// The line defines no job, but has a note for the user.
         case note
@@ -78,9 +78,9 @@ package struct CrontabView: Payload {
     package struct Line: Payload {
         package var number = 0
         package var text = ""
-        package var outcome = Word(Outcome.note)
+        package var outcome = OpenEnum(Outcome.note)
         package var job: String?
-        package var words: String?
+        package var scheduleText: String?
         package var preview: ScheduleView?
         package var notes: [String] = []
 
@@ -91,7 +91,7 @@ package struct CrontabView: Payload {
             .always("text", \.text, "As it stands there.", as: "0 6 * * * echo report"),
             .always("action", \.outcome, "What is done to its job, or that it has none."),
             .optional("job", \.job, "The name of its job.", as: "web1/echo"),
-            .optional("words", \.words, "When that is due.", as: "at 06:00 every day"),
+            .optional("words", \.scheduleText, "When that is due.", as: "at 06:00 every day"),
             .preview(\.preview, "The next starts of a new or changed job, with notes."),
             .always("notes", \.notes, "What differs from cron, or why it is refused.", as: []),
         ])
@@ -109,6 +109,6 @@ package struct CrontabView: Payload {
         .always("lines", \.lines, "In the order of the crontab."),
         .manifests(\.manifests, "Those of its jobs."),
         .always("refused", \.refused, "How many lines cannot become jobs.", as: 0),
-        .trial(\.isDryRun),
+        .dryRun(\.isDryRun),
     ])
 }

@@ -18,14 +18,14 @@ extension Endpoints {
     )
 }
 
-extension Manifest.Action: Worded {}
+extension Manifest.Action: WireEnum {}
 
 /// The query parameters that name the apply set, and say which unlisted objects to prune.
 package struct ApplyQuery: Payload {
     package var prunes = false
-    package var prunedKinds: [Word<ManifestKind>] = []
+    package var prunedKinds: [OpenEnum<ManifestKind>] = []
     package var marking = Marking()
-    package var trial = TrialQuery()
+    package var dryRun = TrialQuery()
 
     package init() {}
 
@@ -39,12 +39,12 @@ package struct ApplyQuery: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .standard(
+            .defaulted(
                 "prune",
                 \.prunes,
                 "Delete what no manifest names: all in `set`, or without it the jobs in no set."
             ),
-            .standard(
+            .defaulted(
                 "prune_kinds",
                 \.prunedKinds,
                 "Delete the objects of these kinds that no manifest names.",
@@ -54,9 +54,9 @@ package struct ApplyQuery: Payload {
                 \.marking.applySet,
                 "Put the objects into this set, and prune only within it."
             ),
-            .standard("take_over", \.marking.takesOver, "Take objects out of other sets."),
+            .defaulted("take_over", \.marking.takesOver, "Take objects out of other sets."),
         ],
-        .fields(of: \.trial)
+        .fields(of: \.dryRun)
     )
 }
 
@@ -78,7 +78,7 @@ package struct AppliedView: Payload {
     package struct Result: Payload {
         package var kind = ""
         package var name = ""
-        package var action = Word(Manifest.Action.unchanged)
+        package var action = OpenEnum(Manifest.Action.unchanged)
         package var diff: [String] = []
         package var preview: ScheduleView?
         package var warnings: [String] = []
@@ -120,7 +120,7 @@ package struct AppliedView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("rev", \.revision, "The revision of the list that has it all."),
-        Field.trial(\.isDryRun).demanded,
+        Field.dryRun(\.isDryRun).demanded,
         .applySet(\.applySet, "That of the request; a master that knows no sets leaves it out."),
         .always("results", \.results, "One for each manifest, and for each object that is pruned."),
         .always("summary", \.summary, "How many results have each action.", as: ["update": 1]),

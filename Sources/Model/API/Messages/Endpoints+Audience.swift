@@ -61,8 +61,8 @@ package struct AudienceView: Payload {
 package struct ChannelUseView: Payload {
     package var policies: [String] = []
     package var jobs: [String] = []
-    package var last: Written<MessageView>?
-    package var offer: SpecTree<PolicySpec>?
+    package var last: Encoded<MessageView>?
+    package var suggestedPolicy: SpecTree<PolicySpec>?
 
     package init() {}
 
@@ -70,6 +70,6 @@ package struct ChannelUseView: Payload {
         .always("policies", \.policies, "The policies that name it.", as: ["nightly"]),
         .always("jobs", \.jobs, "The first 20 jobs that name it.", as: ["report"]),
         .always("last", \.last, "Its newest message among the tenant's last thousand."),
-        .always("offer", \.offer, "A first policy for it; null if there is one, or none fits."),
+        .always("offer", \.suggestedPolicy, "A first policy for it; null if there is one, or none fits."),
     ])
 }

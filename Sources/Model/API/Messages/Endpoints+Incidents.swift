@@ -4,8 +4,8 @@ package import Fields
 package import Messages
 package import Vocabulary
 
-extension Incident.Kind: Worded {}
-extension Incident.Ending: Worded {}
+extension Incident.Kind: WireEnum {}
+extension Incident.Ending: WireEnum {}
 
 extension Endpoints {
     package static let incidents = Endpoint<Nothing, PageQuery, Nothing, IncidentListing>(
@@ -48,7 +48,7 @@ package struct IncidentView: Payload {
 
     package var id = ""
     package var tenant = ""
-    package var kind = Word(Incident.Kind.failed)
+    package var kind = OpenEnum(Incident.Kind.failed)
     package var subject = ""
     package var since = Instant.epoch
     package var facts: [String: String] = [:]
@@ -56,13 +56,13 @@ package struct IncidentView: Payload {
     package var count = 1
     package var rounds = 0
     package var policies: [String: Escalation] = [:]
-    package var told: [Listener] = []
-    package var untold: [Listener] = []
+    package var notified: [Listener] = []
+    package var unnotified: [Listener] = []
     package var isFull = false
     package var silence: SilenceView?
     package var isUnstable = false
     package var isPaused = false
-    package var wellSince: Instant?
+    package var healthySince: Instant?
     package var listedAs: String?
     package var cause: String?
 
@@ -72,7 +72,7 @@ package struct IncidentView: Payload {
     package init(_ incident: Incident, silence: Silence?) {
         id = incident.id
         tenant = incident.topic.tenant
-        kind = Word(incident.topic.kind)
+        kind = OpenEnum(incident.topic.kind)
         subject = incident.topic.subject
         since = incident.since
         facts = incident.facts
@@ -80,13 +80,13 @@ package struct IncidentView: Payload {
         count = incident.count
         rounds = incident.rounds
         policies = incident.progress.mapValues(Escalation.init)
-        told = incident.listeners.map(Listener.init)
-        untold = incident.untold.map(Listener.init)
+        notified = incident.listeners.map(Listener.init)
+        unnotified = incident.untold.map(Listener.init)
         isFull = incident.isFull
         self.silence = silence.map(SilenceView.init)
         isUnstable = incident.isUnstable
         isPaused = incident.isPaused
-        wellSince = incident.wellSince
+        healthySince = incident.wellSince
     }
 
     /// Why it was opened.
@@ -100,7 +100,7 @@ package struct IncidentView: Payload {
             .always("subject", \.subject, "The job, app, channel or member.", as: "report"),
             .always("since", \.since, "When it began."),
             .always("facts", \.facts, "What templates can print of it.", as: ["node": "web1"]),
-            .standard("labels", \.labels, "Those of its job.", as: ["etl"]),
+            .defaulted("labels", \.labels, "Those of its job.", as: ["etl"]),
             .always("count", \.count, "How often it has occurred in a row."),
         ],
         [
@@ -111,13 +111,13 @@ package struct IncidentView: Payload {
                 "How far each policy has come with it.",
                 as: ["ops": Escalation.example ?? .null]
             ),
-            .standard("told", \.told, "Who has heard of it, and so hears of its end."),
-            .standard("untold", \.untold, "Whose message of this round is not written yet."),
-            .standard("full", \.isFull, "Whether somebody was left out for want of room."),
+            .defaulted("told", \.notified, "Who has heard of it, and so hears of its end."),
+            .defaulted("untold", \.unnotified, "Whose message of this round is not written yet."),
+            .defaulted("full", \.isFull, "Whether somebody was left out for want of room."),
             .always("silence", \.silence, "The silence or acknowledgement that covers it."),
-            .standard("unstable", \.isUnstable, "Whether it comes and goes."),
-            .standard("paused", \.isPaused, "Whether its job is paused, which holds escalation."),
-            .optional("well_since", \.wellSince, "If it has been well for too short a time."),
+            .defaulted("unstable", \.isUnstable, "Whether it comes and goes."),
+            .defaulted("paused", \.isPaused, "Whether its job is paused, which holds escalation."),
+            .optional("well_since", \.healthySince, "If it has been well for too short a time."),
             .optional(
                 "listed_as",
                 \.listedAs,
@@ -138,18 +138,18 @@ extension IncidentView {
     /// One policy's progress in escalating an incident.
     package struct Escalation: Payload {
         package var levels = 0
-        package var told = Instant.epoch
+        package var notified = Instant.epoch
 
         package init() {}
 
         init(_ progress: Incident.Progress) {
             levels = progress.levels
-            told = progress.toldAt
+            notified = progress.toldAt
         }
 
         package static let table = FieldTable<Self>([
             .always("levels", \.levels, "How many of its levels have been told."),
-            .always("at", \.told, "When it last told anybody."),
+            .always("at", \.notified, "When it last told anybody."),
         ])
     }
 
@@ -171,7 +171,7 @@ extension IncidentView {
 
         package static let table = FieldTable<Self>([
             .always("channel", \.channel, "By which channel.", as: "ops"),
-            .standard("to", \.recipient, "Who, if not the channel's own.", as: "ada"),
+            .defaulted("to", \.recipient, "Who, if not the channel's own.", as: "ada"),
             .always("policy", \.policy, "By which policy.", as: "ops"),
             .always("at", \.since, "Since when."),
         ])
@@ -233,7 +233,7 @@ package struct QuietRequest: Payload {
             "From 1s to 90d; by default 1d for an incident, else 1h.",
             as: "2h"
         ),
-        .standard("reason", \.reason, "Why.", as: "moving the disk"),
+        .defaulted("reason", \.reason, "Why.", as: "moving the disk"),
     ])
 }
 
@@ -247,13 +247,13 @@ package struct SilenceRequest: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .standard(
+            .defaulted(
                 "subject",
                 \.subject,
                 "A job or node; a last `*` stands for any rest.",
                 as: "etl/*"
             ),
-            .refusingNull(
+            .rejectingNull(
                 .optional("from", \.start, "When it begins, within a year; `for` counts from then.")
             ),
         ],

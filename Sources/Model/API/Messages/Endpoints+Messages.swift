@@ -31,7 +31,7 @@ extension Endpoints {
         .post,
         "/v1/messages/{id}/receipts/{token}",
         "Takes a provider's word on a delivery",
-        [.takesBytes]
+        [.readsRawBody]
     )
     package static let testChannel = Endpoint<String, Nothing, ChannelTestRequest, SendingView>(
         .post,
@@ -70,18 +70,18 @@ package struct MessagesQuery: Payload {
     package var channel: String?
     package var job: String?
     package var run: RunID?
-    package var state: Word<Message.State>?
-    package var words = ""
+    package var state: OpenEnum<Message.State>?
+    package var searchText = ""
 
     package init() {}
 
     /// Whether `message` matches every filter other than `run`.
-    package func admits(_ message: MessageView) -> Bool {
+    package func matches(_ message: MessageView) -> Bool {
         guard [nil, message.channel].contains(channel), [nil, message.job].contains(job),
             [nil, message.state].contains(state)
         else { return false }
-        let words = words.lowercased()
-        return words.isEmpty || message.value.allTexts.contains { $0.lowercased().contains(words) }
+        let searchText = searchText.lowercased()
+        return searchText.isEmpty || message.value.allTexts.contains { $0.lowercased().contains(searchText) }
     }
 
     package static let table = FieldTable<Self>(
@@ -91,7 +91,7 @@ package struct MessagesQuery: Payload {
             .onlyJob(\.job),
             .optional("run", \.run, "Only those from this run, or about it."),
             .optional("state", \.state, "Only those in this state."),
-            .standard("q", \.words, "Only those with this text anywhere.", as: "report"),
+            .defaulted("q", \.searchText, "Only those with this text anywhere.", as: "report"),
         ]
     )
 }
@@ -103,7 +103,7 @@ package struct SendingQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard(
+        .defaulted(
             "wait",
             \.wait,
             "How long to wait for the outcome, at most 1m; `1` and `true` are 30s.",
@@ -118,7 +118,7 @@ package struct SendingQuery: Payload {
     ])
 
     private static func duration(_ text: String) -> Duration? {
-        if let isWaiting = Toggle.says(text) { return isWaiting ? .seconds(30) : .zero }
+        if let isWaiting = QueryBoolean.parse(text) { return isWaiting ? .seconds(30) : .zero }
         return DurationText.parse(text).flatMap { $0 <= .seconds(60) ? $0 : nil }
     }
 }
@@ -126,13 +126,13 @@ package struct SendingQuery: Payload {
 /// The messages of one request; the first unsent one represents them all at the top level.
 package struct SendingView: Payload {
     package var first = MessageView()
-    package var items: [Written<MessageView>] = []
+    package var items: [Encoded<MessageView>] = []
 
     package init() {}
 
     package init(_ messages: [MessageView]) {
         first = messages.first { $0.state != .sent } ?? messages.first ?? first
-        items = messages.map(Written.init)
+        items = messages.map(Encoded.init)
     }
 
     package static let table = FieldTable<Self>(
@@ -148,7 +148,7 @@ package struct ChannelTestRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard(
+        .defaulted(
             "to",
             \.recipients,
             "In place of the channel's own.",
@@ -159,16 +159,16 @@ package struct ChannelTestRequest: Payload {
 }
 
 /// The path to which a provider posts the delivery receipt of one message.
-package struct ReceiptPath: PathSteps {
-    package static let stepCount = 2
+package struct ReceiptPath: PathParameters {
+    package static let segmentCount = 2
 
-    package let steps: [String]
+    package let segments: [String]
 
-    package init(steps: [String]) { self.steps = steps }
+    package init(segments: [String]) { self.segments = segments }
 
-    package var message: String { steps[0] }
+    package var message: String { segments[0] }
     /// The token that proves that Rota issued this address.
-    package var token: String { steps[1] }
+    package var token: String { segments[1] }
 }
 
 /// The run and language with which a template is rendered.
@@ -180,7 +180,7 @@ package struct FillingQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("run", \.run, "A run's id."),
+        .defaulted("run", \.run, "A run's id."),
         .optional("language", \.language, "`en` or `zh`; by default `en`.", as: "zh"),
     ])
 }
@@ -267,9 +267,9 @@ package struct SimulationView: Payload {
     }
 
     package var runs = 0
-    package var items: [Written<Line>] = []
-    package var unheard: [String] = []
-    package var unheardCount = 0
+    package var items: [Encoded<Line>] = []
+    package var uncoveredJobs: [String] = []
+    package var uncoveredCount = 0
 
     package init() {}
 
@@ -280,7 +280,7 @@ package struct SimulationView: Payload {
             line.channel = channel
             line.alerts = count.alerts
             line.messages = count.messages
-            return Written(line)
+            return Encoded(line)
         }
     }
 
@@ -289,10 +289,10 @@ package struct SimulationView: Payload {
         .always("items", \.items, "One for each channel, by name."),
         .always(
             "unheard",
-            \.unheard,
+            \.uncoveredJobs,
             "The first 20 jobs of whose failure nobody would be told.",
             as: ["report"]
         ),
-        .always("unheard_count", \.unheardCount, "How many such jobs there are."),
+        .always("unheard_count", \.uncoveredCount, "How many such jobs there are."),
     ])
 }

@@ -4,8 +4,8 @@ package import Fields
 package import Messages
 package import Vocabulary
 
-extension Message.State: Worded {}
-extension Attempt.Outcome: Worded {}
+extension Message.State: WireEnum {}
+extension Attempt.Outcome: WireEnum {}
 
 /// One message to one recipient.
 package struct MessageView: Payload {
@@ -21,11 +21,11 @@ package struct MessageView: Payload {
     package var showsOutput = false
     package var isPrivate = false
     package var isTest = false
-    package var state = Word(Message.State.waiting)
+    package var state = OpenEnum(Message.State.waiting)
     package var due: Instant?
     package var tries = 0
     package var mayBeSent = false
-    package var answer = ""
+    package var response = ""
     package var title = ""
     package var document = MessageDocumentView()
     package var rows = 0
@@ -48,11 +48,11 @@ package struct MessageView: Payload {
         showsOutput = message.showsOutput
         isPrivate = message.isPrivate
         isTest = message.isTest
-        state = Word(message.state)
+        state = OpenEnum(message.state)
         due = message.state == .waiting ? message.due : nil
         tries = message.tries
         mayBeSent = message.mayBeSent
-        answer = message.answer
+        response = message.answer
         if !message.isPrivate { document = MessageDocumentView(message.document) }
         title = document.title
         rows = exchange(&document.cells, with: []).dropFirst().count
@@ -66,26 +66,26 @@ package struct MessageView: Payload {
             .always("id", \.id, "The same for the same key.", as: "9c41e07a5b3d28f6e1a0"),
             .tenant(\.tenant),
             .always("channel", \.channel, "The channel that sends it.", as: "ops"),
-            .standard("to", \.recipient, "Who gets it, if not the channel's own.", as: "ada"),
+            .defaulted("to", \.recipient, "Who gets it, if not the channel's own.", as: "ada"),
             .always("created", \.created, "When it was written."),
-            .standard("source", \.source, "`policy/NAME`, `job/NAME` or a person.", as: "ada"),
-            .standard("job", \.job, "The job that it is about or from.", as: "report"),
-            .standard("run", \.run, "The run that it is about or from.", as: RunID.wireExample),
+            .defaulted("source", \.source, "`policy/NAME`, `job/NAME` or a person.", as: "ada"),
+            .defaulted("job", \.job, "The job that it is about or from.", as: "report"),
+            .defaulted("run", \.run, "The run that it is about or from.", as: RunID.wireExample),
             .optional("alert", \.alert, "What it tells of an incident."),
-            .standard("output", \.showsOutput, "Whether the end of its run's log is added."),
-            .standard("private", \.isPrivate, "Whether the log leaves its text out."),
-            .standard("test", \.isTest, "Whether it is the test of a channel."),
+            .defaulted("output", \.showsOutput, "Whether the end of its run's log is added."),
+            .defaulted("private", \.isPrivate, "Whether the log leaves its text out."),
+            .defaulted("test", \.isTest, "Whether it is the test of a channel."),
         ],
         [
             .always("state", \.state, "How far it has come."),
             .optional("due", \.due, "While it waits: when it is tried next."),
             .always("tries", \.tries, "How often it was tried."),
-            .standard(
+            .defaulted(
                 "possibly_sent_before",
                 \.mayBeSent,
                 "Whether an earlier try may have arrived."
             ),
-            .standard("answer", \.answer, "The answer to the last try.", as: "HTTP 503"),
+            .defaulted("answer", \.response, "The answer to the last try.", as: "HTTP 503"),
             .always("title", \.title, "That of its document.", as: "report has failed"),
             .always("document", \.document, "What it says, without its table."),
             .always("rows", \.rows, "How many rows its table has.", as: 0),
@@ -99,19 +99,19 @@ extension MessageView {
     /// The incident that a message reports.
     package struct Alert: Payload {
         package var incident = ""
-        package var kind = Word(Incident.Kind.failed)
+        package var kind = OpenEnum(Incident.Kind.failed)
         package var subject = ""
         package var isRecovery = false
-        package var ending: Word<Incident.Ending>?
+        package var ending: OpenEnum<Incident.Ending>?
 
         package init() {}
 
         init(_ alert: Message.Alert) {
             incident = alert.incident
-            kind = Word(alert.kind)
+            kind = OpenEnum(alert.kind)
             subject = alert.subject
             isRecovery = alert.isRecovery
-            ending = alert.ending.map { Word($0) }
+            ending = alert.ending.map { OpenEnum($0) }
         }
 
         package static let table = FieldTable<Self>([
@@ -127,8 +127,8 @@ extension MessageView {
     package struct Try: Payload {
         package var began = Instant.epoch
         package var node = NodeName("")
-        package var outcome = Word(Attempt.Outcome.unknown)
-        package var answer = ""
+        package var outcome = OpenEnum(Attempt.Outcome.unknown)
+        package var response = ""
         package var pause: Duration?
         package var providerID = ""
         package var request = ""
@@ -138,8 +138,8 @@ extension MessageView {
         package init(_ attempt: Attempt, on node: NodeName, at time: Instant) {
             began = time
             self.node = node
-            outcome = Word(attempt.outcome)
-            answer = attempt.answer
+            outcome = OpenEnum(attempt.outcome)
+            response = attempt.answer
             pause = attempt.pause
             providerID = attempt.providerID
             request = attempt.request
@@ -149,10 +149,10 @@ extension MessageView {
             .always("at", \.began, "When."),
             .always("node", \.node, "The node that has tried."),
             .always("outcome", \.outcome, "How it has ended."),
-            .standard("answer", \.answer, "What the provider said, or why it did not.", as: "ok"),
+            .defaulted("answer", \.response, "What the provider said, or why it did not.", as: "ok"),
             .optional("pause", \.pause, "For how long the provider wants to be left alone."),
-            .standard("provider_id", \.providerID, "The provider's id of the message.", as: "SM7"),
-            .standard(
+            .defaulted("provider_id", \.providerID, "The provider's id of the message.", as: "SM7"),
+            .defaulted(
                 "request",
                 \.request,
                 "Of a test: what was sent, without secrets.",
@@ -218,14 +218,14 @@ package struct MessageDocumentView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .standard("title", \.title, "Its first line.", as: "report has failed"),
-        .standard("text", \.text, "Its body.", as: "exit 1"),
-        .standard("fields", \.fields, "Facts with their labels."),
-        .standard("code", \.code, "Shown as it was printed.", as: "disk full"),
-        .standard("links", \.links, "Addresses with their labels."),
-        .standard("people", \.people, "Whom a chat is to call by name.", as: ["ada"]),
-        .standard("table", \.cells, "The header, and then the rows.", as: [["day"], ["Monday"]]),
-        .standard(
+        .defaulted("title", \.title, "Its first line.", as: "report has failed"),
+        .defaulted("text", \.text, "Its body.", as: "exit 1"),
+        .defaulted("fields", \.fields, "Facts with their labels."),
+        .defaulted("code", \.code, "Shown as it was printed.", as: "disk full"),
+        .defaulted("links", \.links, "Addresses with their labels."),
+        .defaulted("people", \.people, "Whom a chat is to call by name.", as: ["ada"]),
+        .defaulted("table", \.cells, "The header, and then the rows.", as: [["day"], ["Monday"]]),
+        .defaulted(
             "attach",
             \.attachment,
             "The file that the table is attached as.",

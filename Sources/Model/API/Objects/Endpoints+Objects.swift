@@ -22,18 +22,18 @@ package struct ObjectEndpoints<View: Payload>: Sendable {
 
     package init(_ kind: ManifestKind) {
         self.kind = kind
-        list = Endpoint(.get, kind.pathOfAll, "Lists \(kind.plural)")
-        show = Endpoint(.get, kind.pathOfOne, "Shows a \(kind.rawValue)")
-        delete = Endpoint(.delete, kind.pathOfOne, "Deletes a \(kind.rawValue) that nothing uses")
+        list = Endpoint(.get, kind.collectionPath, "Lists \(kind.plural)")
+        show = Endpoint(.get, kind.itemPath, "Shows a \(kind.rawValue)")
+        delete = Endpoint(.delete, kind.itemPath, "Deletes a \(kind.rawValue) that nothing uses")
     }
 }
 
-extension ManifestKind: Worded {
+extension ManifestKind: WireEnum {
     /// Whether this kind has its own edit routes, in addition to manifests.
     ///
     /// If so, every change, including a deletion, must name the version that it is based on.
     package var isEditedByVersion: Bool { [.job, .calendar].contains(self) }
 
-    var pathOfAll: String { "/v1/\(plural)" }
-    var pathOfOne: String { pathOfAll + "/{name}" }
+    var collectionPath: String { "/v1/\(plural)" }
+    var itemPath: String { collectionPath + "/{name}" }
 }

@@ -68,7 +68,7 @@ package struct DeletedView: Payload {
         .always("name", \.name, "What it was called.", as: "report"),
         .always("deleted", \.isDeleted, "Always true.", as: true),
         .optional("rev", \.revision, "The revision of the list that has deleted it."),
-        .trial(\.isDryRun),
+        .dryRun(\.isDryRun),
     ])
 }
 
@@ -84,7 +84,7 @@ package struct TrialQuery: Payload {
     package init(isDryRun: Bool) { self.isDryRun = isDryRun }
 
     package static let table = FieldTable<Self>([
-        .standard(name, \.isDryRun, "Change nothing, and answer what would happen.")
+        .defaulted(name, \.isDryRun, "Change nothing, and answer what would happen.")
     ])
 }
 
@@ -105,7 +105,7 @@ extension Field where Owner: Payload {
     }
 
     /// The field `dry_run` of the response to a change.
-    package static func trial(_ path: Path<Bool>) -> Self {
-        .standard(TrialQuery.name, path, "True if this was a trial, and nothing is changed.")
+    package static func dryRun(_ path: Path<Bool>) -> Self {
+        .defaulted(TrialQuery.name, path, "True if this was a trial, and nothing is changed.")
     }
 }

@@ -31,18 +31,18 @@ package struct ObjectView<Spec: NamedSpec, Status: Payload>: Payload {
 /// The status of an object's encrypted values.
 package struct ObjectStatus: Payload {
     package var missingSecrets: [String] = []
-    package var valueSet: Instant?
+    package var valueChangedAt: Instant?
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard(
+        .defaulted(
             ObjectDocument.missingSecrets,
             \.missingSecrets,
             "The fields whose sealed values this cluster lacks; it is of no use without them.",
             as: ["url"]
         ),
-        .optional("value_set", \.valueSet, "When its sealed value was last another one."),
+        .optional("value_set", \.valueChangedAt, "When its sealed value was last another one."),
     ])
 }
 
@@ -85,7 +85,7 @@ package struct AnyObjectView: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.head),
         [
-            .standard("spec", \.spec, "That of its kind."),
+            .defaulted("spec", \.spec, "That of its kind."),
             .optional("status", \.status, "What statuses of all kinds may say."),
         ]
     )
@@ -99,7 +99,7 @@ extension ObjectHead {
 extension Field where Owner: Payload {
     /// The field `spec` of a response, whose property is `null` by default.
     static func storedSpec<Spec>(_ path: Path<SpecTree<Spec>>) -> Self {
-        .standard("spec", path, "As it is stored; left out if nothing of it can be read.")
+        .defaulted("spec", path, "As it is stored; left out if nothing of it can be read.")
     }
 
     /// The field `unreadable` of a response.

@@ -4,18 +4,18 @@ package import Fields
 package import Manifests
 package import Vocabulary
 
-extension FeedMode: Worded {}
+extension FeedMode: WireEnum {}
 
 /// The query parameters that turn a listing into a feed of changes.
 package struct WatchQuery: Payload {
     package var isWatching = false
     package var since: String?
-    package var mode: Word<FeedMode>?
+    package var mode: OpenEnum<FeedMode>?
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("watch", \.isWatching, "Answer a feed of changes instead of a page."),
+        .defaulted("watch", \.isWatching, "Answer a feed of changes instead of a page."),
         .optional("since", \.since, "The `rev` behind which the feed goes on.", as: "1.4172"),
         .optional("mode", \.mode, "Every change, which is the default, or only the newest state."),
     ])

@@ -42,14 +42,14 @@ package struct AuditQuery: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.page),
         [
-            .standard("by", \.actors, "Who did it.", as: ["ada"]),
-            .standard(
+            .defaulted("by", \.actors, "Who did it.", as: ["ada"]),
+            .defaulted(
                 "action",
                 \.actions,
                 "What was done, or its noun.",
                 as: ["job.pause", "token"]
             ),
-            .standard("subject", \.subjects, "To what.", as: ["report"]),
+            .defaulted("subject", \.subjects, "To what.", as: ["report"]),
             .optional("from", \.from, "Then or later."),
             .optional("to", \.to, "Then or earlier."),
             .optional(

@@ -83,12 +83,12 @@ package struct SessionView: Payload {
 /// The identity and rights of the caller.
 package struct CallerView: Payload {
     /// The kind of principal that has authenticated.
-    package enum Kind: String, Worded { case user, token, member }
+    package enum Kind: String, WireEnum { case user, token, member }
 
     package var name = ""
-    package var kind = Word(Kind.user)
+    package var kind = OpenEnum(Kind.user)
     package var tenant = ""
-    package var role: Word<Role>?
+    package var role: OpenEnum<Role>?
     package var rights = RightsView()
     package var app: String?
     package var expires: Instant?
@@ -147,7 +147,7 @@ package struct SignOutQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("all", \.isEverywhere, "End all sessions, and not only that of this request.")
+        .defaulted("all", \.isEverywhere, "End all sessions, and not only that of this request.")
     ])
 }
 
@@ -159,7 +159,7 @@ package struct PasswordRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("old_password", \.old, "The present one.", as: "OLD PASSWORD"),
-        .standard("password", \.new, "The new one.", as: "NEW PASSWORD"),
+        .defaulted("old_password", \.old, "The present one.", as: "OLD PASSWORD"),
+        .defaulted("password", \.new, "The new one.", as: "NEW PASSWORD"),
     ])
 }

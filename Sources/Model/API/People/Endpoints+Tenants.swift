@@ -78,7 +78,7 @@ package struct TenantPatchRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("spec", \.spec, "Its settings.", as: ["description": "The web shop"])
+        .defaulted("spec", \.spec, "Its settings.", as: ["description": "The web shop"])
     ])
 }
 

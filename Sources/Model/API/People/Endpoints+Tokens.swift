@@ -52,7 +52,7 @@ package struct TokenView: Payload {
     package var id = ""
     package var name: String?
     package var tenant: String?
-    package var role: Word<Role>?
+    package var role: OpenEnum<Role>?
     package var app: String?
     package var expires: Instant?
     package var created = Instant.epoch
@@ -67,7 +67,7 @@ package struct TokenView: Payload {
         id = TokenScope.id(of: record.key.name)
         name = scope?.name
         tenant = scope?.tenant
-        role = scope.map { Word($0.role) }
+        role = scope.map { OpenEnum($0.role) }
         app = scope?.app
         expires = scope?.expires
         created = record.createdAt
@@ -94,7 +94,7 @@ package struct TokenRequest: Payload {
     package var name = ""
     package var tenant: String?
     /// The token's role; `nil` means reader.
-    package var role: Word<Role>?
+    package var role: OpenEnum<Role>?
     package var app: String?
     package var lifetime: Duration?
 
@@ -118,7 +118,7 @@ package struct TokenRequest: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        Field.standard(
+        Field.defaulted(
             "name",
             \.name,
             "Whom or what it is for.",
@@ -131,7 +131,7 @@ package struct TokenRequest: Payload {
             "role",
             \.role,
             "What it may do; by default `reader`.",
-            format: Word.format(among: Role.ofTokens, advice: Role.inWords)
+            format: OpenEnum.format(among: Role.ofTokens, advice: Role.choicesText)
         ),
         Field.optional(
             "app",
@@ -140,7 +140,7 @@ package struct TokenRequest: Payload {
             as: "billing",
             format: shortText
         )
-        .checked(checkReach),
+        .checked(checkScope),
         .optional(
             "ttl",
             \.lifetime,
@@ -157,7 +157,7 @@ package struct TokenRequest: Payload {
         members.fault(\.name, Reasons.requests.tokenNameInvalid())
     }
 
-    private static func checkReach(_ request: Self, _ members: Members<Self>) {
+    private static func checkScope(_ request: Self, _ members: Members<Self>) {
         let isWorker = request.role?.known == .worker
         if isWorker, request.app == nil || request.tenant == "*" {
             members.fault(\.app, Reasons.requests.workerTokenNeedsApp())

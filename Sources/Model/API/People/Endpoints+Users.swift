@@ -4,9 +4,9 @@ package import Fields
 package import Manifests
 package import Vocabulary
 
-extension Role: Worded {
+extension Role: WireEnum {
     /// The roles in the API, including the worker role that only tokens have.
-    package static var spoken: [Self] { ofTokens }
+    package static var exposedCases: [Self] { ofTokens }
 }
 
 extension Endpoints {
@@ -63,14 +63,14 @@ package typealias UserListing = Listing<UserView, Nothing>
 
 /// The roles of a user or token, inlined into the enclosing response.
 package struct RightsView: Payload {
-    package var roles: [String: Word<Role>] = [:]
-    package var clusterRole: Word<Role>?
+    package var roles: [String: OpenEnum<Role>] = [:]
+    package var clusterRole: OpenEnum<Role>?
 
     package init() {}
 
     package init(roles: [String: Role], clusterRole: Role?) {
-        self.roles = roles.mapValues(Word.init)
-        self.clusterRole = clusterRole.map(Word.init)
+        self.roles = roles.mapValues(OpenEnum.init)
+        self.clusterRole = clusterRole.map(OpenEnum.init)
     }
 
     package static let table = FieldTable<Self>([
@@ -89,7 +89,7 @@ package struct UserView: Payload {
     package var rights = RightsView()
     package var subject: String?
     package var link: String?
-    package var sessions: [Written<SessionView>]?
+    package var sessions: [Encoded<SessionView>]?
     package var ended: [String] = []
     package var isUnchanged = false
 
@@ -127,13 +127,13 @@ package struct UserView: Payload {
                 as: LinkView.address
             ),
             .optional("sessions", \.sessions, "Of a single user: their open sessions."),
-            .standard(
+            .defaulted(
                 "ended",
                 \.ended,
                 "After wider rights: which of `password`, `link` and `sessions` have ended.",
                 as: ["link"]
             ),
-            .standard("unchanged", \.isUnchanged, "True if they were like this already."),
+            .defaulted("unchanged", \.isUnchanged, "True if they were like this already."),
         ]
     )
 }
@@ -158,7 +158,7 @@ package struct UserRemovalQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("revoke_tokens", \.revokesTokens, "Take back the tokens that they have made.")
+        .defaulted("revoke_tokens", \.revokesTokens, "Take back the tokens that they have made.")
     ])
 }
 

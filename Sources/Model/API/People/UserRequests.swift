@@ -63,13 +63,13 @@ package struct ProfileRequest: Payload {
 /// The fields of a user that an admin may change.
 package struct UserChangeRequest: Payload {
     package var profile = ProfileRequest()
-    package var role: Word<Role>??
-    package var clusterRole: Word<Role>??
+    package var role: OpenEnum<Role>??
+    package var clusterRole: OpenEnum<Role>??
 
     package init() {}
 
     /// Whether the request changes at most the role in one tenant.
-    package var isRoleAlone: Bool { profile == ProfileRequest() && clusterRole == .none }
+    package var changesOnlyRole: Bool { profile == ProfileRequest() && clusterRole == .none }
 
     /// Returns `user` with these changes applied; ``role`` applies to `tenant`.
     ///
@@ -93,7 +93,7 @@ package struct UserChangeRequest: Payload {
         ]
     )
 
-    private static let roles = Word.format(among: Role.allCases, advice: Role.inWords)
+    private static let roles = OpenEnum.format(among: Role.allCases, advice: Role.choicesText)
 }
 
 /// A user to be added; without any role they are a reader.
@@ -104,15 +104,15 @@ package struct NewUserRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>(
-        [.standard("name", \.name, "Up to 100 of a-z, 0-9 and `. _ @ + -`.", as: "ada")],
+        [.defaulted("name", \.name, "Up to 100 of a-z, 0-9 and `. _ @ + -`.", as: "ada")],
         .fields(of: \.fields)
     )
 }
 
 extension Role {
     /// The roles that users can have, listed for an error message.
-    static var inWords: String {
-        let words = allCases.map(\.word)
-        return "\(words.dropLast().joined(separator: ", ")) or \(words.last ?? "")"
+    static var choicesText: String {
+        let names = allCases.map(\.word)
+        return "\(names.dropLast().joined(separator: ", ")) or \(names.last ?? "")"
     }
 }

@@ -10,37 +10,37 @@ extension Endpoints {
         "/v1/runs/{id}/callback/{token}",
         "Ends a run that waits for a callback",
         media: [EndpointDescription.text],
-        [.takesBytes]
+        [.readsRawBody]
     )
 }
 
 /// A run, and the token that it has given out for its callback.
-package struct CallbackPath: PathSteps {
-    package static let stepCount = 2
+package struct CallbackPath: PathParameters {
+    package static let segmentCount = 2
 
     package let run: RunID
     package let token: String
 
-    package init(steps: [String]) {
-        run = RunID(steps.first ?? "")
-        token = steps.last ?? ""
+    package init(segments: [String]) {
+        run = RunID(segments.first ?? "")
+        token = segments.last ?? ""
     }
 
-    package var steps: [String] { [run.text, token] }
+    package var segments: [String] { [run.text, token] }
 }
 
 /// The outcome of the work; the runner has its own parser, and a test checks that the two agree.
 package struct CallbackRequest: Payload {
     /// The outcomes that a callback can report.
-    package enum End: String, Worded { case succeeded, failed }
+    package enum End: String, WireEnum { case succeeded, failed }
 
-    package var state = Word(End.succeeded)
+    package var state = OpenEnum(End.succeeded)
     package var message = ""
 
     package init() {}
 
     package static let table = FieldTable<Self>([
         .always("state", \.state, "What the run becomes.", as: "failed"),
-        .standard("message", \.message, "Why; 1,024 characters are kept.", as: "no such file"),
+        .defaulted("message", \.message, "Why; 1,024 characters are kept.", as: "no such file"),
     ])
 }

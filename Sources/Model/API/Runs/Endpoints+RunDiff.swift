@@ -27,9 +27,9 @@ package struct RunDiffView: Payload {
     /// One value that differs.
     package struct Change: Payload {
         /// What sort of value it is.
-        package enum Kind: String, Worded { case version, node, parameter, given, result }
+        package enum Kind: String, WireEnum { case version, node, parameter, given, result }
 
-        package var kind = Word(Kind.version)
+        package var kind = OpenEnum(Kind.version)
         package var name = ""
         package var before: String?
         package var after: String?
@@ -52,7 +52,7 @@ package struct RunDiffView: Payload {
     package var other: RunView?
     package var changes: [Change] = []
     package var edits: [String] = []
-    package var lines: [Written<LogLineView>] = []
+    package var lines: [Encoded<LogLineView>] = []
     package var hasAllLines = true
 
     package init() {}

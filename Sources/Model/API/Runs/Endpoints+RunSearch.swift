@@ -15,7 +15,7 @@ extension Endpoints {
 /// The search string, and the runs to search.
 package struct RunSearchQuery: Payload {
     package var text = ""
-    package var letters = Word(LogSearchQuery.Letters.exact)
+    package var caseMode = OpenEnum(LogSearchQuery.CaseMode.exact)
     package var runs = RunsQuery()
 
     package init() {}
@@ -23,7 +23,7 @@ package struct RunSearchQuery: Payload {
     package static let table = FieldTable<Self>(
         [
             .always("q", \.text, "The text to look for.", as: "error"),
-            .standard("letters", \.letters, "With `any`, capitals make no difference.", as: "any"),
+            .defaulted("letters", \.caseMode, "With `any`, capitals make no difference.", as: "any"),
         ],
         .fields(of: \.runs)
     )
@@ -34,7 +34,7 @@ package struct RunSearchView: Payload {
     /// One run whose log contains the search string.
     package struct Item: Payload {
         package var run = RunView()
-        package var hits: [Written<LogLineView>] = []
+        package var hits: [Encoded<LogLineView>] = []
         package var count = 0
 
         package init() {}
@@ -46,7 +46,7 @@ package struct RunSearchView: Payload {
         ])
     }
 
-    package var items: [Written<Item>] = []
+    package var items: [Encoded<Item>] = []
     package var next: String?
     package var searched = 0
     package var reached: Instant?

@@ -68,9 +68,9 @@ package struct TrimmingView: Payload {
 package struct RunFilterQuery: Payload {
     package var page = PageQuery()
     /// The states to include; empty means all.
-    package var states: [Word<RunState>] = []
+    package var states: [OpenEnum<RunState>] = []
     package var node: NodeName?
-    package var instant: Instant?
+    package var scheduledTime: Instant?
     package var from: Instant?
     package var to: Instant?
 
@@ -80,8 +80,8 @@ package struct RunFilterQuery: Payload {
         .fields(of: \.page),
         [
             .optional("node", \.node, "Only those of this node."),
-            .standard("state", \.states, "Only those in one of these.", as: ["failed", "lost"]),
-            .optional("instant", \.instant, "Only those that were due then."),
+            .defaulted("state", \.states, "Only those in one of these.", as: ["failed", "lost"]),
+            .optional("instant", \.scheduledTime, "Only those that were due then."),
             .optional("from", \.from, "Only those that were due then or later."),
             .optional("to", \.to, "Only those that were due then or earlier."),
         ]
@@ -100,7 +100,7 @@ package struct RunsQuery: Payload {
     package static let table = FieldTable<Self>(
         [
             .onlyJob(\.job), .jobTerms(\.terms),
-            .standard("said", \.wantsLastLines, "Add the last line of the first 50 failures."),
+            .defaulted("said", \.wantsLastLines, "Add the last line of the first 50 failures."),
         ],
         .fields(of: \.filter)
     )
@@ -120,7 +120,7 @@ package struct KillRequest: Payload {
 extension Field where Owner: Payload {
     /// The parameter `filter` of endpoints that cover many jobs.
     static func jobTerms(_ path: Path<String>) -> Self {
-        .standard("filter", path, "Only of jobs that match, as in `/v1/jobs`.", as: "label:etl")
+        .defaulted("filter", path, "Only of jobs that match, as in `/v1/jobs`.", as: "label:etl")
     }
 
     /// The parameter `job` of a list.

@@ -9,7 +9,7 @@ extension Endpoints {
         "/v1/jobs/{name}/runs",
         "Starts a job now",
         statuses: [201],
-        refusing: [
+        rejecting: [
             "environment":
                 "a run has the environment of its job; write it there, or start a job of its own"
         ]
@@ -45,7 +45,7 @@ package struct WaitQuery: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard(
+        .defaulted(
             "wait",
             \.wait,
             "How long to wait for the run's id.",
@@ -74,7 +74,7 @@ package struct UnsavedRunRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard("spec", \.spec, "That of a job; when it is due, and its retries, are ignored.")
+        .defaulted("spec", \.spec, "That of a job; when it is due, and its retries, are ignored.")
     ])
 }
 
@@ -83,7 +83,7 @@ package struct StartView: Payload {
     package var trigger: Int64 = 0
     package var job = ""
     /// The run's scheduled time; never `nil` in a master's response.
-    package var instant: Instant?
+    package var scheduledTime: Instant?
     package var attempt = 1
     package var run: RunID?
     package var warnings: [Reason] = []
@@ -93,10 +93,10 @@ package struct StartView: Payload {
     package static let table = FieldTable<Self>([
         .always("trigger", \.trigger, "The id under which it waits.", as: 17),
         .job(\.job),
-        .optional("instant", \.instant, "The instant that its run will have.").demanded,
+        .optional("instant", \.scheduledTime, "The instant that its run will have.").demanded,
         .always("attempt", \.attempt, "The attempt that its run will be."),
         .always("run", \.run, "The id of its run, if a node claims it within `wait`."),
-        .standard("warnings", \.warnings, "Names an earlier run that may still be alive."),
+        .defaulted("warnings", \.warnings, "Names an earlier run that may still be alive."),
     ])
 }
 
@@ -109,7 +109,7 @@ package struct TriggerView: Payload {
     package var job = ""
     package var tenant = ""
     package var state = Self.waiting
-    package var instant = Instant.epoch
+    package var scheduledTime = Instant.epoch
     package var attempt = 1
     package var origin = CauseView()
     package var notBefore = Instant.epoch
@@ -124,7 +124,7 @@ package struct TriggerView: Payload {
             .job(\.job),
             .tenant(\.tenant),
             .always("state", \.state, "Always `waiting`.", as: .of(waiting)),
-            .always("instant", \.instant, "The instant that its run will have."),
+            .always("instant", \.scheduledTime, "The instant that its run will have."),
             .always("attempt", \.attempt, "The attempt that its run will be."),
         ],
         .fields(of: \.origin),
@@ -141,12 +141,12 @@ package typealias TriggerListing = Listing<TriggerView, RestView>
 
 /// Indicates whether a listing without a cursor was truncated.
 package struct RestView: Payload {
-    package var isThere = false
+    package var hasMore = false
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("more", \.isThere, "Whether there are more than these.")
+        .always("more", \.hasMore, "Whether there are more than these.")
     ])
 }
 
@@ -173,7 +173,7 @@ package struct BatchQuery: Payload {
 
 /// The starts that were cancelled.
 package struct CancelledView: Payload {
-    package var items: [Written<TriggerView>] = []
+    package var items: [Encoded<TriggerView>] = []
     package var left: Int?
 
     package init() {}

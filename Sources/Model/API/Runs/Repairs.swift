@@ -6,25 +6,25 @@ package import Vocabulary
 /// The options for retrying a scheduled time.
 package struct RetryQuery: Payload {
     package var waiting = WaitQuery()
-    package var isAgain = false
+    package var isRerun = false
 
     package init() {}
 
-    package static let table = FieldTable<Self>(.fields(of: \.waiting), [.again(\.isAgain)])
+    package static let table = FieldTable<Self>(.fields(of: \.waiting), [.again(\.isRerun)])
 }
 
 /// The options of the retry to preview.
 package struct RetryPlanQuery: Payload {
-    package var isAgain = false
-    package var isOfChain = false
+    package var isRerun = false
+    package var includesChain = false
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .again(\.isAgain),
-        .standard(
+        .again(\.isRerun),
+        .defaulted(
             "graph",
-            \.isOfChain,
+            \.includesChain,
             "All that has failed in the run's chain, as `tree:retry` has it."
         ),
     ])
@@ -32,9 +32,9 @@ package struct RetryPlanQuery: Payload {
 
 /// What a retry would run.
 package struct RetryPlanView: Payload {
-    package var instant = Instant.epoch
+    package var scheduledTime = Instant.epoch
     package var attempt: Int?
-    package var parts: Int?
+    package var shards: Int?
     package var jobs: [String] = []
     package var following: [String] = []
     package var paused: [String] = []
@@ -42,10 +42,10 @@ package struct RetryPlanView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("instant", \.instant, "The instant that all runs would have."),
+        .always("instant", \.scheduledTime, "The instant that all runs would have."),
         .always("jobs", \.jobs, "The jobs that would start at once.", as: ["load"]),
         .optional("attempt", \.attempt, "Of a single job: which attempt it would be.", as: 2),
-        .optional("parts", \.parts, "Of a single job: how many parts would run, if not all."),
+        .optional("parts", \.shards, "Of a single job: how many parts would run, if not all."),
         .always(
             "following",
             \.following,
@@ -64,13 +64,13 @@ package struct RetryPlanView: Payload {
 /// A request to record that a person has completed a step manually.
 package struct MarkRequest: Payload {
     /// The states that a step can be marked with.
-    package enum End: String, Worded {
+    package enum End: String, WireEnum {
         case succeeded, skipped
 
         package var state: RunState { self == .succeeded ? .succeeded : .skipped }
     }
 
-    package var end: Word<End>?
+    package var end: OpenEnum<End>?
     package var job: String?
     package var reason: String?
     package var results: [String: String] = [:]
@@ -80,7 +80,7 @@ package struct MarkRequest: Payload {
 
     package static let table = FieldTable<Self>([
         .optional("state", \.end, "How it is to count.").demanded,
-        .refusingNull(
+        .rejectingNull(
             .optional(
                 "job",
                 \.job,
@@ -89,13 +89,13 @@ package struct MarkRequest: Payload {
             )
         ),
         .optional("reason", \.reason, "Why; the new run keeps it.", as: "loaded by hand"),
-        .standard(
+        .defaulted(
             "results",
             \.results,
             "What it hands on to the jobs after it.",
             as: ["rows": "1200"]
         ),
-        .standard(
+        .defaulted(
             "force",
             \.isForced,
             "Also if another instant has been in its serial chain since."
@@ -105,7 +105,7 @@ package struct MarkRequest: Payload {
 
 extension Field where Owner: Payload {
     fileprivate static func again(_ path: Path<Bool>) -> Self {
-        .standard(
+        .defaulted(
             "again",
             path,
             "Also if it has succeeded, with all its parts and the jobs after it."

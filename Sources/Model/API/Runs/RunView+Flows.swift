@@ -3,13 +3,13 @@
 package import Fields
 package import Vocabulary
 
-extension ApprovalTask.Fallback: Worded {}
+extension ApprovalTask.Fallback: WireEnum {}
 
 extension RunView {
     /// The combined status of all shards of one scheduled time.
     package struct Parts: Payload {
         package var counts = GraphView.Parts()
-        package var state = Word(RunState.open)
+        package var state = OpenEnum(RunState.open)
         package var failedRun: RunID?
 
         package init() {}
@@ -28,7 +28,7 @@ extension RunView {
         package var question = ""
         package var approvers: [String] = []
         package var deadline = Instant.epoch
-        package var otherwise = Word(ApprovalTask.Fallback.refuse)
+        package var otherwise = OpenEnum(ApprovalTask.Fallback.refuse)
 
         package init() {}
 
@@ -38,7 +38,7 @@ extension RunView {
             question = job.description
             approvers = task.approvers
             deadline = run.claimedAt.advanced(by: task.deadline)
-            otherwise = Word(task.otherwise)
+            otherwise = OpenEnum(task.otherwise)
         }
 
         package static let table = FieldTable<Self>([
@@ -52,7 +52,7 @@ extension RunView {
     /// A record that a person has marked a scheduled time as done.
     package struct Mark: Payload {
         package var author = ""
-        package var state = Word(RunState.succeeded)
+        package var state = OpenEnum(RunState.succeeded)
         package var run = RunID("")
 
         package init() {}
@@ -61,7 +61,7 @@ extension RunView {
         package init?(_ record: RunRecord) {
             guard record.values.isMark, case .manual = record.cause else { return nil }
             author = record.cause.detail
-            state = Word(record.state)
+            state = OpenEnum(record.state)
             run = record.id
         }
 

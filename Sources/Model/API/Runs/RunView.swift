@@ -3,28 +3,28 @@
 package import Fields
 package import Vocabulary
 
-extension RunState: Worded {
+extension RunState: WireEnum {
     /// The state's name in the API; an open run is shown as "running", which is never stored.
     package var word: String { isOpen ? Self.runningWord : rawValue }
     /// The stored name of the state, if it differs from that in the API.
     package var synonym: String? { isOpen ? rawValue : nil }
 }
 
-extension UnconfirmedEnd: Worded {}
+extension UnconfirmedEnd: WireEnum {}
 
 /// One run, in lists, in the feed of events and by itself.
 package struct RunView: Payload {
     package var id = RunID("")
     package var job = ""
     package var tenant = ""
-    package var instant = Instant.epoch
+    package var scheduledTime = Instant.epoch
     package var attempt = 1
     package var shard = Shard.whole.description
     package var origin = CauseView()
     package var fence: Int64 = 0
     package var revision = Revision.zero
     package var node = NodeName("")
-    package var state = Word<RunState>(text: "")
+    package var state = OpenEnum<RunState>(text: "")
     package var claimed = Instant.epoch
     package var finished: Instant?
     package var durationMilliseconds: Int64?
@@ -36,7 +36,7 @@ package struct RunView: Payload {
     /// Why the run's work may still be running.
     ///
     /// `nil`: not reported, as in lists and by release 0.2.0. `.some(nil)`: there is no doubt.
-    package var doubt: Doubt??
+    package var unconfirmedEnd: Doubt??
     package var progress: Progress?
     package var results: [String: String] = [:]
     package var dropped: [DroppedResult] = []
@@ -44,7 +44,7 @@ package struct RunView: Payload {
     /// The results received from other jobs, keyed by job name, a dot, and result name.
     package var givenResults: [String: String] = [:]
     package var startParameters: [String: String] = [:]
-    package var parts: Parts?
+    package var shards: Parts?
     package var approval: Approval?
     package var mark: Mark?
     package var lastLine: String?
@@ -60,14 +60,14 @@ package struct RunView: Payload {
         id = run.id
         job = run.name.name
         tenant = run.name.tenant
-        instant = run.key.instant
+        scheduledTime = run.key.instant
         attempt = run.key.attempt
         shard = run.key.shard.description
         origin = CauseView(run.cause)
         fence = run.fence.rawValue
         revision = run.revision
         node = run.node
-        state = Word(run.state.isOpen && isLost ? .lost : run.state)
+        state = OpenEnum(run.state.isOpen && isLost ? .lost : run.state)
         claimed = run.claimedAt
         finished = run.finishedAt
         durationMilliseconds = run.finishedAt.map { run.claimedAt.duration(to: $0).milliseconds }
@@ -92,7 +92,7 @@ package struct RunView: Payload {
             .always("id", \.id, "Begins with its time, so that ids sort by age."),
             .job(\.job),
             .tenant(\.tenant),
-            .always("instant", \.instant, "When it was due."),
+            .always("instant", \.scheduledTime, "When it was due."),
             .always("attempt", \.attempt, "1, and one more for each retry."),
             .always("shard", \.shard, "Which part of how many.", as: "1/1"),
         ],
@@ -114,7 +114,7 @@ package struct RunView: Payload {
         [
             .optional("pod", \.pod, "Its Pod, as `CLUSTER/NAMESPACE/NAME`.", as: "prod/shop/a-01m"),
             .optional("successor", \.successor, "The run that has taken its Pod over."),
-            .optional("unconfirmed", \.doubt, "Of a single run: why it may still be at work."),
+            .optional("unconfirmed", \.unconfirmedEnd, "Of a single run: why it may still be at work."),
             .optional(
                 "trace_id",
                 \.traceID,
@@ -122,7 +122,7 @@ package struct RunView: Payload {
                 as: "5b8aa5a2d2c872e8321cf37308d69df2"
             ),
             .optional("progress", \.progress, "Of a single run: what `::progress` has said."),
-            .standard(
+            .defaulted(
                 "results",
                 \.results,
                 "Of a single run: what `::set` has said.",
@@ -130,31 +130,31 @@ package struct RunView: Payload {
             ),
         ],
         [
-            .standard(
+            .defaulted(
                 "dropped",
                 \.dropped,
                 "Of a single run: results that do not reach the next job."
             ),
-            .standard(
+            .defaulted(
                 "parameters",
                 \.parameters,
                 "Of a single run: the values that it was given.",
                 as: ["day": "2026-12-01"]
             ),
-            .standard(
+            .defaulted(
                 "given",
                 \.givenResults,
                 "Of a single run: other jobs' results that it was given.",
                 as: ["load.rows": "1200"]
             ),
-            .standard(
+            .defaulted(
                 "start_parameters",
                 \.startParameters,
                 "Of a single run: what its chain was started with.",
                 as: ["day": "2026-12-01"]
             ),
             .optional("said", \.lastLine, "If asked for: its last line.", as: "no such file"),
-            .optional("parts", \.parts, "Of a part: how all parts of its instant stand."),
+            .optional("parts", \.shards, "Of a part: how all parts of its instant stand."),
             .optional("approval", \.approval, "What it waits for, while it waits for a person."),
             .optional(
                 "marked",
@@ -169,9 +169,9 @@ extension RunView {
     /// An exit code, a signal or an HTTP status.
     package struct Exit: Payload {
         /// What the number is.
-        package enum Kind: String, Worded { case code, signal, http }
+        package enum Kind: String, WireEnum { case code, signal, http }
 
-        package var kind = Word(Kind.code)
+        package var kind = OpenEnum(Kind.code)
         package var number = 0
 
         package init() {}
@@ -180,10 +180,10 @@ extension RunView {
             switch status {
             case .code(let code): number = Int(code)
             case .signal(let signal):
-                kind = Word(.signal)
+                kind = OpenEnum(.signal)
                 number = Int(signal)
             case .httpStatus(let status):
-                kind = Word(.http)
+                kind = OpenEnum(.http)
                 number = status
             }
         }
@@ -217,14 +217,14 @@ extension RunView {
 
     /// The reason that work may still be running although its run is no longer open.
     package struct Doubt: Payload {
-        package var cause = Word(UnconfirmedEnd.nodeSilent)
+        package var cause = OpenEnum(UnconfirmedEnd.nodeSilent)
         package var detail = ""
         package var hint = ""
 
         package init() {}
 
         package init(_ cause: UnconfirmedEnd, on node: NodeName) {
-            self.cause = Word(cause)
+            self.cause = OpenEnum(cause)
             detail = cause.detail(on: node.text)
             hint = cause.hint(on: node.text)
         }

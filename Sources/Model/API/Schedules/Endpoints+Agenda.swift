@@ -33,10 +33,10 @@ package struct AgendaView: Payload {
         package var job = ""
         package var timeZone = ""
         package var starts = 0
-        package var instants: [Instant] = []
-        package var takenOut = 0
+        package var scheduledTimes: [Instant] = []
+        package var suppressedStarts = 0
         package var usualMilliseconds: Int64?
-        package var followers: [String] = []
+        package var downstreamJobs: [String] = []
 
         package init() {}
 
@@ -44,8 +44,8 @@ package struct AgendaView: Payload {
             .always("job", \.job, "Its name.", as: "report"),
             .always(zoneField, \.timeZone, "That of its schedule.", as: "Europe/Berlin"),
             .always("starts", \.starts, "How often it will start."),
-            .always("instants", \.instants, "The first 50 of those starts."),
-            .always("taken_out", \.takenOut, "How many more there would be without pauses."),
+            .always("instants", \.scheduledTimes, "The first 50 of those starts."),
+            .always("taken_out", \.suppressedStarts, "How many more there would be without pauses."),
             .always(
                 "usual_ms",
                 \.usualMilliseconds,
@@ -54,7 +54,7 @@ package struct AgendaView: Payload {
             ),
             .always(
                 "followers",
-                \.followers,
+                \.downstreamJobs,
                 "The jobs that run after it if all succeeds.",
                 as: ["mail"]
             ),

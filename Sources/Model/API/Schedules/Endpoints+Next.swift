@@ -4,7 +4,7 @@ package import Fields
 package import Vocabulary
 
 extension Endpoints {
-    package static let instantsOfJob = Endpoint<String, InstantsQuery, Nothing, InstantsView>(
+    package static let scheduledTimesOfJob = Endpoint<String, InstantsQuery, Nothing, InstantsView>(
         .get,
         "/v1/jobs/{name}/next",
         "Tells when a job is due"
@@ -39,7 +39,7 @@ package struct InstantsQuery: Payload {
 /// When one job is due.
 package struct InstantsView: Payload {
     package var items: [Instant] = []
-    package var words = ""
+    package var scheduleDescription = ""
     package var timeZone: String?
     package var pause: PauseView?
 
@@ -47,7 +47,7 @@ package struct InstantsView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "The instants of its schedule, whether it is paused or not."),
-        .scheduleWords(\.words),
+        .scheduleDescription(\.scheduleDescription),
         .optional(zoneField, \.timeZone, "That of its schedule, if it has one.", as: "UTC"),
         .always("paused", \.pause, "Its pause, if one lasts."),
     ])
@@ -60,7 +60,7 @@ package struct UpcomingQuery: Payload {
     package var label: String?
     package var node: NodeName?
     package var until: Instant?
-    package var isEach = false
+    package var listsEveryStart = false
     package var perJob: Int?
 
     package init() {}
@@ -71,7 +71,7 @@ package struct UpcomingQuery: Payload {
         .optional("label", \.label, "Only of jobs with this label.", as: "nightly"),
         .optional("node", \.node, "Only those at which this node goes first."),
         .optional("until", \.until, "Only those that are due then or earlier."),
-        .standard("each", \.isEach, "Every start of a job, and not only its next."),
+        .defaulted("each", \.listsEveryStart, "Every start of a job, and not only its next."),
         .optional("per_job", \.perJob, "At most so many of each job.", as: 3, format: .pageSize),
     ])
 }
@@ -81,30 +81,30 @@ package struct UpcomingView: Payload {
     /// One scheduled time of one job.
     package struct Start: Payload {
         package var job = ""
-        package var instant = Instant.epoch
-        package var words = ""
+        package var scheduledTime = Instant.epoch
+        package var scheduleDescription = ""
         package var timeZone = ""
         package var node: NodeName?
         package var nodes: [NodeName] = []
-        package var obstacle = ""
+        package var ineligibility = ""
 
         package init() {}
 
         package static let table = FieldTable<Self>([
             .job(\.job),
-            .always("instant", \.instant, "When it is due."),
-            .scheduleWords(\.words),
+            .always("instant", \.scheduledTime, "When it is due."),
+            .scheduleDescription(\.scheduleDescription),
             .timeZone(\.timeZone),
             .always("node", \.node, "The node that goes first; null if none can run it."),
             .always("nodes", \.nodes, "The first five that can run it, in their order."),
-            .always("not", \.obstacle, "Why none of the nodes can run it, or empty.", as: ""),
+            .always("not", \.ineligibility, "Why none of the nodes can run it, or empty.", as: ""),
         ])
     }
 
-    package var items: [Written<Start>] = []
+    package var items: [Encoded<Start>] = []
     package var jobs = 0
     package var isComplete = true
-    package var answered = Instant.epoch
+    package var respondedAt = Instant.epoch
 
     package init() {}
 
@@ -112,7 +112,7 @@ package struct UpcomingView: Payload {
         .always("items", \.items, "The soonest first."),
         .always("jobs", \.jobs, "How many jobs the master has looked at so far."),
         .always("complete", \.isComplete, "False if jobs not yet looked at may come before these."),
-        .always("now", \.answered, "When the master has answered."),
+        .always("now", \.respondedAt, "When the master has answered."),
     ])
 }
 
@@ -126,8 +126,8 @@ package struct StartLoadQuery: Payload {
 
     package static let table = FieldTable<Self>([
         .optional("from", \.from, "When the first part begins; now by default."),
-        .standard("minutes", \.minutes, "How long a part is.", format: .integer(in: 1...1_440)),
-        .standard("n", \.count, "How many parts there are.", format: .pageSize),
+        .defaulted("minutes", \.minutes, "How long a part is.", format: .integer(in: 1...1_440)),
+        .defaulted("n", \.count, "How many parts there are.", format: .pageSize),
     ])
 }
 

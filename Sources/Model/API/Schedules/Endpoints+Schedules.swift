@@ -11,11 +11,11 @@ extension Endpoints {
     >(.post, "/v1/schedules:preview", "Explains a schedule")
 }
 
-extension Language: Worded {}
+extension Language: WireEnum {}
 
 /// Selects the language in which schedules are described.
 package struct LanguageQuery: Payload {
-    private var word: Word<Language>?
+    private var word: OpenEnum<Language>?
 
     package init() {}
 
@@ -51,7 +51,7 @@ package struct ScheduleRequest: Payload {
         [
             .optional(JobSpec.scheduleField, \.schedule, "As in a job.", format: .schedules)
                 .demanded,
-            .standard(zoneField, \.timeZone, "The zone in which it is read."),
+            .defaulted(zoneField, \.timeZone, "The zone in which it is read."),
             .optional("n", \.count, "How many instants to tell: 10 by default, 1000 at most."),
             .optional(
                 "after",
@@ -67,7 +67,7 @@ package struct ScheduleRequest: Payload {
 
 /// What a schedule means, and when it is due.
 package struct ScheduleView: Payload {
-    package var words = ""
+    package var scheduleDescription = ""
     package var sentence = ""
     package var timeZone = JobSpec.blank.timeZone
     package var isNeverDue = false
@@ -81,7 +81,7 @@ package struct ScheduleView: Payload {
     /// Describes `schedule`, with notes on clock changes from `now` on; `items` is left empty.
     package init(_ schedule: Schedule, at now: Instant, in language: Language = .english) {
         let explanation = schedule.explanation(at: now, in: language)
-        words = schedule.words(in: language)
+        scheduleDescription = schedule.words(in: language)
         sentence = explanation.sentence
         timeZone = schedule.zoneName
         isNeverDue = schedule.neverFires
@@ -91,7 +91,7 @@ package struct ScheduleView: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .scheduleWords(\.words),
+        .scheduleDescription(\.scheduleDescription),
         .always("sentence", \.sentence, "The same in full.", as: "at 06:30 every day, UTC"),
         .timeZone(\.timeZone),
         .always("never", \.isNeverDue, "True if it names no date that exists."),
@@ -106,8 +106,8 @@ package struct ScheduleView: Payload {
 let zoneField = JobSpec.name(of: \.timeZone)
 
 extension Field where Owner: Payload {
-    /// The field `words` of a response about a schedule.
-    static func scheduleWords(_ path: Path<String>) -> Self {
+    /// The field `scheduleDescription` of a response about a schedule.
+    static func scheduleDescription(_ path: Path<String>) -> Self {
         .always("words", path, "When it is due, for people.", as: "at 06:30 every day")
     }
 
@@ -128,8 +128,8 @@ extension Format<String> {
         let text = String.wireFormat
         return Self(
             JobSpec.shape(ofField: JobSpec.scheduleField),
-            read: { value, place in
-                guard let list = value.array, !list.isEmpty else { return text.read(value, place) }
+            read: { value, location in
+                guard let list = value.array, !list.isEmpty else { return text.read(value, location) }
                 return list.map { ($0["cron"] ?? $0).string ?? "" }
                     .joined(separator: Schedule.separator)
             },

@@ -27,14 +27,14 @@ package typealias WindowListing = Listing<WindowView, Nothing>
 
 /// Selects whether ending a window also abandons its catch-up.
 package struct WindowEndQuery: Payload {
-    package var givesUp = false
+    package var abandonsCatchUp = false
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .standard(
+        .defaulted(
             "give_up",
-            \.givesUp,
+            \.abandonsCatchUp,
             "Catch up no further jobs; backfills that have begun go on."
         )
     ])
@@ -55,16 +55,16 @@ package struct WindowRequest: Payload {
         .always("jobs", \.jobs, "Names; a last `*` stands for any rest.", as: ["db/*"]),
         .optional("from", \.from, "When it begins, within a year; now by default."),
         .always("until", \.until, "When it ends; what is due then starts."),
-        .standard("reason", \.reason, "Why.", as: "moving the disk", format: .text(bytes: 200)),
-        .standard("catch_up", \.catchesUp, "Run afterwards what it has taken out."),
-        .standard("silence", \.silencesAlerts, "Also silence the jobs and nodes that fit `jobs`."),
+        .defaulted("reason", \.reason, "Why.", as: "moving the disk", format: .text(bytes: 200)),
+        .defaulted("catch_up", \.catchesUp, "Run afterwards what it has taken out."),
+        .defaulted("silence", \.silencesAlerts, "Also silence the jobs and nodes that fit `jobs`."),
     ])
 }
 
 /// A maintenance window.
 package struct WindowView: Payload {
     /// The phase of a window.
-    package enum State: String, Worded {
+    package enum State: String, WireEnum {
         case planned, open
         case catchingUp = "catching-up"
         case over
@@ -72,14 +72,14 @@ package struct WindowView: Payload {
 
     package var id = ""
     package var plan = WindowRequest()
-    package var state = Word(State.planned)
+    package var state = OpenEnum(State.planned)
     package var author = ""
     package var starts = 0
     package var silences: [String] = []
     package var paused: [String]?
     package var warnings: [Reason] = []
-    package var behind: [String]?
-    package var obstacle: Reason?
+    package var jobsToCatchUp: [String]?
+    package var catchUpFailure: Reason?
 
     package init() {}
 
@@ -91,9 +91,9 @@ package struct WindowView: Payload {
             .always("starts", \.starts, "How many it took out when it was planned."),
             .always("silences", \.silences, "The ids of its silences.", as: ["adfedd18d0"]),
             .optional("paused", \.paused, "Its jobs; only when it is planned.", as: ["db/dump"]),
-            .standard("warnings", \.warnings, "What it does to other jobs; only then too."),
-            .optional("behind", \.behind, "The jobs still to be caught up.", as: ["db/dump"]),
-            .optional("obstacle", \.obstacle, "Why the last try at that was refused."),
+            .defaulted("warnings", \.warnings, "What it does to other jobs; only then too."),
+            .optional("behind", \.jobsToCatchUp, "The jobs still to be caught up.", as: ["db/dump"]),
+            .optional("obstacle", \.catchUpFailure, "Why the last try at that was refused."),
         ],
         .fields(of: \.plan)
     )

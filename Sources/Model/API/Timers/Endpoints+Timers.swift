@@ -42,41 +42,41 @@ extension Endpoints {
         "/hooks/{owner}/{job}",
         "Takes a signed request for a job of the tenant `owner`",
         statuses: [202, 200],
-        [.takesBytes]
+        [.readsRawBody]
     )
 }
 
 /// A job's name, and the key of one of its timers.
-package struct TimerPath: PathSteps {
-    package static let stepCount = 2
+package struct TimerPath: PathParameters {
+    package static let segmentCount = 2
 
-    package let steps: [String]
+    package let segments: [String]
 
-    package init(steps: [String]) { self.steps = steps }
-    package init(_ key: String, of job: String) { steps = [job, key] }
+    package init(segments: [String]) { self.segments = segments }
+    package init(_ key: String, of job: String) { segments = [job, key] }
 
-    package var job: String { steps.first ?? "" }
-    package var key: String { steps.last ?? "" }
+    package var job: String { segments.first ?? "" }
+    package var key: String { segments.last ?? "" }
 }
 
 /// A tenant, and the name of one of its jobs.
-package struct HookPath: PathSteps {
-    package static let stepCount = 2
+package struct HookPath: PathParameters {
+    package static let segmentCount = 2
 
-    package let steps: [String]
+    package let segments: [String]
 
-    package init(steps: [String]) { self.steps = steps }
+    package init(segments: [String]) { self.segments = segments }
 
     package var job: ObjectKey {
-        ObjectKey(tenant: steps.first ?? "", kind: .job, name: steps.last ?? "")
+        ObjectKey(tenant: segments.first ?? "", kind: .job, name: segments.last ?? "")
     }
 }
 
-extension TimerState: Worded {}
+extension TimerState: WireEnum {}
 
 /// Which of a job's timers are listed.
 package struct TimersQuery: Payload {
-    package var state: Word<TimerState>?
+    package var state: OpenEnum<TimerState>?
     package var page = PageQuery()
 
     package init() {}
@@ -90,7 +90,7 @@ package struct TimersQuery: Payload {
 /// A request to set a timer: its due time, payload and parameters.
 package struct TimerRequest: Payload {
     /// The policy for an existing timer with the same key.
-    package enum Existing: String, Worded {
+    package enum Existing: String, WireEnum {
         case keep, replace
     }
 
@@ -116,7 +116,7 @@ package struct TimerRequest: Payload {
     package var delay: Duration?
     package var payload: Value?
     package var parameters: Value?
-    package var existing: Word<Existing>?
+    package var existing: OpenEnum<Existing>?
     package var latest: Latest?
 
     package init() {}
@@ -148,26 +148,26 @@ package struct TimerRequest: Payload {
 /// One operation in a batch of timer changes.
 package struct TimerItem: Payload {
     /// What can be done to a timer.
-    package enum Operation: String, Worded {
+    package enum Operation: String, WireEnum {
         case set, cancel, retry
     }
 
     package var key = ""
-    package var operation = Word(Operation.set)
+    package var operation = OpenEnum(Operation.set)
     package var request = TimerRequest()
 
     package init() {}
 
     package init(_ operation: Operation, _ key: String, _ request: TimerRequest = TimerRequest()) {
         self.key = key
-        self.operation = Word(operation)
+        self.operation = OpenEnum(operation)
         self.request = request
     }
 
     package static let table = FieldTable<Self>(
         [
             .always("key", \.key, "The timer's.", as: "4711").demanded,
-            .standard("op", \.operation, "What is done to it; the other fields are for `set`."),
+            .defaulted("op", \.operation, "What is done to it; the other fields are for `set`."),
         ],
         .fields(of: \.request)
     )

@@ -22,11 +22,11 @@ package struct TimerCounts: Payload {
 package struct TimerView: Payload {
     package var job = ""
     package var key = ""
-    package var state = Word(TimerState.waiting)
+    package var state = OpenEnum(TimerState.waiting)
     package var due = Instant.epoch
     package var at = Instant.epoch
     package var latest: Instant?
-    package var following: Instant?
+    package var nextDue: Instant?
     package var payload: Value?
     package var payloadText: String?
     package var parameters: [String: String] = [:]
@@ -49,7 +49,7 @@ package struct TimerView: Payload {
             "While it waits: when it may start. Else: since when it is in its state."
         ),
         .optional("not_after", \.latest, "The time beyond which no replacement moves it."),
-        .optional("next_due", \.following, "Of the replacement that follows the run under way."),
+        .optional("next_due", \.nextDue, "Of the replacement that follows the run under way."),
         .optional("payload", \.payload, "What its task gets.", as: ["order": 4711]),
         .optional(
             "payload_text",
@@ -57,7 +57,7 @@ package struct TimerView: Payload {
             "The payload as it was sent, if `payload` is written otherwise.",
             as: #"{"order": 4711.0}"#
         ),
-        .standard(
+        .defaulted(
             "parameters",
             \.parameters,
             "Those that it was given.",
@@ -74,15 +74,15 @@ package struct TimerView: Payload {
 /// The result of one change to a timer.
 package struct TimerChangeView: Payload {
     /// What the store has done.
-    package enum Result: String, Worded {
+    package enum Result: String, WireEnum {
         case created, replaced, kept, cancelled, started, retried
         case nothingToRetry = "nothing-to-retry"
         case overQuota = "over-quota"
     }
 
     package var key = ""
-    package var result = Word(Result.created)
-    package var state: Word<TimerState>?
+    package var result = OpenEnum(Result.created)
+    package var state: OpenEnum<TimerState>?
     package var due: Instant?
     package var run: RunID?
     package var warnings: [Reason] = []
@@ -99,7 +99,7 @@ package struct TimerChangeView: Payload {
         .always("state", \.state, "Where the timer stands now; null if there is none."),
         .always("due", \.due, "The time that it is set for."),
         .always("run", \.run, "Its newest run, if it has started."),
-        .standard(
+        .defaulted(
             "warnings",
             \.warnings,
             "Names an earlier run that may still be alive, or a payload that was made compact."
@@ -123,11 +123,11 @@ package struct HookView: Payload {
     /// How a webhook request was handled.
     ///
     /// `repeated` means that it was delivered before, and `ignored` that the hook filters it out.
-    package enum Result: String, Worded {
+    package enum Result: String, WireEnum {
         case accepted, repeated, ignored
     }
 
-    package var result = Word(Result.accepted)
+    package var result = OpenEnum(Result.accepted)
     package var key: String?
 
     package init() {}

@@ -10,8 +10,8 @@ package enum Endpoints {}
 ///
 /// `Path` holds the `{…}` parameters of its pattern. ``Nothing`` marks a part that it does not
 /// have.
-package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: Payload>: Sendable {
-    package let about: EndpointDescription
+package struct Endpoint<Path: PathParameters, Query: Payload, Body: Payload, Response: Payload>: Sendable {
+    package let descriptor: EndpointDescription
 
     /// Creates an endpoint; ``EndpointDescription`` documents the arguments.
     package init(
@@ -23,9 +23,9 @@ package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: 
         lines: [any Payload.Type] = [],
         headers: [FieldDescription] = [],
         _ traits: Set<EndpointDescription.Trait> = [],
-        refusing refusals: [String: String] = [:]
+        rejecting unsupportedFields: [String: String] = [:]
     ) {
-        about = EndpointDescription(
+        descriptor = EndpointDescription(
             method: method,
             pattern: pattern,
             summary: summary,
@@ -34,11 +34,11 @@ package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: 
             lineTypes: lines,
             headers: headers,
             traits: traits,
-            refusals: refusals,
-            stepCount: Path.stepCount,
+            unsupportedFields: unsupportedFields,
+            segmentCount: Path.segmentCount,
             queryType: Query.self,
             bodyType: Body.self,
-            answerType: Answer.self
+            responseType: Response.self
         )
     }
 
@@ -47,10 +47,10 @@ package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: 
         _ path: Path,
         query: Query = Query(),
         body: Body = Body()
-    ) -> Question<Answer> {
-        Question(
-            method: about.method,
-            path: about.path(with: path.steps),
+    ) -> EndpointRequest<Response> {
+        EndpointRequest(
+            method: descriptor.method,
+            path: descriptor.path(with: path.segments),
             query: query.query,
             body: Body.self == Nothing.self ? nil : body.value
         )
@@ -59,10 +59,10 @@ package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: 
 
 extension Endpoint {
     /// Builds a request that forwards `body` unchanged, including the fields of a later release.
-    package func callAsFunction(_ path: Path, passingOn body: Written<Body>) -> Question<Answer> {
-        Question(
-            method: about.method,
-            path: about.path(with: path.steps),
+    package func callAsFunction(_ path: Path, passingOn body: Encoded<Body>) -> EndpointRequest<Response> {
+        EndpointRequest(
+            method: descriptor.method,
+            path: descriptor.path(with: path.segments),
             query: [],
             body: body.value
         )
@@ -71,13 +71,13 @@ extension Endpoint {
 
 extension Endpoint where Path == Nothing {
     /// Builds a request to this endpoint.
-    package func callAsFunction(query: Query = Query(), body: Body = Body()) -> Question<Answer> {
+    package func callAsFunction(query: Query = Query(), body: Body = Body()) -> EndpointRequest<Response> {
         self(Nothing(), query: query, body: body)
     }
 }
 
-/// A request that a client can send, and whose response is an `Answer`.
-package struct Question<Answer: Payload>: Sendable {
+/// A request that a client can send, and whose response is an `Response`.
+package struct EndpointRequest<Response: Payload>: Sendable {
     package let method: HTTPMethod
     /// The percent-encoded path.
     package let path: String
@@ -107,7 +107,7 @@ package struct EndpointDescription: Sendable {
         /// `tenant=*` asks for all that the caller may see.
         case listsAllTenants
         /// The handler parses the raw body itself; `Body` only documents it.
-        case takesBytes
+        case readsRawBody
         /// The timers' payloads in its body are kept as they are written.
         case keepsPayloads
         /// A query parameter can omit any fields from the items in the response.
@@ -128,7 +128,7 @@ package struct EndpointDescription: Sendable {
     package let summary: String
     /// The HTTP statuses of success; the first is the usual one.
     package let statuses: [Int]
-    /// The media types of the response, besides the JSON of ``answer``.
+    /// The media types of the response, besides the JSON of ``responseSchema``.
     package let media: [String]
     /// The document types in a response that is sent line by line, or as server-sent events.
     package let lineTypes: [any Payload.Type]
@@ -136,20 +136,20 @@ package struct EndpointDescription: Sendable {
     package let headers: [FieldDescription]
     package let traits: Set<Trait>
     /// Body fields that a caller might expect, each with the reason that it is not supported.
-    package let refusals: [String: String]
+    package let unsupportedFields: [String: String]
     /// The number of parameters in the `Path` type, which equals the number of ``captures``.
-    package let stepCount: Int
+    package let segmentCount: Int
     package let queryType: any Payload.Type
     package let bodyType: any Payload.Type
-    package let answerType: any Payload.Type
+    package let responseType: any Payload.Type
 
     /// The endpoint's query parameters.
     package var query: [FieldDescription] { queryType.shape?.fields ?? [] }
     /// The schema of the request body; `nil` if the endpoint takes no document.
     package var body: Shape? { bodyType.shape }
     /// The schema of the response; `nil` if the endpoint returns no document.
-    package var answer: Shape? {
-        traits.contains(.selectsFields) ? answerType.shape?.withPartialItems : answerType.shape
+    package var responseSchema: Shape? {
+        traits.contains(.selectsFields) ? responseType.shape?.withPartialItems : responseType.shape
     }
 
     /// The names in the braces of its pattern, in their order.
@@ -157,8 +157,8 @@ package struct EndpointDescription: Sendable {
         pattern.split(separator: "{").dropFirst().map { String($0.prefix { $0 != "}" }) }
     }
 
-    func path(with steps: [String]) -> String {
-        zip(captures, steps).reduce(pattern) { path, step in
+    func path(with segments: [String]) -> String {
+        zip(captures, segments).reduce(pattern) { path, step in
             path.replacing("{\(step.0)}", with: step.1.percentEncoded)
         }
     }

@@ -6,14 +6,14 @@ package import Vocabulary
 
 /// One page of a list; the fields of `More` are inlined next to its items.
 package struct Listing<Item: Payload, More: Payload>: Payload {
-    package var items: [Written<Item>] = []
+    package var items: [Encoded<Item>] = []
     package var next: String?
     package var more = More()
 
     package init() {}
 
     /// Creates a listing of the items that fitted into `page`.
-    package init(_ page: ListPage<Written<Item>>, more: More = More()) {
+    package init(_ page: ListPage<Encoded<Item>>, more: More = More()) {
         items = page.items
         next = page.next
         self.more = more
@@ -21,7 +21,7 @@ package struct Listing<Item: Payload, More: Payload>: Payload {
 
     /// Creates an unpaginated listing; use it only for lists that are inherently short.
     package init(all items: [Item], more: More = More()) {
-        self.items = items.map(Written.init)
+        self.items = items.map(Encoded.init)
         self.more = more
     }
 
@@ -43,8 +43,8 @@ package struct Listing<Item: Payload, More: Payload>: Payload {
 extension ListPage {
     /// Appends `item` if its JSON fits; otherwise ends the page before it and returns `false`.
     package mutating func add<Content: Payload>(_ item: Content, cursor: String) -> Bool
-    where Item == Written<Content> {
-        let written = Written(item)
+    where Item == Encoded<Content> {
+        let written = Encoded(item)
         return add(written, bytes: JSON.bytes(written.value).count, cursor: cursor)
     }
 }
@@ -53,21 +53,21 @@ extension ListPage {
 package struct PageQuery: Payload {
     /// The page size; `nil` uses the list's default.
     package var limit: Int?
-    private var writtenCursor = ""
+    private var rawCursor = ""
 
     package init() {}
 
     package init(limit: Int?, cursor: String? = nil) {
         self.limit = limit
-        writtenCursor = cursor ?? ""
+        rawCursor = cursor ?? ""
     }
 
     /// Where the page begins; an empty string, which scripts send for the first page, gives `nil`.
-    package var cursor: String? { writtenCursor.isEmpty ? nil : writtenCursor }
+    package var cursor: String? { rawCursor.isEmpty ? nil : rawCursor }
 
     package static let table = FieldTable<Self>([
         .limit(\.limit),
-        .standard("cursor", \.writtenCursor, "The last page's `next`.", as: ""),
+        .defaulted("cursor", \.rawCursor, "The last page's `next`.", as: ""),
     ])
 }
 
@@ -81,7 +81,7 @@ extension Field where Owner: Payload {
 
 extension Problem {
     /// Returns the error for a cursor that no page has issued.
-    package static func noCursor(_ text: String) -> Self {
+    package static func invalidCursor(_ text: String) -> Self {
         let shown = String(text.prefix(40)).plain
         return Refusals.queries.cursorInvalid(shown)
     }

@@ -18,11 +18,11 @@ extension Payload {
         do throws(Problem) {
             try self.init(checking: .object(members))
         } catch {
-            throw Self.refusal(of: members, for: error)
+            throw Self.queryProblem(of: members, for: error)
         }
     }
 
-    private static func refusal(of members: [String: Value], for problem: Problem) -> Problem {
+    private static func queryProblem(of members: [String: Value], for problem: Problem) -> Problem {
         let steps = problem.faults.first?.pointer.split(separator: "/").dropFirst() ?? []
         guard let field = table.descriptions.first(where: { $0.name[...] == steps.first }) else {
             return Problem(.badRequest, problem.reason)
@@ -32,7 +32,7 @@ extension Payload {
         guard case .word(let words)? = (field.shape.entries + field.shape.choices).first,
             let word = (entry ?? given)?.string
         else { return Problem(.badRequest, Reasons.faults.atField(field.name, problem.reason)) }
-        return Refusals.queries.noSuchWord(field.name, String(word.prefix(40)).plain, words)
+        return Refusals.queries.unknownValue(field.name, String(word.prefix(40)).plain, words)
     }
 
     /// The payload as query parameters, in the order of its field table and not yet encoded.
@@ -49,9 +49,9 @@ extension Payload {
 }
 
 /// The spellings of true and false in a query parameter.
-package enum Toggle {
+package enum QueryBoolean {
     /// Parses `text` as a Boolean; returns `nil` if it is neither true nor false.
-    package static func says(_ text: String) -> Bool? {
+    package static func parse(_ text: String) -> Bool? {
         ["1": true, "true": true, "0": false, "false": false][text]
     }
 }
@@ -70,14 +70,14 @@ extension Shape {
         // A script sends an empty string for a filter that is not set.
         case .word where text.isEmpty: return .null
         case .flag:
-            if let flag = Toggle.says(text) { return .bool(flag) }
-            throw Refusals.queries.notAFlag(name, shown)
+            if let flag = QueryBoolean.parse(text) { return .bool(flag) }
+            throw Refusals.queries.notABoolean(name, shown)
         case .integer(let range):
             if let number = Int(text), range.contains(number) { return .of(number) }
             let bounds = range == .min ... .max ? nil : range
             throw Refusals.queries.notANumber(name, shown, bounds?.lowerBound, bounds?.upperBound)
         case .instant where Instant(rfc3339: text) == nil:
-            throw Refusals.queries.notAnInstant(name, shown)
+            throw Refusals.queries.notATimestamp(name, shown)
         case .text, .word, .phrase, .number, .duration, .size, .instant, .scalar, .null, .data,
             .map, .mapping, .variants, .oneOf, .named, .patch:
             return .string(text)

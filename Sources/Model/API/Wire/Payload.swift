@@ -109,10 +109,10 @@ extension Field where Owner: Payload {
     ///
     /// Use it where the default does more than the sender may intend, because a script sends `null`
     /// for a variable that it has not set.
-    package static func refusingNull(_ field: Self) -> Self { field.readingNull }
+    package static func rejectingNull(_ field: Self) -> Self { field.readingNull }
 
     /// A field that is left out where its property has its default.
-    package static func standard<Content: WireValue>(
+    package static func defaulted<Content: WireValue>(
         _ name: String,
         _ path: Path<Content>,
         _ help: String,

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-extension Problem.Kind: Worded {
+extension Problem.Kind: WireEnum {
     /// The value of the problem's `type` field.
     package var word: String { "/problems/\(rawValue)" }
 }

@@ -34,16 +34,16 @@ package struct ProblemView: Payload {
 
     package static let mediaType = "application/problem+json"
     /// The size limit for the values of all faults, which duplicate up to a hundred messages.
-    private static let faultValueBytes = 8 << 10
+    private static let errorValueBytes = 8 << 10
 
-    package var kind = Word<Problem.Kind>(text: "")
+    package var kind = OpenEnum<Problem.Kind>(text: "")
     package var title = ""
     package var status = 0
     package var detail = ""
     package var code = ""
     package var values: [String: Value] = [:]
     package var hint = ""
-    package var faults: [Fault] = []
+    package var errors: [Fault] = []
     package var requestID = ""
     package var retryAfter: Int?
     package var newTenant: String?
@@ -54,29 +54,29 @@ package struct ProblemView: Payload {
     package var current: Value?
     package var currentVersion: Int64?
     package var head: Revision?
-    package var lacking: [NodeName]?
-    package var sealing: [NodeName]?
+    package var membersWithoutKey: [NodeName]?
+    package var membersUsingKey: [NodeName]?
 
     package init() {}
 
     package init(_ problem: Problem) {
         self.init(lenient: .object(problem.extra))
-        kind = Word(problem.kind)
+        kind = OpenEnum(problem.kind)
         title = problem.kind.title
         status = problem.kind.status
         detail = problem.detail
         code = problem.reason.code
         values = problem.reason.values
         hint = problem.hint
-        var room = Self.faultValueBytes
-        faults = problem.faults.map { fault in
+        var remainingBytes = Self.errorValueBytes
+        errors = problem.faults.map { fieldError in
             var view = Fault()
-            view.pointer = fault.pointer
-            view.detail = fault.detail
-            room -= JSON.bytes(.object(fault.reason.values)).count
-            guard room >= 0 else { return view }
-            view.code = fault.reason.code
-            view.values = fault.reason.values
+            view.pointer = fieldError.pointer
+            view.detail = fieldError.detail
+            remainingBytes -= JSON.bytes(.object(fieldError.reason.values)).count
+            guard remainingBytes >= 0 else { return view }
+            view.code = fieldError.reason.code
+            view.values = fieldError.reason.values
             return view
         }
     }
@@ -92,9 +92,9 @@ package struct ProblemView: Payload {
             .always("detail", \.detail, "What happened.", as: "There is no job reprot."),
             .reasonCode(\.code),
             .reasonValues(\.values),
-            .standard("hint", \.hint, "What to write or type next.", as: "rota job list"),
-            .standard("errors", \.faults, "The faults in the body, up to 100."),
-            .standard("request_id", \.requestID, "Only a proxy adds it.", as: "b71c"),
+            .defaulted("hint", \.hint, "What to write or type next.", as: "rota job list"),
+            .defaulted("errors", \.errors, "The faults in the body, up to 100."),
+            .defaulted("request_id", \.requestID, "Only a proxy adds it.", as: "b71c"),
         ],
         [
             .optional("retry_after", \.retryAfter, "After how many seconds to ask again."),
@@ -106,8 +106,8 @@ package struct ProblemView: Payload {
             .optional("current", \.current, "With 412: the object as it is now."),
             .optional("current_version", \.currentVersion, "With 412: its version."),
             .optional("head", \.head, "Of a feed: the newest revision."),
-            .optional("lacking", \.lacking, "The members that do not have a key yet."),
-            .optional("sealing", \.sealing, "The members that still seal with a key."),
+            .optional("lacking", \.membersWithoutKey, "The members that do not have a key yet."),
+            .optional("sealing", \.membersUsingKey, "The members that still seal with a key."),
         ]
     )
 }

@@ -50,6 +50,6 @@ extension Field where Owner: Payload {
 
     /// The field that gives the sentences in the field `name` as a list of structured reasons.
     static func coded(_ name: String, _ path: Path<[Reason]>) -> Self {
-        .standard("\(name)_coded", path, "Each of `\(name)` with its code and values.")
+        .defaulted("\(name)_coded", path, "Each of `\(name)` with its code and values.")
     }
 }

@@ -46,8 +46,8 @@ extension Int: WireValue {
 
 extension Int64: WireValue {
     package static var wireFormat: Format<Self> {
-        Format(.integer(.min ... .max)) { value, place in
-            if value.integer == nil { place.wrong(value, write: "a whole number") }
+        Format(.integer(.min ... .max)) { value, location in
+            if value.integer == nil { location.wrong(value, write: "a whole number") }
             return value.integer
         } write: {
             .integer($0)
@@ -57,9 +57,9 @@ extension Int64: WireValue {
 
 extension Double: WireValue {
     package static var wireFormat: Format<Self> {
-        Format(.number) { value, place in
+        Format(.number) { value, location in
             if let number = value.fraction { return number }
-            if value.integer == nil { place.wrong(value, write: "a number") }
+            if value.integer == nil { location.wrong(value, write: "a number") }
             return value.integer.map { Double($0) }
         } write: {
             .number($0)
@@ -147,8 +147,8 @@ extension Dictionary: WireValue where Key == String, Value: WireValue {
 extension Format {
     /// The nullable version of this format, which maps `null` to `nil`.
     package var orNull: Format<Content?> {
-        Format<Content?>(shape.orNull) { value, place in
-            value == .null ? .some(nil) : read(value, place).map(Optional.some)
+        Format<Content?>(shape.orNull) { value, location in
+            value == .null ? .some(nil) : read(value, location).map(Optional.some)
         } write: {
             $0.map(write) ?? .null
         }

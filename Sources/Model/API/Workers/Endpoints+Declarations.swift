@@ -19,7 +19,7 @@ package struct DeclarationQuery: Payload {
 
     package static let table = FieldTable<Self>([
         .always("from", \.app, "The application.", as: "billing"),
-        .standard(
+        .defaulted(
             "build",
             \.build,
             "Only the greatest that lives counts.",
@@ -56,12 +56,12 @@ package struct DeclarationRequest: Payload {
 /// The result of a declaration.
 package struct DeclarationView: Payload {
     /// What was done to a job.
-    package enum Action: String, Worded { case create, update, pause, unchanged }
+    package enum Action: String, WireEnum { case create, update, pause, unchanged }
 
     /// The result for one job.
     package struct Outcome: Payload {
         package var name = ""
-        package var action = Word(Action.unchanged)
+        package var action = OpenEnum(Action.unchanged)
         package var kept: [String] = []
         package var warnings: [String] = []
         package var codedWarnings: [Reason] = []
@@ -70,7 +70,7 @@ package struct DeclarationView: Payload {
 
         package init(_ name: String, _ action: Action, kept: [String] = []) {
             self.name = name
-            self.action = Word(action)
+            self.action = OpenEnum(action)
             self.kept = kept
         }
 

@@ -12,17 +12,17 @@ extension Endpoints {
         .post,
         "/v1/work:poll",
         "Waits for runs that a worker may take",
-        [.takesBytes]
+        [.readsRawBody]
     )
     package static let reportWork = Endpoint<Nothing, Nothing, ReportRequest, LeasesView>(
         .post,
         "/v1/work:report",
         "Tells how all runs of a worker stand",
-        [.takesBytes]
+        [.readsRawBody]
     )
 }
 
-extension WorkReport.State: Worded {}
+extension WorkReport.State: WireEnum {}
 
 /// The identity of a worker, inlined into its polls and reports.
 package struct WorkerHead: Payload {
@@ -35,7 +35,7 @@ package struct WorkerHead: Payload {
     package static let table = FieldTable<Self>([
         .always("app", \.app, "The application that its token is for.", as: "billing"),
         .always("worker", \.name, "`HOST/PID/RANDOM`, never used again.", as: "web3/2117/8f3c"),
-        .standard("build", \.build, "Greater for newer code.", as: 417),
+        .defaulted("build", \.build, "Greater for newer code.", as: 417),
     ])
 }
 
@@ -53,9 +53,9 @@ package struct PollRequest: Payload {
         .fields(of: \.worker),
         [
             .always("handlers", \.handlers, "What it can run.", as: ["close-month"]),
-            .standard("free", \.free, "How many runs it can take now; 1,000 count.", as: 4),
+            .defaulted("free", \.free, "How many runs it can take now; 1,000 count.", as: 4),
             .optional("slots", \.slots, "How many it can have at once; only shown.", as: 8),
-            .standard(
+            .defaulted(
                 "wait_ms",
                 \.waitMilliseconds,
                 "How long to wait for a run; 60,000 count.",
@@ -70,13 +70,13 @@ package struct OffersView: Payload {
     /// An offered run, which may begin once the response to its `started` report says `go`.
     package struct Offer: Payload {
         /// What a worker does about a handler that ignores a cancellation.
-        package enum Remedy: String, Worded { case exit }
+        package enum Remedy: String, WireEnum { case exit }
 
         package var run = RunID("")
         package var fence: Int64 = 0
         package var job = ""
         package var handler = ""
-        package var instant = Instant.epoch
+        package var scheduledTime = Instant.epoch
         package var attempt = 1
         package var shard = ""
         package var key = ""
@@ -86,7 +86,7 @@ package struct OffersView: Payload {
         package var timeZone: String?
         package var timer: String?
         package var traceparent: String?
-        package var ifDeaf: Word<Remedy>?
+        package var ifUnresponsive: OpenEnum<Remedy>?
 
         package init() {}
 
@@ -95,7 +95,7 @@ package struct OffersView: Payload {
             .always("fence", \.fence, "Grows with every run of its job.", as: 42),
             .job(\.job),
             .always("handler", \.handler, "What is to run.", as: "close-month"),
-            .always("instant", \.instant, "When it was due."),
+            .always("instant", \.scheduledTime, "When it was due."),
             .always("attempt", \.attempt, "1, and one more for each retry."),
             .always("shard", \.shard, "Which part of how many.", as: "1/1"),
             .always("key", \.key, "The same for all attempts at it.", as: "UID/INSTANT"),
@@ -120,7 +120,7 @@ package struct OffersView: Payload {
                 "Its W3C trace context.",
                 as: "00-5b8aa5a2d2c872e8321cf37308d69df2-051581bf3cb55c13-01"
             ),
-            .optional("deaf", \.ifDeaf, "End the process if the handler outlasts its grace."),
+            .optional("deaf", \.ifUnresponsive, "End the process if the handler outlasts its grace."),
         ])
     }
 
@@ -139,8 +139,8 @@ package struct ReportRequest: Payload {
     package struct Item: Payload {
         package var run = RunID("")
         package var fence: Int64 = 0
-        package var state = Word(WorkReport.State.started)
-        package var why = ""
+        package var state = OpenEnum(WorkReport.State.started)
+        package var reason = ""
         package var retryMilliseconds: Int?
         package var text = ""
         package var offset = 0
@@ -151,15 +151,15 @@ package struct ReportRequest: Payload {
             .always("run", \.run, "That of the offer."),
             .always("fence", \.fence, "That of the offer.", as: 42),
             .always("state", \.state, "`started` asks whether it may begin.", as: "failed"),
-            .standard("why", \.why, "The reason of a skip or failure.", as: "the ledger is locked"),
+            .defaulted("why", \.reason, "The reason of a skip or failure.", as: "the ledger is locked"),
             .optional(
                 "retry_ms",
                 \.retryMilliseconds,
                 "Of a failure: the delay of the next attempt, or -1 for none.",
                 as: 60_000
             ),
-            .standard("text", \.text, "New output.", as: "::progress 40 pages\n"),
-            .standard("at", \.offset, "Where that begins, in bytes of UTF-8.", as: 120),
+            .defaulted("text", \.text, "New output.", as: "::progress 40 pages\n"),
+            .defaulted("at", \.offset, "Where that begins, in bytes of UTF-8.", as: 120),
         ])
     }
 
@@ -172,8 +172,8 @@ package struct ReportRequest: Payload {
     package static let table = FieldTable<Self>(
         .fields(of: \.worker),
         [
-            .standard("leaving", \.isLeaving, "Nothing more is to be offered.", as: true),
-            .standard("runs", \.runs, "All that it has, or was offered."),
+            .defaulted("leaving", \.isLeaving, "Nothing more is to be offered.", as: true),
+            .defaulted("runs", \.runs, "All that it has, or was offered."),
         ]
     )
 }
@@ -182,35 +182,35 @@ package struct ReportRequest: Payload {
 package struct LeasesView: Payload {
     /// The instructions for one run.
     package struct Order: Payload {
-        package var goesOn = false
+        package var mayContinue = false
         package var cancellation: String?
         package var graceMilliseconds: Int64?
         package var leaseMilliseconds: Int64?
-        package var hasTakenEnd = false
+        package var isResultAccepted = false
 
         package init() {}
 
         package static let table = FieldTable<Self>([
-            .always("go", \.goesOn, "Whether the run is the worker's; if not, it forgets it."),
+            .always("go", \.mayContinue, "Whether the run is the worker's; if not, it forgets it."),
             .optional("cancel", \.cancellation, "Why the handler is to stop.", as: "killed by ada"),
             .optional("grace_ms", \.graceMilliseconds, "How long it has for that.", as: 10_000),
             .optional("lease_ms", \.leaseMilliseconds, "Its own, if that is longer.", as: 5_900),
-            .standard("taken", \.hasTakenEnd, "True if this very report has ended the run."),
+            .defaulted("taken", \.isResultAccepted, "True if this very report has ended the run."),
         ])
     }
 
-    package var beatMilliseconds: Int64 = 0
+    package var heartbeatMilliseconds: Int64 = 0
     package var leaseMilliseconds: Int64 = 0
-    package var orders: [String: Order] = [:]
+    package var instructions: [String: Order] = [:]
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("beat_ms", \.beatMilliseconds, "When to report again at the latest.", as: 1_800),
+        .always("beat_ms", \.heartbeatMilliseconds, "When to report again at the latest.", as: 1_800),
         .always("lease_ms", \.leaseMilliseconds, "From when the report was sent.", as: 5_400),
         .always(
             "runs",
-            \.orders,
+            \.instructions,
             "By run; nobody can tell just now of one that is left out.",
             as: ["01JD8ZQ4V0R6T3N5K7M9P2XWYB": ["go": true]]
         ),

@@ -50,23 +50,23 @@ package struct WorkersQuery: Payload {
 /// A worker, an executor of XXL-JOB, or a host that is drained.
 package struct WorkerView: Payload {
     /// The kind of an entry in the list of workers.
-    package enum Kind: String, Worded { case worker, executor, drain }
+    package enum Kind: String, WireEnum { case worker, executor, drain }
 
     /// The current state of a worker, executor or host.
-    package enum State: String, Worded {
+    package enum State: String, WireEnum {
         case idle, working, draining, leaving, silent, registered, drained
     }
 
-    package var kind = Word(Kind.worker)
+    package var kind = OpenEnum(Kind.worker)
     package var app = ""
     package var name = ""
-    package var state = Word<State>(text: "")
+    package var state = OpenEnum<State>(text: "")
     package var build: Int?
     package var node: NodeName?
     package var handlers: [String]?
     package var runs: [RunID]?
     package var slots: Int?
-    package var seen: Instant?
+    package var lastSeen: Instant?
     package var isAppPaused = false
 
     package init() {}
@@ -86,8 +86,8 @@ package struct WorkerView: Payload {
         .optional("handlers", \.handlers, "What a worker can run.", as: ["close-month"]),
         .optional("runs", \.runs, "Those that a worker has under way."),
         .optional("slots", \.slots, "How many it can have at once, if it says so.", as: 8),
-        .standard("app_paused", \.isAppPaused, "Whether its application is paused.", as: true),
-        .optional("seen", \.seen, "When it was heard last."),
+        .defaulted("app_paused", \.isAppPaused, "Whether its application is paused.", as: true),
+        .optional("seen", \.lastSeen, "When it was heard last."),
     ])
 }
 

@@ -8,7 +8,7 @@ package import Vocabulary
 /// In a client, that is the document that the master sent, including fields unknown to this
 /// release, and `-o json` prints it.
 @dynamicMemberLookup
-package struct Written<Content: Payload>: WireValue {
+package struct Encoded<Content: Payload>: WireValue {
     package let content: Content
     package let value: Value
 
@@ -45,8 +45,8 @@ package struct Written<Content: Payload>: WireValue {
 
     package static var wireFormat: Format<Self> {
         let format = Content.format
-        return Format(format.shape) { value, place in
-            format.read(value, place).map { Self($0, value) }
+        return Format(format.shape) { value, location in
+            format.read(value, location).map { Self($0, value) }
         } write: {
             $0.value
         }

@@ -4,22 +4,22 @@ package import Fields
 internal import Vocabulary
 
 /// An enum whose cases appear as strings in the API.
-package protocol Worded: CaseIterable, Equatable, Sendable {
+package protocol WireEnum: CaseIterable, Equatable, Sendable {
     /// The cases that the API exposes.
-    static var spoken: [Self] { get }
+    static var exposedCases: [Self] { get }
     var word: String { get }
     /// An alias that requests may use, and that the API description does not list.
     var synonym: String? { get }
 }
 
-extension Worded {
+extension WireEnum {
     /// By default, the API exposes every case.
-    package static var spoken: [Self] { Array(allCases) }
+    package static var exposedCases: [Self] { Array(allCases) }
     /// By default, a case has no alias.
     package var synonym: String? { nil }
 }
 
-extension Worded where Self: RawRepresentable<String> {
+extension WireEnum where Self: RawRepresentable<String> {
     /// The case's string in the API, which is its raw value.
     package var word: String { rawValue }
 }
@@ -27,7 +27,7 @@ extension Worded where Self: RawRepresentable<String> {
 /// The string for a case of `Known`, or an unknown value from a later release.
 ///
 /// A master rejects an unknown value. A client keeps it, and so can show it.
-package struct Word<Known: Worded>: WireValue {
+package struct OpenEnum<Known: WireEnum>: WireValue {
     package let text: String
 
     package init(_ known: Known) { text = known.word }
@@ -36,19 +36,19 @@ package struct Word<Known: Worded>: WireValue {
     package init(text: String) { self.text = text }
 
     /// The matching case, or `nil` if this release has none.
-    package var known: Known? { Known.spoken.first { $0.word == text } }
+    package var known: Known? { Known.exposedCases.first { $0.word == text } }
 
-    package static var wireFormat: Format<Self> { format(among: Known.spoken) }
+    package static var wireFormat: Format<Self> { format(among: Known.exposedCases) }
 
     /// Returns a format that accepts only `cases`; `advice` replaces their list in error messages.
     package static func format(among cases: [Known], advice: String? = nil) -> Format<Self> {
         let words = cases.map(\.word)
         let advice = advice ?? "one of \(words.joined(separator: ", "))"
-        return Format(.word(words)) { value, place in
-            let meant = value.string.flatMap { text in cases.first { $0.synonym == text } }
-            if let meant { return Self(meant) }
+        return Format(.word(words)) { value, location in
+            let aliased = value.string.flatMap { text in cases.first { $0.synonym == text } }
+            if let aliased { return Self(aliased) }
             let isKnown = value.string.map(words.contains) ?? false
-            guard place.demand(isKnown, of: value, write: advice) else { return nil }
+            guard location.demand(isKnown, of: value, write: advice) else { return nil }
             return value.string.map(Self.init(text:))
         } write: {
             .string($0.text)

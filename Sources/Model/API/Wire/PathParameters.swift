@@ -3,36 +3,36 @@
 package import Vocabulary
 
 /// The path segments that vary from request to request.
-package protocol PathSteps: Sendable {
-    static var stepCount: Int { get }
-    /// Creates the parameters from ``stepCount`` percent-decoded segments.
-    init(steps: [String])
-    var steps: [String] { get }
+package protocol PathParameters: Sendable {
+    static var segmentCount: Int { get }
+    /// Creates the parameters from ``segmentCount`` percent-decoded segments.
+    init(segments: [String])
+    var segments: [String] { get }
 }
 
-extension Nothing: PathSteps {
-    package static let stepCount = 0
+extension Nothing: PathParameters {
+    package static let segmentCount = 0
 
-    package init(steps: [String]) {}
+    package init(segments: [String]) {}
 
-    package var steps: [String] { [] }
+    package var segments: [String] { [] }
 }
 
-extension String: PathSteps {
-    package static let stepCount = 1
+extension String: PathParameters {
+    package static let segmentCount = 1
 
-    package init(steps: [String]) { self = steps.joined() }
+    package init(segments: [String]) { self = segments.joined() }
 
-    package var steps: [String] { [self] }
+    package var segments: [String] { [self] }
 }
 
-extension RunID: PathSteps {
-    package static let stepCount = 1
+extension RunID: PathParameters {
+    package static let segmentCount = 1
 
     /// Converts the id to upper case, because people also type ids in lower case.
-    package init(steps: [String]) { self.init(steps.joined().uppercased()) }
+    package init(segments: [String]) { self.init(segments.joined().uppercased()) }
 
-    package var steps: [String] { [text] }
+    package var segments: [String] { [text] }
 }
 
 extension String {

@@ -3,23 +3,23 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let queries = QueryRefusals()
+    package static let queries = QueryProblems()
 }
 
 /// The catalogue of errors in a request's query string.
-package final class QueryRefusals: Catalogue {
+package final class QueryProblems: Catalogue {
     package let cursorInvalid = Refusal<String>(
         "cursor-invalid",
         .badRequest,
         "cursor={cursor} is none; take next of the last page."
     )
-    package let noSuchWord = Refusal<String, String, [String]>(
+    package let unknownValue = Refusal<String, String, [String]>(
         "no-such-word",
         .badRequest,
         "There is no {parameter} {word}.",
         hint: "One of {words}"
     )
-    package let notAFlag = Refusal<String, String>(
+    package let notABoolean = Refusal<String, String>(
         "not-a-flag",
         .badRequest,
         "{parameter}={value} is no yes or no; write {parameter}=1, or leave it out."
@@ -29,7 +29,7 @@ package final class QueryRefusals: Catalogue {
         .badRequest,
         "{parameter}={value} is no whole number[[ from {min} to {max}]]."
     )
-    package let notAnInstant = Refusal<String?, String>(
+    package let notATimestamp = Refusal<String?, String>(
         "not-an-instant",
         .badRequest,
         "[[{parameter}=]]{value} is no instant; write RFC 3339, as in 2026-12-01T06:00:00Z."
