@@ -25,7 +25,7 @@ import Vocabulary
     }
 
     private func replaceAuthority() throws {
-        let authority = try Authority(named: "ours", at: start)
+        let authority = try CertificateAuthority(named: "ours", at: start)
         try FileStore.replace(folder + "/ca.pem", with: Array(authority.certificate.pem.utf8))
         try FileStore.replace(folder + "/ca.key", with: Array(authority.key.pem.utf8))
     }

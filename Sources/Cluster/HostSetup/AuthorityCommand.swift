@@ -48,8 +48,8 @@ package enum AuthorityCommand {
     }
 
     /// Creates an authority with a unique name, since clients look up authorities by name.
-    static func makeAuthority() throws -> Authority {
-        try Authority(
+    static func makeAuthority() throws -> CertificateAuthority {
+        try CertificateAuthority(
             named: "Rota authority \(String(SecureRandom.seed(), radix: 16))",
             at: SystemClock.wall
         )

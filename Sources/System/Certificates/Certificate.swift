@@ -43,7 +43,7 @@ package struct Certificate: Equatable, Sendable {
     }
 
     /// Whether the certificate is valid for `host`, a name or an address; RFC 6125.
-    package func names(_ host: String) -> Bool {
+    package func covers(_ host: String) -> Bool {
         guard let handle = ifValid({ try Self.open(pem) }) else { return false }
         defer { withExtendedLifetime(handle) {} }
         return unsafe gnutls_x509_crt_check_hostname(handle.pointer, host) != 0
@@ -62,7 +62,7 @@ package struct Certificate: Equatable, Sendable {
 
     static func open(_ pem: String) throws(CertificateError) -> Handle {
         let handle = unsafe Handle(gnutls_x509_crt_init, gnutls_x509_crt_deinit)
-        let code = unsafe GnuTLS.lend(pem) {
+        let code = unsafe GnuTLS.withDatum(pem) {
             unsafe gnutls_x509_crt_import(handle.pointer, $0, GNUTLS_X509_FMT_PEM)
         }
         try GnuTLS.check("read a certificate in PEM", code)

@@ -17,8 +17,8 @@ package final class Credentials: @unchecked Sendable {
     /// - Throws: ``CertificateError``, including when `key` does not match the certificate.
     package init(chain: String, key: PrivateKey) throws(CertificateError) {
         certificate = try Certificate(pem: chain)
-        let code = unsafe GnuTLS.lend(chain) { chain in
-            unsafe GnuTLS.lend(key.pem) { key in
+        let code = unsafe GnuTLS.withDatum(chain) { chain in
+            unsafe GnuTLS.withDatum(key.pem) { key in
                 unsafe gnutls_certificate_set_x509_key_mem(
                     handle.pointer,
                     chain,

@@ -12,19 +12,19 @@ package struct PrivateKey: Equatable, Sendable {
     /// Reads the first key in `pem`, which must have no password.
     package init(pem: String) throws(CertificateError) {
         let secret = unsafe Handle(gnutls_privkey_init, gnutls_privkey_deinit)
-        let half = unsafe Handle(gnutls_pubkey_init, gnutls_pubkey_deinit)
-        defer { withExtendedLifetime((secret, half)) {} }
-        let code = unsafe GnuTLS.lend(pem) {
+        let publicKey = unsafe Handle(gnutls_pubkey_init, gnutls_pubkey_deinit)
+        defer { withExtendedLifetime((secret, publicKey)) {} }
+        let code = unsafe GnuTLS.withDatum(pem) {
             unsafe gnutls_privkey_import_x509_raw(secret.pointer, $0, GNUTLS_X509_FMT_PEM, nil, 0)
         }
         try GnuTLS.check("read a private key in PEM without a password", code)
         try GnuTLS.check(
             "read the key",
-            unsafe gnutls_pubkey_import_privkey(half.pointer, secret.pointer, 0, 0)
+            unsafe gnutls_pubkey_import_privkey(publicKey.pointer, secret.pointer, 0, 0)
         )
         self.pem = pem
         publicPEM = try unsafe GnuTLS.text {
-            unsafe gnutls_pubkey_export2(half.pointer, GNUTLS_X509_FMT_PEM, $0)
+            unsafe gnutls_pubkey_export2(publicKey.pointer, GNUTLS_X509_FMT_PEM, $0)
         }
     }
 
@@ -50,7 +50,7 @@ package struct PrivateKey: Equatable, Sendable {
 
     func open() throws(CertificateError) -> Handle {
         let key = unsafe Handle(gnutls_x509_privkey_init, gnutls_x509_privkey_deinit)
-        let code = unsafe GnuTLS.lend(pem) {
+        let code = unsafe GnuTLS.withDatum(pem) {
             unsafe gnutls_x509_privkey_import2(key.pointer, $0, GNUTLS_X509_FMT_PEM, nil, 0)
         }
         try GnuTLS.check("read the key", code)

@@ -63,10 +63,10 @@ package final class CertificateManager: CertificateSource {
     }
 
     /// Loads the cluster's authority from its files; `nil` if this member does not have its key.
-    package func authority() throws(MemberError) -> Authority? {
+    package func authority() throws(MemberError) -> CertificateAuthority? {
         guard let path = settings.authorityKeyFile else { return nil }
         return try MemberError.blaming("tls-authority-key") {
-            try Authority(among: trusted, key: PrivateKey(pem: Self.text(at: path)))
+            try CertificateAuthority(among: trusted, key: PrivateKey(pem: Self.text(at: path)))
         }
     }
 
@@ -122,7 +122,7 @@ package final class CertificateManager: CertificateSource {
         guard let certificate else { return true }
         return now < certificate.notBefore
             || now.duration(to: certificate.notAfter) < certificate.life * 2 / 3
-            || !hosts.allSatisfy(certificate.names)
+            || !hosts.allSatisfy(certificate.covers)
             || !trusted.contains(where: certificate.isIssued)
     }
 
@@ -158,7 +158,7 @@ package final class CertificateManager: CertificateSource {
 
 extension Certificate {
     /// The certificate's lifetime, from issuance to expiry.
-    var life: Duration { notBefore.duration(to: notAfter) - Authority.backdating }
+    var life: Duration { notBefore.duration(to: notAfter) - CertificateAuthority.backdating }
 }
 
 extension [Certificate] {

@@ -40,7 +40,7 @@ struct InvitationRoutes: Sendable {
         return pem
     }
 
-    private func authority() throws(Problem) -> Authority {
+    private func authority() throws(Problem) -> CertificateAuthority {
         _ = try trusted()
         do throws(MemberError) {
             if let authority = try master.client.certificates?.authority() { return authority }

@@ -5,7 +5,7 @@ internal import Glibc
 package import Vocabulary
 
 /// Issues certificates for servers.
-package struct Authority: Sendable {
+package struct CertificateAuthority: Sendable {
     /// How far certificates are backdated, for clients whose clocks are behind.
     package static let backdating = Duration.seconds(3_600)
     /// The authority's lifetime, twenty years, because replacing it means updating every client.
@@ -87,15 +87,15 @@ package struct Authority: Sendable {
         until end: Instant
     ) throws(CertificateError) -> Handle {
         let draft = unsafe Handle(gnutls_x509_crt_init, gnutls_x509_crt_deinit)
-        let half = unsafe Handle(gnutls_pubkey_init, gnutls_pubkey_deinit)
-        defer { withExtendedLifetime(half) {} }
-        let code = unsafe GnuTLS.lend(publicKey) {
-            unsafe gnutls_pubkey_import(half.pointer, $0, GNUTLS_X509_FMT_PEM)
+        let keyHandle = unsafe Handle(gnutls_pubkey_init, gnutls_pubkey_deinit)
+        defer { withExtendedLifetime(keyHandle) {} }
+        let code = unsafe GnuTLS.withDatum(publicKey) {
+            unsafe gnutls_pubkey_import(keyHandle.pointer, $0, GNUTLS_X509_FMT_PEM)
         }
         try GnuTLS.check("read a public key in PEM", code)
         // Positive and without a leading zero; RFC 5280, section 4.1.2.2.
         let serial = [0x40] + (0..<16).map { _ in UInt8.random(in: 0...255) }
-        let id = try unsafe identifier { unsafe gnutls_pubkey_get_key_id(half.pointer, 0, $0, $1) }
+        let id = try unsafe identifier { unsafe gnutls_pubkey_get_key_id(keyHandle.pointer, 0, $0, $1) }
         try unsafe GnuTLS.check(
             "make a certificate",
             gnutls_x509_crt_set_version(draft.pointer, 3),
@@ -112,7 +112,7 @@ package struct Authority: Sendable {
                 Int(now.advanced(by: .zero - backdating).unixSeconds)
             ),
             gnutls_x509_crt_set_expiration_time(draft.pointer, Int(end.unixSeconds)),
-            gnutls_x509_crt_set_pubkey(draft.pointer, half.pointer),
+            gnutls_x509_crt_set_pubkey(draft.pointer, keyHandle.pointer),
             gnutls_x509_crt_set_subject_key_id(draft.pointer, id, id.count)
         )
         return draft
