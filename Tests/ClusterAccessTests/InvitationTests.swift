@@ -21,18 +21,18 @@ import Vocabulary
     @Test func `holds until its end, for its own cluster`() throws {
         try ticket.check(key: key, at: end.advanced(by: .milliseconds(-1)))
         #expect(throws: InvitationError.expired(end)) { try ticket.check(key: key, at: end) }
-        #expect(throws: InvitationError.notOurs) { try ticket.check(key: .random(), at: .epoch) }
+        #expect(throws: InvitationError.invalidSignature) { try ticket.check(key: .random(), at: .epoch) }
     }
 
     @Test(arguments: [("node", "master"), ("1800000000", "1900000000")])
     func `cannot be made to say more`(word: String, other: String) throws {
         let forged = try Ticket(ticket.text.replacing(word, with: other))
-        #expect(throws: InvitationError.notOurs) { try forged.check(key: key, at: .epoch) }
+        #expect(throws: InvitationError.invalidSignature) { try forged.check(key: key, at: .epoch) }
     }
 
     @Test func `accepts only the authority that it names`() throws {
         #expect(try invitation.authority(in: Array("ours".utf8)) == "ours")
-        #expect(throws: InvitationError.otherServer("[::1]:8470")) {
+        #expect(throws: InvitationError.fingerprintMismatch("[::1]:8470")) {
             try invitation.authority(in: Array("ours and theirs".utf8))
         }
     }

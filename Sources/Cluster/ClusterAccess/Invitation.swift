@@ -27,7 +27,7 @@ package struct Invitation: Equatable, Sendable {
         let parts = (word ?? "").dropFirst(Self.scheme.count).split(separator: "/").map(String.init)
         guard (2...3).contains(parts.count), parts[1].count == 32,
             parts[0].allSatisfy({ $0.isLetter || $0.isNumber || ".:-_[]".contains($0) })
-        else { throw .unreadable }
+        else { throw .malformed }
         address = parts[0]
         fingerprint = parts[1]
         ticket = parts.count == 3 ? try Ticket(parts[2]) : nil
@@ -39,28 +39,28 @@ package struct Invitation: Equatable, Sendable {
     }
     package var url: String { "https://" + address }
 
-    /// Verifies the untrusted `answer` against the fingerprint, and returns it as the authority.
-    package func authority(in answer: [UInt8]) throws(InvitationError) -> String {
-        guard Hashing.digest(answer).description == fingerprint else { throw .otherServer(address) }
-        return String(decoding: answer, as: UTF8.self)
+    /// Verifies the untrusted `response` against the fingerprint, and returns it as the authority.
+    package func authority(in response: [UInt8]) throws(InvitationError) -> String {
+        guard Hashing.digest(response).description == fingerprint else { throw .fingerprintMismatch(address) }
+        return String(decoding: response, as: UTF8.self)
     }
 }
 
 /// The reason an invitation is invalid.
 package enum InvitationError: Error, Equatable, Sendable, CustomStringConvertible {
-    case unreadable
-    case otherServer(String)
-    case notOurs
+    case malformed
+    case fingerprintMismatch(String)
+    case invalidSignature
     case expired(Instant)
 
     package var description: String {
         switch self {
-        case .unreadable:
+        case .malformed:
             "That is no whole invitation. Copy all of the line from rota cluster invite."
-        case .otherServer(let address):
+        case .fingerprintMismatch(let address):
             "The server at \(address) is not of the cluster that has invited you; it was told "
                 + "nothing. Check the address, and whether a proxy is in between."
-        case .notOurs: "The invitation is not this cluster's, or its key was changed since."
+        case .invalidSignature: "The invitation is not this cluster's, or its key was changed since."
         case .expired(let end): "The invitation ran out at \(end)."
         }
     }

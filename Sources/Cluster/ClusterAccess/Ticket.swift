@@ -13,15 +13,15 @@ package struct Ticket: Equatable, Sendable {
 
     package let role: Role
     /// The first second at which the ticket is no longer valid.
-    package let end: Instant
+    package let expiry: Instant
     private let signature: String
 
-    package init(for role: Role, until end: Instant, key: SecretKey) {
+    package init(for role: Role, until expiry: Instant, key: SecretKey) {
         self.role = role
-        self.end = Instant(unixSeconds: end.unixSeconds)
+        self.expiry = Instant(unixSeconds: expiry.unixSeconds)
         let signed = Hashing.derive(
             key,
-            purpose: "rota invitation \(role.rawValue) \(end.unixSeconds)"
+            purpose: "rota invitation \(role.rawValue) \(expiry.unixSeconds)"
         )
         signature = Hashing.digest(Array(signed.base64.utf8)).description
     }
@@ -31,18 +31,18 @@ package struct Ticket: Equatable, Sendable {
         let parts = text.split(separator: ".").map(String.init)
         guard parts.count == 3, let role = Role(rawValue: parts[0]), let seconds = UInt32(parts[1]),
             parts[2].count == 32
-        else { throw .unreadable }
+        else { throw .malformed }
         self.role = role
-        end = Instant(unixSeconds: Int64(seconds))
+        expiry = Instant(unixSeconds: Int64(seconds))
         signature = parts[2]
     }
 
-    package var text: String { "\(role.rawValue).\(end.unixSeconds).\(signature)" }
+    package var text: String { "\(role.rawValue).\(expiry.unixSeconds).\(signature)" }
 
     /// Throws unless the ticket was signed with `key` and has not expired.
     package func check(key: SecretKey, at now: Instant) throws(InvitationError) {
-        let right = Ticket(for: role, until: end, key: key).signature
-        guard Hashing.areEqual(Array(signature.utf8), Array(right.utf8)) else { throw .notOurs }
-        guard now < end else { throw .expired(end) }
+        let expected = Ticket(for: role, until: expiry, key: key).signature
+        guard Hashing.areEqual(Array(signature.utf8), Array(expected.utf8)) else { throw .invalidSignature }
+        guard now < expiry else { throw .expired(expiry) }
     }
 }

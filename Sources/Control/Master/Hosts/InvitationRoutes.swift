@@ -81,7 +81,7 @@ struct InvitationRoutes: Sendable {
             role == nil
             ? "rota context add fleet --invitation \(text) --token-file -"
             : "rota-\(word) join \(text)"
-        view.expires = ticket?.end
+        view.expires = ticket?.expiry
         view.isForOneHost = master.settings.storeURL.hasPrefix("sqlite:")
         return view
     }
