@@ -107,7 +107,7 @@ let garden = CommandTable(
 
     @Test func `words that name objects are known, and can be exchanged`() throws {
         let found = try invocation("water", "rose", "oak", "--skip", "ivy")
-        #expect(found.namingWords(in: garden).map(\.word).sorted() == ["oak", "rose"])
+        #expect(found.nameArguments(in: garden).map(\.word).sorted() == ["oak", "rose"])
         let others = found.mappingNames(in: garden) { "\($0.kind)-\($0.word)" }
         #expect(others.arguments("PLANT") == ["plant-rose", "plant-oak"])
         #expect(others.texts("skip") == ["ivy"])

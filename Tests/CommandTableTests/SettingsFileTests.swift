@@ -50,8 +50,8 @@ import Testing
         let all = given.completed(by: &file)
         #expect(all.text("store") == "s" && all.text("store-file") == nil)
         #expect(all.number("slots") == 5 && all.texts("tag") == ["a=1", "b"])
-        #expect(file.place(of: "--tag is \"b\". Write KEY=VALUE") == "t.conf:4")
-        #expect(file.place(of: "--slots is too much") == nil)
+        #expect(file.location(of: "--tag is \"b\". Write KEY=VALUE") == "t.conf:4")
+        #expect(file.location(of: "--slots is too much") == nil)
     }
 
     @Test func `is changed in place, and reads back`() throws {

@@ -11,7 +11,7 @@ import Vocabulary
 
     /// The groups that have a list, but for the audit log and timers, which no name alone finds.
     private var nouns: [String] {
-        table.words(after: []).map(\.word).filter {
+        table.subcommands(after: []).map(\.word).filter {
             command($0, .list) != nil && !["audit", "timer"].contains($0)
         }
     }

@@ -13,7 +13,7 @@ import Testing
     /// Whether `words` begin with a command, or end at a group of commands.
     private func exists(_ words: [String]) -> Bool {
         let table = RotaTable.table
-        return !table.words(after: words).isEmpty
+        return !table.subcommands(after: words).isEmpty
             || words.indices.contains { table.command(at: Array(words[...$0])) != nil }
     }
 

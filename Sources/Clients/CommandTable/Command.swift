@@ -38,14 +38,14 @@ package struct Command: Equatable, Sendable {
     }
 
     /// Returns an error message if an option conflicts with another or lacks one it requires.
-    package func misplacedOption(in invocation: Invocation) -> String? {
+    package func optionConflict(in invocation: Invocation) -> String? {
         func isGiven(_ name: String) -> Bool { invocation.options[name] != nil }
         for option in options where isGiven(option.name) {
             if let other = option.excluded.first(where: isGiven) {
                 return "--\(other) and --\(option.name) exclude each other. Give one of them"
             }
-            if let company = option.company, !option.companions.contains(where: isGiven) {
-                return "--\(option.name) goes with \(company)"
+            if let requiredOptionsText = option.requiredOptionsText, !option.requiredOptions.contains(where: isGiven) {
+                return "--\(option.name) goes with \(requiredOptionsText)"
             }
         }
         return nil
@@ -159,7 +159,7 @@ package struct Option: Equatable, Sendable {
     package let summary: String
     package let source: ValueSource
     /// If not empty, at least one of these options must be given with this one.
-    private(set) var companions: [String] = []
+    private(set) var requiredOptions: [String] = []
     private(set) var excluded: [String] = []
 
     private init(
@@ -247,7 +247,7 @@ package struct Option: Equatable, Sendable {
     /// Returns a copy of the option that requires at least one of `others`.
     package func only(with others: String...) -> Self {
         var option = self
-        option.companions = others
+        option.requiredOptions = others
         return option
     }
 
@@ -259,8 +259,8 @@ package struct Option: Equatable, Sendable {
     }
 
     /// The required options, formatted as `--a or --b`; `nil` if there are none.
-    var company: String? {
-        companions.isEmpty ? nil : companions.map { "--" + $0 }.joined(separator: " or ")
+    var requiredOptionsText: String? {
+        requiredOptions.isEmpty ? nil : requiredOptions.map { "--" + $0 }.joined(separator: " or ")
     }
 
     var takesValue: Bool { kind != .flag }

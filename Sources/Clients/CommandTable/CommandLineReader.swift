@@ -13,7 +13,7 @@ struct CommandLineReader {
     private var path: [String] = []
     private var command: Command?
     private var rest: ArraySlice<String> = []
-    private var words: [String] = []
+    private var positionals: [String] = []
     private var options: [String: [String]] = [:]
 
     init(table: CommandTable) {
@@ -25,7 +25,7 @@ struct CommandLineReader {
         rest = line[...]
         if table.isGroup([]), line.first?.hasPrefix("-") == false { command = nil }
         do throws(Stop) {
-            try takeAll()
+            try parseAll()
         } catch {
             switch error {
             case .at(let request): return request
@@ -33,40 +33,40 @@ struct CommandLineReader {
             }
         }
         guard let command else {
-            throw fault(.commandMissing(table.words(after: path).map(\.word)))
+            throw usageError(.commandMissing(table.subcommands(after: path).map(\.word)))
         }
         let arguments = try assignArguments(of: command)
         return .run(Invocation(path: path, arguments: arguments, options: options))
     }
 
-    private mutating func takeAll() throws(Stop) {
+    private mutating func parseAll() throws(Stop) {
         var mayBeOption = true
         while let word = rest.popFirst() {
             if mayBeOption, word == "--" {
                 mayBeOption = false
             } else if mayBeOption, word.hasPrefix("--") {
-                try takeLong(word.dropFirst(2))
+                try parseLongOption(word.dropFirst(2))
             } else if mayBeOption, word.hasPrefix("-"), word != "-" {
-                try takeShort(word.dropFirst())
+                try parseShortOptions(word.dropFirst())
             } else {
-                try takeWord(word)
+                try parsePositional(word)
             }
         }
     }
 
-    private mutating func takeWord(_ word: String) throws(Stop) {
+    private mutating func parsePositional(_ word: String) throws(Stop) {
         guard command == nil else {
-            words.append(word)
+            positionals.append(word)
             return
         }
         let next = path + [word]
         if let found = table.command(at: next) {
             command = found
         } else if !table.isGroup(next) {
-            try stopIfRequested(word)
-            let known = table.words(after: path).map(\.word)
+            try stopIfSuggestionExists(word)
+            let known = table.subcommands(after: path).map(\.word)
             throw .usage(
-                fault(
+                usageError(
                     .unknownCommand(
                         word,
                         known: known,
@@ -78,20 +78,20 @@ struct CommandLineReader {
         path = next
     }
 
-    private mutating func takeLong(_ text: Substring) throws(Stop) {
+    private mutating func parseLongOption(_ text: Substring) throws(Stop) {
         let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         let name = String(parts[0])
         guard let option = known.first(where: { $0.name == name }) else {
             try stopIfBuiltIn("--\(name)")
-            try stopIfRequested("--\(name)")
+            try stopIfSuggestionExists("--\(name)")
             let nearest =
-                table.meaning(of: name, among: known.map(\.name))
+                table.canonicalName(of: name, among: known.map(\.name))
                 ?? name.nearest(among: known.map(\.name) + ["help", "version"])
-            throw .usage(fault(.unknownOption("--\(name)", nearest: nearest.map { "--\($0)" })))
+            throw .usage(usageError(.unknownOption("--\(name)", nearest: nearest.map { "--\($0)" })))
         }
         if parts.count == 2 {
             guard option.takesValue else {
-                throw .usage(fault(.valueUnexpected(option: name, value: String(parts[1]))))
+                throw .usage(usageError(.valueUnexpected(option: name, value: String(parts[1]))))
             }
             try set(option, to: String(parts[1]))
         } else {
@@ -99,12 +99,12 @@ struct CommandLineReader {
         }
     }
 
-    private mutating func takeShort(_ text: Substring) throws(Stop) {
+    private mutating func parseShortOptions(_ text: Substring) throws(Stop) {
         var letters = text
         while let letter = letters.popFirst() {
             guard let option = known.first(where: { $0.short == letter }) else {
                 try stopIfBuiltIn("-\(letter)")
-                throw .usage(fault(.unknownOption("-\(letter)", nearest: nil)))
+                throw .usage(usageError(.unknownOption("-\(letter)", nearest: nil)))
             }
             guard option.takesValue else {
                 try set(option, to: "")
@@ -123,7 +123,7 @@ struct CommandLineReader {
         }
     }
 
-    private func stopIfRequested(_ word: String) throws(Stop) {
+    private func stopIfSuggestionExists(_ word: String) throws(Stop) {
         guard let line = table.suggestedLines[(path + [word]).joined(separator: " ")] else {
             return
         }
@@ -136,7 +136,7 @@ struct CommandLineReader {
 
     private mutating func value(of option: Option) throws(Stop) -> String {
         guard let value = rest.popFirst() else {
-            throw .usage(fault(.valueMissing(option: option.name, value: option.valueName)))
+            throw .usage(usageError(.valueMissing(option: option.name, value: option.valueName)))
         }
         return value
     }
@@ -145,12 +145,12 @@ struct CommandLineReader {
         if option.takesValue, option.count == .once, options[option.name] != nil,
             !table.globalOptions.contains(where: { $0.name == option.name })
         {
-            throw .usage(fault(.givenTwice(option: option.name)))
+            throw .usage(usageError(.givenTwice(option: option.name)))
         }
         for value in option.values(in: value) {
             if let expected = option.expectation(unmetBy: value) {
                 throw .usage(
-                    fault(.badValue(of: "--\(option.name)", value: value, expected: expected))
+                    usageError(.badValue(of: "--\(option.name)", value: value, expected: expected))
                 )
             }
             options[option.name, default: []].append(value)
@@ -160,30 +160,30 @@ struct CommandLineReader {
     private func assignArguments(
         of command: Command
     ) throws(UsageError) -> [String: [String]] {
-        var left = words[...]
+        var left = positionals[...]
         var found: [String: [String]] = [:]
         for argument in command.arguments {
             let taken = argument.takesRest ? left : left.prefix(1)
             guard !taken.isEmpty || !argument.isRequired else {
-                throw fault(.argumentMissing(argument.name, argument.summary))
+                throw usageError(.argumentMissing(argument.name, argument.summary))
             }
             if case .choices(let choices) = argument.source,
                 let wrong = taken.first(where: { !choices.contains($0) })
             {
                 let expected = "one of \(choices.joined(separator: ", "))"
-                throw fault(.badValue(of: argument.name, value: wrong, expected: expected))
+                throw usageError(.badValue(of: argument.name, value: wrong, expected: expected))
             }
             found[argument.name] = Array(taken)
             left = left.dropFirst(taken.count)
         }
         guard let extra = left.first else { return found }
         guard let line = table.suggestedLines[path.joined(separator: " ")] else {
-            throw fault(.argumentUnexpected(extra))
+            throw usageError(.argumentUnexpected(extra))
         }
-        throw fault(.other("\(extra.quoted) is one word too many. Use: \(line)"))
+        throw usageError(.other("\(extra.quoted) is one word too many. Use: \(line)"))
     }
 
-    private func fault(_ problem: UsageError.Problem) -> UsageError {
+    private func usageError(_ problem: UsageError.Problem) -> UsageError {
         UsageError(
             command: table.name(of: path),
             problem: problem,

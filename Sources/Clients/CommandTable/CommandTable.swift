@@ -72,7 +72,7 @@ package struct CommandTable: Equatable, Sendable {
     }
 
     /// The words that may follow `path`, hidden commands left out, in the table's order.
-    package func words(after path: [String]) -> [(word: String, summary: String)] {
+    package func subcommands(after path: [String]) -> [(word: String, summary: String)] {
         var found: [(word: String, summary: String)] = []
         for command in commands
         where command.visibility == .listed && command.path.count > path.count
@@ -86,19 +86,19 @@ package struct CommandTable: Equatable, Sendable {
     }
 
     /// The first of `known` for which `word` is a synonym.
-    func meaning(of word: String, among known: [String]) -> String? {
+    func canonicalName(of word: String, among known: [String]) -> String? {
         known.first { synonyms[$0]?.contains(word) == true }
     }
 
     /// Suggests a command for an unknown `word` after `path`, trying synonyms, the same verb under
     /// another noun, and similar spellings.
     func suggestion(for word: String, after path: [String]) -> String? {
-        let known = words(after: path).map(\.word)
-        if let meant = meaning(of: word, among: known) { return meant }
+        let known = subcommands(after: path).map(\.word)
+        if let meant = canonicalName(of: word, among: known) { return meant }
         let paths = commands.filter { $0.visibility == .listed }.map { Array($0.path.prefix(2)) }
         let elsewhere =
             paths.first { $0.last == word }
-            ?? paths.first { meaning(of: word, among: $0.suffix(1)) != nil }
+            ?? paths.first { canonicalName(of: word, among: $0.suffix(1)) != nil }
         if let elsewhere { return name(of: elsewhere) }
         // In `rota run JOB`, the noun `run` is meant as the verb of another noun.
         let asVerb = paths.first { $0.count == 2 && [$0[1]] == path }

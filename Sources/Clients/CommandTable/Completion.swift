@@ -44,7 +44,7 @@ extension CommandTable {
         var state = CompletionState(table: self)
         var typed = words
         let last = typed.popLast() ?? ""
-        for word in typed { state.take(word) }
+        for word in typed { state.consume(word) }
         return state.finish(last, names: lookUp)
     }
 
@@ -115,7 +115,7 @@ private struct CompletionState {
     private var path: [String] = []
     private var command: Command?
     private var argumentCount = 0
-    private var open: Option?
+    private var pendingOption: Option?
     /// Whether the shell split `--option=value` at the equals sign, as bash does.
     private var isSplit = false
     private var mayBeOption = true
@@ -127,16 +127,16 @@ private struct CompletionState {
 
     private var options: [Option] { (command?.options ?? []) + table.globalOptions }
 
-    mutating func take(_ word: String) {
-        if word == "=", open != nil {
+    mutating func consume(_ word: String) {
+        if word == "=", pendingOption != nil {
             isSplit = true
-        } else if open != nil {
-            open = nil
+        } else if pendingOption != nil {
+            pendingOption = nil
             isSplit = false
         } else if mayBeOption, word == "--" {
             mayBeOption = false
         } else if mayBeOption, word.hasPrefix("-"), word != "-" {
-            open = option(leftOpenBy: word)
+            pendingOption = option(leftOpenBy: word)
         } else if command != nil {
             argumentCount += 1
         } else {
@@ -157,15 +157,15 @@ private struct CompletionState {
     }
 
     func finish(_ typed: String, names lookUp: (String) -> [CompletionWord]) -> Completion {
-        if let open {
+        if let pendingOption {
             let prefix = typed == "=" ? "" : typed
-            return values(of: open.source, prefix: prefix, lead: "", names: lookUp)
+            return values(of: pendingOption.source, prefix: prefix, lead: "", names: lookUp)
         }
         if mayBeOption, typed.hasPrefix("-") {
             return finishOption(typed, names: lookUp)
         }
         guard let command else {
-            let words = table.words(after: path).filter { $0.word.hasPrefix(typed) }
+            let words = table.subcommands(after: path).filter { $0.word.hasPrefix(typed) }
             return .words(words.map { CompletionWord($0.word, $0.summary) })
         }
         let last = command.arguments.last

@@ -32,7 +32,7 @@ extension CommandTable {
             sections += Self.section("Options:", options + globalRows)
             sections += Self.section(
                 "Other commands:",
-                words(after: []).map { ($0.word, $0.summary) }
+                subcommands(after: []).map { ($0.word, $0.summary) }
             )
         } else {
             sections += Self.section("Options:", options)
@@ -45,8 +45,8 @@ extension CommandTable {
         let title = path.isEmpty ? summary : summary(of: path)
         var sections = ["\(name(of: path)): \(title)"]
         sections.append("Usage: \(name(of: path)) COMMAND [OPTIONS]")
-        let rows = words(after: path).map { entry -> (left: String, right: String) in
-            let below = words(after: path + [entry.word]).map(\.word)
+        let rows = subcommands(after: path).map { entry -> (left: String, right: String) in
+            let below = subcommands(after: path + [entry.word]).map(\.word)
             let list = below.isEmpty ? "" : ": \(below.joined(separator: ", "))"
             return (entry.word, entry.summary + list)
         }

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 extension CommandTable {
     /// The first word of a command line that asks for ``manualPage(section:topics:)``.
-    package static let manualWord = "__manual"
+    package static let manualCommand = "__manual"
 
     /// The manual page of the whole program, in man(7) macros.
     ///

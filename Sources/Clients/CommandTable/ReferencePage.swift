@@ -27,7 +27,7 @@ extension CommandTable {
     package static func settingsTable(of options: [Option]) -> String {
         MarkdownTable.text(
             ["setting", "what it is"],
-            options.map { ["`\($0.name) = \($0.valueName)`", meaning(of: $0).markdown] }
+            options.map { ["`\($0.name) = \($0.valueName)`", fullSummary(of: $0).markdown] }
         )
     }
 
@@ -37,7 +37,7 @@ extension CommandTable {
         parts += command.details.split(separator: "\n").map { String($0).markdown }
         let rows =
             command.arguments.map { (left: $0.name, right: $0.summary) }
-            + command.options.map { (left: $0.usage, right: Self.meaning(of: $0)) }
+            + command.options.map { (left: $0.usage, right: Self.fullSummary(of: $0)) }
         if !rows.isEmpty { parts.append(Self.table(of: rows)) }
         let examples = command.examples.map { example in
             (example.purpose.isEmpty ? "" : "    # \(example.purpose)\n") + "    \(example.line)"
@@ -53,12 +53,12 @@ extension CommandTable {
     }
 
     /// Returns an option's help text, plus the constraints that help omits for lack of space.
-    private static func meaning(of option: Option) -> String {
+    private static func fullSummary(of option: Option) -> String {
         var parts = [summary(of: option)]
         if case .number(let range) = option.kind, range.upperBound != .max {
             parts.append("from \(range.lowerBound) to \(range.upperBound)")
         }
-        if let company = option.company { parts.append("only with \(company)") }
+        if let company = option.requiredOptionsText { parts.append("only with \(company)") }
         if !option.excluded.isEmpty {
             parts.append("not with --" + option.excluded.joined(separator: ", --"))
         }

@@ -25,10 +25,10 @@ extension SettingsFile {
         var lines = SavedText.lines(in: text)
         if lines.last == "" { lines.removeLast() }
         let line: Substring = value.contains("#") ? "\(name) = \"\(value)\"" : "\(name) = \(value)"
-        let place = [name, "#" + name].lazy.compactMap { [lines] name in
+        let index = [name, "#" + name].lazy.compactMap { [lines] name in
             lines.firstIndex { split($0)?.name == name }
         }
-        if let place = place.first { lines[place] = line } else { lines.append(line) }
+        if let index = index.first { lines[index] = line } else { lines.append(line) }
         return lines.joined(separator: "\n") + "\n"
     }
 }

@@ -26,21 +26,21 @@ package struct SettingsFile: Equatable, Sendable {
     /// - Throws: ``SettingsError`` listing every invalid line.
     package init(_ text: String, path: String, options: [Option]) throws(SettingsError) {
         self.path = path
-        var faults: [String] = []
+        var errors: [String] = []
         for (number, line) in zip(1..., SavedText.lines(in: text).map(\.trimmed))
         where !line.isEmpty && line.first != "#" {
             guard let (name, value) = Self.split(line) else {
                 // Do not quote the line: it may contain a password.
-                faults.append("\(path):\(number): this line sets nothing. Write NAME = VALUE")
+                errors.append("\(path):\(number): this line sets nothing. Write NAME = VALUE")
                 continue
             }
             let setting = Setting(name: name, value: value, line: number)
-            if let fault = fault(of: setting, among: options) {
-                faults.append("\(path):\(number): \(fault)")
+            if let errorMessage = errorMessage(of: setting, among: options) {
+                errors.append("\(path):\(number): \(errorMessage)")
             }
             settings.append(setting)
         }
-        guard faults.isEmpty else { throw SettingsError(faults: faults) }
+        guard errors.isEmpty else { throw SettingsError(errors: errors) }
     }
 
     /// Removes every setting that is not one of `options`.
@@ -50,13 +50,13 @@ package struct SettingsFile: Equatable, Sendable {
 
     /// Returns the location of the setting that an error message is about, as in `node.conf:3`.
     ///
-    /// `complaint` must mention its option as `--name`, or begin with `name:`.
-    package func place(of complaint: String) -> String? {
-        let words = complaint.split { !$0.isLetter && $0 != "-" }
+    /// `message` must mention its option as `--name`, or begin with `name:`.
+    package func location(of message: String) -> String? {
+        let words = message.split { !$0.isLetter && $0 != "-" }
         let named =
-            words.first { $0.hasPrefix("--") }?.dropFirst(2) ?? complaint.prefix { $0 != ":" }
+            words.first { $0.hasPrefix("--") }?.dropFirst(2) ?? message.prefix { $0 != ":" }
         let lines = settings.filter { $0.name == named }
-        return (lines.first { complaint.contains($0.value.quoted) } ?? lines.first).map {
+        return (lines.first { message.contains($0.value.quoted) } ?? lines.first).map {
             "\(path):\($0.line)"
         }
     }
@@ -81,7 +81,7 @@ package struct SettingsFile: Equatable, Sendable {
         return (String(name), String(rest[..<(comment?.1 ?? rest.endIndex)].trimmed))
     }
 
-    private func fault(of setting: Setting, among options: [Option]) -> String? {
+    private func errorMessage(of setting: Setting, among options: [Option]) -> String? {
         let (name, value) = (setting.name, setting.value)
         guard let option = options.first(where: { $0.name == name }) else {
             let near = name.lowercased().nearest(among: options.map(\.name))
@@ -100,9 +100,9 @@ package struct SettingsFile: Equatable, Sendable {
 
 /// The errors in a settings file, one message per invalid line, as in `node.conf:3: …`.
 package struct SettingsError: Error, Equatable, Sendable, CustomStringConvertible {
-    package let faults: [String]
+    package let errors: [String]
 
-    package var description: String { faults.joined(separator: "\n") }
+    package var description: String { errors.joined(separator: "\n") }
 }
 
 extension Invocation {

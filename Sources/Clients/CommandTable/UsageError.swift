@@ -47,10 +47,10 @@ extension UsageError: CustomStringConvertible {
             "which command? One of \(choices.joined(separator: ", "))"
         case .unknownCommand(let word, let known, let nearest):
             "there is no command \(word.quoted)"
-                + (nearest.map(Self.question)
+                + (nearest.map(Self.didYouMean)
                     ?? ". Write one of \(known.joined(separator: ", "))")
         case .unknownOption(let option, let nearest):
-            "there is no option \(option.showingTheInvisible)" + Self.question(nearest)
+            "there is no option \(option.showingTheInvisible)" + Self.didYouMean(nearest)
         case .valueMissing(let option, let value):
             "--\(option) needs a value: --\(option) \(value)"
         case .valueUnexpected(let option, let value):
@@ -77,7 +77,7 @@ extension UsageError: CustomStringConvertible {
         }
     }
 
-    private static func question(_ nearest: String?) -> String {
+    private static func didYouMean(_ nearest: String?) -> String {
         nearest.map { ". Did you mean \"\($0)\"?" } ?? ""
     }
 }

@@ -18,7 +18,7 @@ package enum RotaProgram {
     ///   - world: The environment used for input, output and requests.
     /// - Returns: One of ``ExitCode``.
     package static func run(_ words: [String], in world: World) async -> ExitCode {
-        guard words != [CommandTable.manualWord] else {
+        guard words != [CommandTable.manualCommand] else {
             let topics = HelpTopic.allCases.map { (title: $0.rawValue, text: $0.text) }
             world.print(RotaTable.table.manualPage(section: 1, topics: topics))
             return .done
@@ -73,7 +73,7 @@ package enum RotaProgram {
             guard let action = Commands.all[path] else {
                 throw Failure(.failed, "rota \(path) does nothing")
             }
-            if let fault = RotaTable.table.command(at: invocation.path)?.misplacedOption(
+            if let fault = RotaTable.table.command(at: invocation.path)?.optionConflict(
                 in: invocation
             ) {
                 throw .usage(fault)
@@ -124,10 +124,10 @@ package enum RotaProgram {
             return .done
         }
         let table = RotaTable.table
-        guard words.isEmpty || table.command(at: words) != nil || !table.words(after: words).isEmpty
+        guard words.isEmpty || table.command(at: words) != nil || !table.subcommands(after: words).isEmpty
         else {
             let topics = HelpTopic.allCases.map(\.rawValue)
-            let known = table.words(after: []).map(\.word) + topics
+            let known = table.subcommands(after: []).map(\.word) + topics
             let near = words[0].nearest(among: known).map { ". Did you mean \"\($0)\"?" } ?? ""
             let text =
                 "rota help: nothing is known of \(words.joined(separator: " ").quoted)\(near)\n"

@@ -140,7 +140,7 @@ extension MemberProgram {
         do {
             return try await work(invocation.completed(by: &file))
         } catch {
-            guard let place = file.place(of: "\(error)") else { throw error }
+            guard let place = file.location(of: "\(error)") else { throw error }
             throw MemberError("\(place): \(error)")
         }
     }

@@ -22,7 +22,7 @@ package enum MemberProgram: String, CaseIterable, Sendable {
         table: CommandTable,
         run: (Invocation) async throws -> Int32
     ) async -> Int32 {
-        guard words != [CommandTable.manualWord] else {
+        guard words != [CommandTable.manualCommand] else {
             print(table.manualPage(section: 8), terminator: "")
             return 0
         }

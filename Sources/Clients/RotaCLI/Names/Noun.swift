@@ -161,7 +161,7 @@ package enum Noun: Hashable, Sendable {
     }
 }
 
-extension NamingWord {
+extension NameArgument {
     /// The kind that the word names; `nil` for fields and times, which are only completed.
     var noun: Noun? { Noun(.names(of: kind)) }
 }

@@ -8,7 +8,7 @@ internal import Vocabulary
 extension Session {
     /// Returns the session with names normalized by ``plain(_:of:)``, and runs resolved to ids.
     func understandingNames() async throws(Failure) -> Self {
-        var meanings: [NamingWord: String] = [:]
+        var meanings: [NameArgument: String] = [:]
         for (given, noun) in namingWords {
             meanings[given] =
                 if case .runOrJob(let choice) = noun {
@@ -78,8 +78,8 @@ extension Session {
     private static let question = "Did you mean"
 
     /// The object names on the command line with their kinds, in a deterministic order.
-    private var namingWords: [(given: NamingWord, noun: Noun)] {
-        invocation.namingWords(in: RotaTable.table).sorted {
+    private var namingWords: [(given: NameArgument, noun: Noun)] {
+        invocation.nameArguments(in: RotaTable.table).sorted {
             ($0.kind, $0.word) < ($1.kind, $1.word)
         }
         .compactMap { word in word.noun.map { (word, $0) } }
