@@ -8,7 +8,7 @@ import Testing
     @Test(arguments: [1_000_000_000, 1_799_884_799, 1_799_884_800, 9_999_999_999] as [Int64])
     func `names a job that ends after the task is due, and within four weeks`(due: Int64) throws {
         for chance in [0, UInt64.max] {
-            let id = XcronID(due: due, url: "http://app/hook", turn: 0, chance: chance)
+            let id = XcronID(due: due, url: "http://app/hook", attempt: 0, random: chance)
             #expect(id.text.wholeMatch(of: /[1-9][0-9]{17}/) != nil)
             let end = try #require(XcronID.end(ofJob: id.job))
             #expect((1...28 * 86_400).contains(end - due))

@@ -47,7 +47,7 @@ package struct CompatAPI: Sendable {
 
     /// Handles `request`, or returns `nil` if it is not for a compatibility endpoint, enabled or
     /// not.
-    package func answer(_ request: HTTPRequest, _ open: OpenAnswer) async -> HTTPResponse? {
+    package func respond(_ request: HTTPRequest, _ open: OpenAnswer) async -> HTTPResponse? {
         guard request.path.hasPrefix("/compat/") || request.path.hasPrefix("/ping/") else {
             return nil
         }
@@ -62,15 +62,15 @@ package struct CompatAPI: Sendable {
             return Refusals.compat.endpointOff(member.name, name.rawValue).response
         }
         let key = path.first?.hasPrefix("rota_") == true ? path.popFirst().map(String.init) : nil
-        let call = ForeignCall(
+        let call = CompatCall(
             request: request,
             open: open,
             path: path.map(PercentCoding.decode),
             key: key
         )
         do throws(Problem) {
-            return try await endpoint.answer(call).leavingOut(call.account.leftOut(of: request))
-        } catch { return endpoint.refusal(error) }
+            return try await endpoint.respond(call).reportingIgnored(call.tracker.ignoredFields(of: request))
+        } catch { return endpoint.errorResponse(error) }
     }
 
     /// Records a failed run for each job whose pings have stopped; loops until cancelled.

@@ -12,21 +12,21 @@ internal import Vocabulary
 
 /// An implementation of another scheduler's protocol.
 protocol Endpoint: Sendable {
-    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse
+    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse
 
     /// Renders `problem` in the protocol's own error format.
-    func refusal(_ problem: Problem) -> HTTPResponse
+    func errorResponse(_ problem: Problem) -> HTTPResponse
 }
 
 /// A request to an endpoint.
-struct ForeignCall: Sendable {
+struct CompatCall: Sendable {
     let request: HTTPRequest
     let open: OpenAnswer
     /// The rest of the path, after the endpoint's name and the key.
     var path: [String]
     /// The token in the URL, if any.
     var key: String?
-    let account = IgnoredFieldTracker()
+    let tracker = IgnoredFieldTracker()
 
     func document() throws(Problem) -> Value {
         do throws(DocumentError) { return try JSON.parse(request.body) } catch {
@@ -36,12 +36,12 @@ struct ForeignCall: Sendable {
 
     /// Reads a query parameter and marks it as used.
     func parameter(_ name: String) -> String? {
-        account.obey([name])
+        tracker.markUsed([name])
         return request.parameter(name)
     }
 
     /// The error for an unknown call; it omits the key, which must not be echoed in a response.
-    var unknown: Problem {
+    var unknownCall: Problem {
         let shown = String(path.joined(separator: "/").prefix(100)).plain
         return Refusals.compat.noSuchCall(request.method, shown)
     }
@@ -53,14 +53,14 @@ struct ForeignCall: Sendable {
 final class IgnoredFieldTracker: Sendable {
     private let names = Mutex<(obeyed: Set<String>, leftOut: [String])>(([], []))
 
-    func obey(_ parameters: [String]) { names.withLock { $0.obeyed.formUnion(parameters) } }
+    func markUsed(_ parameters: [String]) { names.withLock { $0.obeyed.formUnion(parameters) } }
 
-    func leaveOut(_ fields: [String]) { names.withLock { $0.leftOut += fields } }
+    func markIgnored(_ fields: [String]) { names.withLock { $0.leftOut += fields } }
 
     /// The ignored names without duplicates: body fields first, then query parameters.
-    func leftOut(of request: HTTPRequest) -> [String] {
-        let (obeyed, fields) = names.withLock { $0 }
-        let unread = Set(request.query.map(\.name)).subtracting(obeyed).sorted()
+    func ignoredFields(of request: HTTPRequest) -> [String] {
+        let (used, fields) = names.withLock { $0 }
+        let unread = Set(request.query.map(\.name)).subtracting(used).sorted()
         var seen: Set<String> = []
         return (fields + unread).filter { seen.insert($0).inserted }
     }
@@ -84,21 +84,21 @@ struct CompatMember: Sendable {
     let admit: @Sendable (Call) throws(Problem) -> Void
 
     /// Authenticates `call` by its key or bearer token; the caller acts in the token's tenant.
-    func caller(of call: ForeignCall) async throws(Problem) -> Caller {
+    func caller(of call: CompatCall) async throws(Problem) -> Caller {
         guard let header = call.key.map({ "Bearer " + $0 }) ?? call.request.header("authorization")
         else {
             throw Refusals.compat.addressWithoutKey()
         }
         let peer = call.request.peer
-        let proof = HTTPRequest(
+        let authRequest = HTTPRequest(
             method: "GET",
             path: "/",
             headers: [("authorization", header)],
             peer: peer
         )
-        let principal = try await authorizer.principal(of: proof)
+        let principal = try await authorizer.principal(of: authRequest)
         call.open.tie(to: principal, credential: header) { [authorizer] () async throws(Problem) in
-            try await authorizer.principal(of: proof)
+            try await authorizer.principal(of: authRequest)
         }
         try call.open.place.take(for: .caller(principal, tenant: principal.home))
         try admit(
@@ -108,7 +108,7 @@ struct CompatMember: Sendable {
     }
 
     /// Authenticates a call that needs read access to every job of the tenant.
-    func reader(of call: ForeignCall) async throws(Problem) -> Caller {
+    func reader(of call: CompatCall) async throws(Problem) -> Caller {
         let caller = try await caller(of: call)
         guard caller.role >= .reader, caller.app == nil else {
             throw Refusals.compat.callBeyondApp()
@@ -142,16 +142,16 @@ struct CompatMember: Sendable {
 extension Problem {
     /// The whole problem as one string, for protocols without structured errors.
     var sentence: String {
-        let places = faults.filter { !detail.contains($0.detail) }.map {
+        let fieldErrors = faults.filter { !detail.contains($0.detail) }.map {
             "\($0.pointer): \($0.detail)"
         }
-        return ([detail] + places + [hint]).filter { !$0.isEmpty }.joined(separator: " ")
+        return ([detail] + fieldErrors + [hint]).filter { !$0.isEmpty }.joined(separator: " ")
     }
 }
 
 extension HTTPResponse {
     /// Adds a header that names the first of the `fields`, which were accepted but ignored.
-    func leavingOut(_ fields: [String]) -> Self {
+    func reportingIgnored(_ fields: [String]) -> Self {
         guard !fields.isEmpty else { return self }
         let names = fields.prefix(20).map {
             PercentCoding.encode(String(decoding: $0.utf8.prefix(60), as: UTF8.self))

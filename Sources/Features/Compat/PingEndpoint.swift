@@ -23,7 +23,7 @@ struct PingEndpoint: Endpoint {
     private static let notFound = Refusals.compat.pingNotFound()
     private static let malformed = Refusals.compat.pingURLInvalid()
 
-    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
         guard ["GET", "HEAD", "POST", "PUT"].contains(call.request.method) else {
             throw Refusals.compat.pingMethodWrong()
         }
@@ -47,7 +47,7 @@ struct PingEndpoint: Endpoint {
     /// Parses the signal and `rid`; a malformed ping is counted for its job if the caller may ping
     /// it.
     private func read(
-        _ call: ForeignCall,
+        _ call: CompatCall,
         for name: String
     ) async throws(Problem) -> (PingState.Signal, String) {
         do throws(Problem) {
@@ -67,7 +67,7 @@ struct PingEndpoint: Endpoint {
         }
     }
 
-    func refusal(_ problem: Problem) -> HTTPResponse {
+    func errorResponse(_ problem: Problem) -> HTTPResponse {
         var response = HTTPResponse.text(problem.sentence, status: problem.kind.status)
         response.headers += Self.headers
         return response
@@ -88,7 +88,7 @@ struct PingEndpoint: Endpoint {
     /// Looks up a job by its ping UUID, which is also the only credential needed.
     private func job(
         uuid: String,
-        _ call: ForeignCall
+        _ call: CompatCall
     ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
         // The job's owner is unknown until the store is read, so the call counts as anonymous.
         try call.open.place.take(for: .anonymous(address: call.request.peer))
@@ -101,7 +101,7 @@ struct PingEndpoint: Endpoint {
 
     private func job(
         slug written: String,
-        _ call: ForeignCall
+        _ call: CompatCall
     ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
         guard
             ObjectKey.isValid(name: written)

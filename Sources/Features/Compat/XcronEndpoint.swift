@@ -17,16 +17,16 @@ internal import Vocabulary
 final class XcronEndpoint: Endpoint {
     private let member: CompatMember
     /// The time of each tenant's last sweep of old tasks.
-    private let swept = Mutex<[String: MonotonicInstant]>([:])
+    private let lastSweeps = Mutex<[String: MonotonicInstant]>([:])
 
     init(member: CompatMember) { self.member = member }
 
-    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
         let caller = try await member.reader(of: call)
         switch (call.request.method, call.path.joined(separator: "/")) {
         case ("POST", "xcron/createTask"):
             let body = try Self.body(of: call)
-            call.account.leaveOut(Self.leftOut(of: body))
+            call.tracker.markIgnored(Self.ignoredFields(of: body))
             return Self.reply(["data": ["task_id": .string(try await create(body, caller))]])
         case ("POST", "xcron/deleteTask"):
             let id = try Self.id(in: call)
@@ -42,14 +42,14 @@ final class XcronEndpoint: Endpoint {
                 return Self.reply(["data": try await timers(caller).query(id)])
             }
             return Self.reply(["data": try await query(record)])
-        case _: throw call.unknown
+        case _: throw call.unknownCall
         }
     }
 
     /// Renders an error with status 200, as xcron always does.
     ///
     /// xcron has no tokens, so token errors get a real HTTP status as well.
-    func refusal(_ problem: Problem) -> HTTPResponse {
+    func errorResponse(_ problem: Problem) -> HTTPResponse {
         var response = Self.reply([
             "code": problem.extra["code"] ?? 1004, "message": .string(problem.sentence),
         ])
@@ -63,46 +63,46 @@ final class XcronEndpoint: Endpoint {
         .json((["uuid": .string(RandomUUID.text()), "code": 0] as Value).with(members))
     }
 
-    private static func wrong(_ code: Int, _ reason: Reason) -> Problem {
+    private static func badRequest(_ code: Int, _ reason: Reason) -> Problem {
         Problem(.badRequest, reason, extra: ["code": .of(code)])
     }
 
-    private static func body(of call: ForeignCall) throws(Problem) -> Value {
+    private static func body(of call: CompatCall) throws(Problem) -> Value {
         guard
             let body = ifValid({ try JSON.parse(rounding: call.request.body).withLowercaseNames }),
             body.object != nil
         else {
-            throw wrong(1000, Refusals.compat.xcronBodyMalformed())
+            throw badRequest(1000, Refusals.compat.xcronBodyMalformed())
         }
         return body.with(["callback": body["callback"]?.withLowercaseNames ?? [:]])
     }
 
-    private static func leftOut(of task: Value) -> [String] {
+    private static func ignoredFields(of task: Value) -> [String] {
         let inner = task["callback"]?.fields(besides: ["url", "body"]) ?? []
         return task.fields(besides: ["type", "format", "callback"]) + inner.map { "callback." + $0 }
     }
 
     private func create(_ body: Value, _ caller: Caller) async throws(Problem) -> String {
         guard body["type"] == 1 || body["type"] == 2 else {
-            throw Self.wrong(1020, Refusals.compat.xcronTypeInvalid())
+            throw Self.badRequest(1020, Refusals.compat.xcronTypeInvalid())
         }
         // xcron's manual and its code disagree on which type is which, so the format decides.
         var schedule = body["format"]?.scalar ?? ""
         let due = schedule.utf8.count == 10 ? UInt64(schedule).map(Int64.init) : nil
         if let due {
             guard due >= SystemClock.wall.unixSeconds else {
-                throw Self.wrong(1002, Refusals.compat.xcronTimePast(schedule))
+                throw Self.badRequest(1002, Refusals.compat.xcronTimePast(schedule))
             }
             // A job never fires for a time before its creation.
             schedule = "@at \(max(due, SystemClock.wall.unixSeconds + 2))"
         } else if schedule.split(separator: " ").count != 5 {
-            throw Self.wrong(
+            throw Self.badRequest(
                 1001,
                 Refusals.compat.xcronFormatInvalid()
             )
         }
         guard let url = body.text(at: "callback.url"), !url.isEmpty else {
-            throw Self.wrong(1003, Refusals.compat.xcronURLMissing())
+            throw Self.badRequest(1003, Refusals.compat.xcronURLMissing())
         }
         let sent = body["callback"]?["body"].flatMap { $0 == .null ? nil : $0 } ?? [:]
         let password = URLPassword(in: url)
@@ -122,13 +122,13 @@ final class XcronEndpoint: Endpoint {
                 "xcron/" + id,
                 password?.completing(spec) ?? spec,
                 original: body.setting(["callback", "url"], to: .string(password?.masked ?? url)),
-                leftOut: Self.leftOut(of: body),
+                leftOut: Self.ignoredFields(of: body),
                 password: password?.text,
                 as: caller
             )
         } catch {
             throw error.kind == .scheduleInvalid
-                ? Self.wrong(1001, .relaying(error.sentence)) : error
+                ? Self.badRequest(1001, .relaying(error.sentence)) : error
         }
         return id
     }
@@ -137,9 +137,9 @@ final class XcronEndpoint: Endpoint {
         XcronTimers(operations: member.operations, caller: caller)
     }
 
-    private static func id(in call: ForeignCall) throws(Problem) -> XcronID {
+    private static func id(in call: CompatCall) throws(Problem) -> XcronID {
         let given = call.parameter("task_id")
-        call.account.leaveOut(ifValid { try body(of: call) }?.fields(besides: ["task_id"]) ?? [])
+        call.tracker.markIgnored(ifValid { try body(of: call) }?.fields(besides: ["task_id"]) ?? [])
         let id = if let given { given } else { try body(of: call).text(at: "task_id") ?? "" }
         guard UInt64(id) != nil else { throw Refusals.compat.noSuchTaskID() }
         return XcronID(id)
@@ -169,7 +169,7 @@ final class XcronEndpoint: Endpoint {
     /// Deletes the tenant's expired one-time jobs in the background, at most once an hour.
     private func sweep(as caller: Caller) {
         let now = SystemClock.monotonic
-        let isDue = swept.withLock { times in
+        let isDue = lastSweeps.withLock { times in
             if let last = times[caller.tenant], last.duration(to: now) < .seconds(3_600) {
                 return false
             }
@@ -178,7 +178,7 @@ final class XcronEndpoint: Endpoint {
         }
         guard isDue else { return }
         let bound =
-            SystemClock.wall.advanced(by: .zero - XcronTimers.keeping).unixMilliseconds / 1_000
+            SystemClock.wall.advanced(by: .zero - XcronTimers.retention).unixMilliseconds / 1_000
         Task { [operations = member.operations] in
             // Jobs beyond the limit are left for the next sweep.
             let over = try await operations.firstJobs(in: caller.tenant) { name, spec in

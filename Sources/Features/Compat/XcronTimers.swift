@@ -19,10 +19,10 @@ struct XcronID: Equatable {
 
     let text: String
 
-    /// Creates an id; `turn` is the number of collisions so far with the jobs of other URLs.
-    init(due: Int64, url: String, turn: Int, chance: UInt64) {
-        let slot = Hashing.digest(Array("\(turn) \(url)".utf8)).low % 10_000
-        let rest = 100_000_000_000_000 + slot * 10_000_000_000 + chance % 10_000_000_000
+    /// Creates an id; `attempt` is the number of collisions so far with the jobs of other URLs.
+    init(due: Int64, url: String, attempt: Int, random: UInt64) {
+        let slot = Hashing.digest(Array("\(attempt) \(url)".utf8)).low % 10_000
+        let rest = 100_000_000_000_000 + slot * 10_000_000_000 + random % 10_000_000_000
         text = "\(Self.firstPeriod + due / Self.periodSeconds)" + String(rest).dropFirst()
     }
 
@@ -43,10 +43,10 @@ struct XcronID: Equatable {
 /// Creates, queries and deletes timer-backed tasks.
 struct XcronTimers {
     /// How long a one-time task can still be queried after it has run.
-    static let keeping = Duration.seconds(7 * 86_400)
-    private static let turns = 4
+    static let retention = Duration.seconds(7 * 86_400)
+    private static let maxAttempts = 4
     /// Parameters that hold the xcron task fields that a timer lacks.
-    private static let notes: Value = [
+    private static let extraParameters: Value = [
         "created": ["type": "integer", "default": 0], "kind": ["type": "integer", "default": 1],
     ]
 
@@ -64,9 +64,9 @@ struct XcronTimers {
         guard caller.may(.editJob), request.fitsTimer(ofJob: Self.spec(for: task), at: now) else {
             return nil
         }
-        for turn in 0..<Self.turns {
-            let id = XcronID(due: due, url: task.url, turn: turn, chance: SecureRandom.seed())
-            guard try await makeSure(ofJob: id.job, for: task) else { continue }
+        for attempt in 0..<Self.maxAttempts {
+            let id = XcronID(due: due, url: task.url, attempt: attempt, random: SecureRandom.seed())
+            guard try await ensureCreated(ofJob: id.job, for: task) else { continue }
             let item = TimerItem(.set, id.text, request)
             switch try await operations.changeTimers(of: id.job, [item], as: caller)[0].result {
             case .created: return id.text
@@ -80,11 +80,11 @@ struct XcronTimers {
     /// The `queryTask` response for `id`.
     func query(_ id: XcronID) async throws(Problem) -> Value {
         let timer = try await timer(id)
-        let notes = timer.plan.data.parameters
+        let extraParameters = timer.plan.data.parameters
         let body = JSON.parseIfValid(Array(timer.plan.data.payload.utf8)) ?? [:]
         return [
-            "task_id": .string(id.text), "create_time": .of(notes["created"]),
-            "type": .of(notes["kind"].flatMap { Int($0) }),
+            "task_id": .string(id.text), "create_time": .of(extraParameters["created"]),
+            "type": .of(extraParameters["kind"].flatMap { Int($0) }),
             "format": .string("\(timer.plan.due.unixSeconds)"),
             "callback": ["url": .of(try await url(ofJob: id.job)), "body": body],
             "run_count": timer.hasStarted ? 1 : 0,
@@ -96,7 +96,7 @@ struct XcronTimers {
         _ = try await timer(id)
         // Set the timer again first, because cancelling has no effect on a finished timer.
         var again = TimerRequest()
-        again.delay = Self.keeping
+        again.delay = Self.retention
         again.existing = OpenEnum(.replace)
         let items = [TimerItem(.set, id.text, again), TimerItem(.cancel, id.text)]
         _ = try await operations.changeTimers(of: id.job, items, as: caller)
@@ -112,12 +112,12 @@ struct XcronTimers {
 
     /// The job that is shared by the timers with the URL of `task`.
     private static func spec(for task: XcronTask) -> Value {
-        let timers: Value = ["keep": .string(DurationText.format(keeping))]
-        return task.spec(sending: nil).with(["timers": timers, "parameters": notes])
+        let timers: Value = ["keep": .string(DurationText.format(retention))]
+        return task.spec(sending: nil).with(["timers": timers, "parameters": extraParameters])
     }
 
     /// Creates the job `name` if it is missing, and returns whether it calls the URL of `task`.
-    private func makeSure(ofJob name: String, for task: XcronTask) async throws(Problem) -> Bool {
+    private func ensureCreated(ofJob name: String, for task: XcronTask) async throws(Problem) -> Bool {
         if let known = try await url(ofJob: name) { return known == task.url }
         do throws(Problem) {
             _ = try await operations.adopt(

@@ -91,7 +91,7 @@ enum MasterAPI {
             return response
         }
         router.trustedProxies = master.api.trustedProxies
-        router.foreign = master.compat.answer
+        router.foreign = master.compat.respond
         router.tenancy = master.operations.tenancy
         router.missingTenant = { await master.operations.missingTenant($0) }
         return router

@@ -25,12 +25,12 @@ struct DkronEndpoint: Endpoint {
 
     let member: CompatMember
 
-    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
         let caller = try await member.reader(of: call)
         // `pretty` only affects whitespace, so do not report it as ignored.
-        call.account.obey(["pretty"])
+        call.tracker.markUsed(["pretty"])
         if call.path == ["health"] { return .json(["status": "healthy"]) }
-        guard call.path.first == "v1" else { throw call.unknown }
+        guard call.path.first == "v1" else { throw call.unknownCall }
         let path = Array(call.path.dropFirst())
         switch (call.request.method, path) {
         case ("GET", []):
@@ -53,25 +53,25 @@ struct DkronEndpoint: Endpoint {
         case ("PUT", _) where path.count == 2 && path[0] == "jobs":
             return try await put(call, named: path[1], caller)
         case ("GET", _) where path.count == 2 && path[0] == "executions":
-            return try await answer(call, ["executions"], about: path[1], caller)
+            return try await respond(call, ["executions"], about: path[1], caller)
         case _ where path.count >= 2 && path[0] == "jobs":
-            return try await answer(call, Array(path[2...]), about: path[1], caller)
-        case _: throw call.unknown
+            return try await respond(call, Array(path[2...]), about: path[1], caller)
+        case _: throw call.unknownCall
         }
     }
 
-    func refusal(_ problem: Problem) -> HTTPResponse {
+    func errorResponse(_ problem: Problem) -> HTTPResponse {
         .text(problem.sentence, status: problem.kind.status == 422 ? 400 : problem.kind.status)
     }
 
-    private func answer(
-        _ call: ForeignCall,
+    private func respond(
+        _ call: CompatCall,
         _ path: [String],
         about title: String,
         _ caller: Caller
     ) async throws(Problem) -> HTTPResponse {
         // None of these calls uses a body.
-        call.account.leaveOut(JSON.parseIfValid(call.request.body)?.fields(besides: []) ?? [])
+        call.tracker.markIgnored(JSON.parseIfValid(call.request.body)?.fields(besides: []) ?? [])
         let operations = member.operations
         let name = ForeignName.standing(for: title)
         var entry: Entry = try await operations.editor.job(name, tenant: caller.tenant)
@@ -100,25 +100,25 @@ struct DkronEndpoint: Endpoint {
             }
             guard let only = views.first else { throw Refusals.compat.noSuchExecution() }
             return .json(only)
-        case _: throw call.unknown
+        case _: throw call.unknownCall
         }
         return .json(try await views([entry])[0])
     }
 
     private func put(
-        _ call: ForeignCall,
+        _ call: CompatCall,
         named given: String?,
         _ caller: Caller
     ) async throws(Problem) -> HTTPResponse {
         var document = try call.document().withLowercaseNames
         if let given { document = document.with(["name": .string(given)]) }
         let (entry, leftOut) = try await adopt(document, caller)
-        call.account.leaveOut(leftOut)
+        call.tracker.markIgnored(leftOut)
         if call.parameter("runoncreate") != nil {
             _ = try await member.operations.start(entry.record.key.name, as: caller)
         }
-        let place = "/v1/jobs/" + PercentCoding.encode(document.text("name"))
-        return .json(try await views([entry])[0], status: 201, headers: [("Location", place)])
+        let location = "/v1/jobs/" + PercentCoding.encode(document.text("name"))
+        return .json(try await views([entry])[0], status: 201, headers: [("Location", location)])
     }
 
     private func adopt(
@@ -126,8 +126,8 @@ struct DkronEndpoint: Endpoint {
         _ caller: Caller
     ) async throws(Problem) -> (Entry, leftOut: [String]) {
         let title = document.text("name")
-        let isDkrons = title.allSatisfy { $0.isLowercase || "0123456789_-".contains($0) }
-        guard isDkrons || ObjectKey.isValid(name: title), !title.isEmpty, !title.contains("/")
+        let isDkronName = title.allSatisfy { $0.isLowercase || "0123456789_-".contains($0) }
+        guard isDkronName || ObjectKey.isValid(name: title), !title.isEmpty, !title.contains("/")
         else {
             throw Refusals.compat.dkronNameInvalid(String(title.prefix(60)).showingTheInvisible)
         }
@@ -166,13 +166,13 @@ struct DkronEndpoint: Endpoint {
 
     /// Imports each job independently and returns a JSON list inside a string, as Dkron does.
     private func restore(
-        _ call: ForeignCall,
+        _ call: CompatCall,
         _ caller: Caller
     ) async throws(Problem) -> HTTPResponse {
         try caller.demand(.editJob)
         let fields = call.request.formFields
-        call.account.obey(["file"])
-        call.account.leaveOut(
+        call.tracker.markUsed(["file"])
+        call.tracker.markIgnored(
             fields.dropFirst(call.request.query.count).map(\.name).filter { $0 != "file" }
         )
         let file = fields.first { $0.name == "file" }?.value ?? ""
@@ -182,22 +182,22 @@ struct DkronEndpoint: Endpoint {
         let order = jobs.parentsFirst
         var lines: [String] = []
 
-        for place in order + Set(jobs.indices).subtracting(order).sorted() {
+        for location in order + Set(jobs.indices).subtracting(order).sorted() {
             do throws(Problem) {
-                let leftOut = try await adopt(documents[place].withLowercaseNames, caller).leftOut
+                let leftOut = try await adopt(documents[location].withLowercaseNames, caller).leftOut
                 let note = leftOut.isEmpty ? "" : "; left out: " + leftOut.joined(separator: ", ")
-                lines.append("success create \(jobs[place].title)" + note)
+                lines.append("success create \(jobs[location].title)" + note)
             } catch {
                 guard error.kind.status < 500 else { throw error }
-                lines.append("fail create \(jobs[place].title): \(error.sentence)")
+                lines.append("fail create \(jobs[location].title): \(error.sentence)")
             }
         }
         return .json(.string(String(decoding: JSON.bytes(.of(lines)), as: UTF8.self)))
     }
 
-    private func list(_ call: ForeignCall, _ caller: Caller) async throws(Problem) -> HTTPResponse {
+    private func list(_ call: CompatCall, _ caller: Caller) async throws(Problem) -> HTTPResponse {
         let metadata = call.request.query.filter { $0.name.hasPrefix("metadata[") }
-        call.account.obey(metadata.map(\.name))
+        call.tracker.markUsed(metadata.map(\.name))
         let wanted = metadata.map {
             (key: String($0.name.dropFirst("metadata[".count).dropLast()), value: $0.value)
         }
@@ -224,7 +224,7 @@ struct DkronEndpoint: Endpoint {
     /// Applies `_sort`, `_order`, `_start` and `_end` to `items`, which are in ascending order.
     private static func page<Item>(
         of items: [Item],
-        _ call: ForeignCall,
+        _ call: CompatCall,
         order: String,
         view: (Item) -> Value
     ) -> [Item] {

@@ -21,12 +21,12 @@ struct XXLJobEndpoint: Endpoint {
 
     let member: CompatMember
 
-    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
         // The admin's usual context path, which some clients add by themselves.
         var call = call
         if call.path.first == "xxl-job-admin" { call.path.removeFirst() }
         guard call.path.first == "api" else {
-            return try await XXLJobForms(member: member).answer(call)
+            return try await XXLJobForms(member: member).respond(call)
         }
         let token = call.request.header("xxl-job-access-token")
         call.key = call.key ?? token
@@ -36,17 +36,17 @@ struct XXLJobEndpoint: Endpoint {
             try await register(try call.document(), token: token ?? "", caller)
         case ("POST", ["registryRemove"]):
             try await register(try call.document(), token: nil, caller)
-        case ("POST", ["callback"]): try await end(try call.document(), caller)
-        case _: throw call.unknown
+        case ("POST", ["callback"]): try await handleCallbacks(try call.document(), caller)
+        case _: throw call.unknownCall
         }
         let body = try call.document()
         for item in body.array ?? body["callbackList"]?.array ?? [body] {
-            call.account.leaveOut(item.fields(besides: Self.protocolFields))
+            call.tracker.markIgnored(item.fields(besides: Self.protocolFields))
         }
         return Self.reply()
     }
 
-    func refusal(_ problem: Problem) -> HTTPResponse {
+    func errorResponse(_ problem: Problem) -> HTTPResponse {
         .json(["code": 500, "msg": .string(problem.sentence)])
     }
 
@@ -69,10 +69,10 @@ struct XXLJobEndpoint: Endpoint {
         guard message.hasPrefix("java.lang.reflect.InvocationTargetException") else {
             return message
         }
-        let mark = "Caused by: "
-        let causes = message.split(whereSeparator: \.isNewline).filter { $0.hasPrefix(mark) }
+        let prefix = "Caused by: "
+        let causes = message.split(whereSeparator: \.isNewline).filter { $0.hasPrefix(prefix) }
         return causes.isEmpty
-            ? message : causes.map { $0.dropFirst(mark.count) }.joined(separator: "; caused by ")
+            ? message : causes.map { $0.dropFirst(prefix.count) }.joined(separator: "; caused by ")
     }
 
     private func register(_ body: Value, token: String?, _ caller: Caller) async throws(Problem) {
@@ -90,7 +90,7 @@ struct XXLJobEndpoint: Endpoint {
 
     /// Forwards each result to its run's node; duplicate or late callbacks are accepted and
     /// dropped.
-    private func end(_ body: Value, _ caller: Caller) async throws(Problem) {
+    private func handleCallbacks(_ body: Value, _ caller: Caller) async throws(Problem) {
         guard let items = body.array ?? body["callbackList"]?.array else {
             throw Refusals.compat.callbacksMalformed()
         }
@@ -124,6 +124,6 @@ struct XXLJobEndpoint: Endpoint {
                 continue
             }
         }
-        if let unreached { throw Refusals.compat.callbackNodeSilent("\(unreached)") }
+        if let unreached { throw Refusals.compat.callbackNodeUnreachable("\(unreached)") }
     }
 }

@@ -26,8 +26,8 @@ extension XXLJobForms {
         )
     }
 
-    func answerOfGroups(
-        _ call: ForeignCall,
+    func respondForGroups(
+        _ call: CompatCall,
         _ form: Value,
         _ jobs: [Entry],
         _ caller: Caller
@@ -43,11 +43,11 @@ extension XXLJobForms {
         switch call.path[1] {
         case "pageList":
             let found = rows.filter {
-                Self.fits($0.view, form, $0.app == app ? ["title"] : ["appname", "title"])
+                Self.matchesText($0.view, form, $0.app == app ? ["title"] : ["appname", "title"])
             }
             return Self.page(found.map(\.view), form, filters: ["appname", "title"])
         case "loadById":
-            return XXLJobEndpoint.reply(try named(form.text("id")).view).leavingOut(
+            return XXLJobEndpoint.reply(try named(form.text("id")).view).reportingIgnored(
                 form.fields(besides: ["id"])
             )
         case "save", "insert":
@@ -66,15 +66,15 @@ extension XXLJobForms {
                 throw Refusals.compat.groupHasJobs(used)
             }
             for app in apps { try await member.operations.apps.save(nil, of: app, as: caller) }
-        case _: throw call.unknown
+        case _: throw call.unknownCall
         }
         let known =
             ["id", "ids[]", "appname", "title", "addressType"]
-            + (Self.isByHand(form) ? ["addressList"] : [])
-        return XXLJobEndpoint.reply().leavingOut(form.fields(besides: known))
+            + (Self.isManual(form) ? ["addressList"] : [])
+        return XXLJobEndpoint.reply().reportingIgnored(form.fields(besides: known))
     }
 
-    private static func isByHand(_ form: Value) -> Bool { Int(form.text("addressType")) ?? 0 != 0 }
+    private static func isManual(_ form: Value) -> Bool { Int(form.text("addressType")) ?? 0 != 0 }
 
     private func save(_ form: Value, of app: String, _ caller: Caller) async throws(Problem) {
         var group = ExecutorGroup()
@@ -87,7 +87,7 @@ extension XXLJobForms {
         guard group.title.utf8.count <= 255 else {
             throw .field("title", Refusals.compat.accessTokenTooLong())
         }
-        if Self.isByHand(form) {
+        if Self.isManual(form) {
             let written = form.text("addressList").split(
                 separator: ",",
                 omittingEmptySubsequences: false

@@ -34,20 +34,20 @@ extension XXLJobForms {
             return (entry: entry, row: row)
         }
         found.removeAll { _, row in
-            !Self.admits(form, "jobGroup", row.count("jobGroup")) || !Self.fits(row, form, texts)
+            !Self.matchesNumber(form, "jobGroup", row.count("jobGroup")) || !Self.matchesText(row, form, texts)
                 || status >= 0 && row.count("triggerStatus") != status
         }
         let schedules = JobSchedules(
             calendars: member.operations.calendars,
             zones: member.operations.editor.zones
         )
-        for place in Self.shown(of: found.indices, form) {
-            let (entry, row) = found[place]
+        for index in Self.pageRange(of: found.indices, form) {
+            let (entry, row) = found[index]
             let schedule =
                 entry.job.isPaused(at: now)
                 ? nil : try await schedules.schedule(of: entry.record, entry.job)
             let last = try await member.runs(of: entry.record.uid, limit: 1).first?.key.instant
-            found[place].row = row.with([
+            found[index].row = row.with([
                 "triggerNextTime": .integer(
                     entry.job.next(after: now, by: schedule)?.unixMilliseconds ?? 0
                 ),
@@ -65,8 +65,8 @@ extension XXLJobForms {
         let groups = try await groups(jobs, caller)
         let wanted = jobs.filter { entry in
             Int(form.text("jobId")) ?? 0 > 0
-                ? Self.admits(form, "jobId", entry.id)
-                : Self.admits(form, "jobGroup", groups[entry.task.app])
+                ? Self.matchesNumber(form, "jobId", entry.id)
+                : Self.matchesNumber(form, "jobGroup", groups[entry.task.app])
         }
         let entries = Dictionary(wanted.map { ($0.record.uid, $0) }) { $1 }
         var filter = RunFilter()
@@ -80,7 +80,7 @@ extension XXLJobForms {
         let rows = try await member.runs(filter).compactMap { run -> Value? in
             let (status, code) =
                 run.state.isOpen ? (3, 0) : run.state.wentWell ? (1, 200) : (2, 500)
-            guard let entry = entries[run.key.job], Self.admits(form, "logStatus", status) else {
+            guard let entry = entries[run.key.job], Self.matchesNumber(form, "logStatus", status) else {
                 return nil
             }
             return [
@@ -115,35 +115,35 @@ extension XXLJobForms {
                 let wall = time.advanced(by: .seconds(zones.offset(at: time, in: zone) ?? 0))
                 return String(wall.description.prefix(19).replacing("T", with: " "))
             }
-        return XXLJobEndpoint.reply(.of(times)).leavingOut(job.leftOut)
+        return XXLJobEndpoint.reply(.of(times)).reportingIgnored(job.leftOut)
     }
 
-    static func fits(_ row: Value, _ form: Value, _ fields: [String]) -> Bool {
+    static func matchesText(_ row: Value, _ form: Value, _ fields: [String]) -> Bool {
         fields.allSatisfy { form.text($0).isEmpty || row.text($0).contains(form.text($0)) }
     }
 
     /// Pages `rows`, already filtered by `filters`, in the format that matches the request's
     /// fields.
     static func page(_ rows: [Value], _ form: Value, filters: [String]) -> HTTPResponse {
-        let page = Value.array(Array(rows[shown(of: rows.indices, form)]))
+        let page = Value.array(Array(rows[pageRange(of: rows.indices, form)]))
         let total = Value.of(rows.count)
         let response =
             form["offset"] != nil || form["pagesize"] != nil
             ? XXLJobEndpoint.reply(["total": total, "data": page])
             : .json(["recordsTotal": total, "recordsFiltered": total, "data": page])
-        return response.leavingOut(
+        return response.reportingIgnored(
             form.fields(besides: filters + ["offset", "pagesize", "start", "length"])
         )
     }
 
-    private static func shown(of all: Range<Int>, _ form: Value) -> Range<Int> {
+    private static func pageRange(of all: Range<Int>, _ form: Value) -> Range<Int> {
         let start = UInt32(form.text("offset")) ?? UInt32(form.text("start")) ?? 0
         let length = UInt32(form.text("pagesize")) ?? UInt32(form.text("length")) ?? 10
         return all.dropFirst(Int(start)).prefix(Int(length))
     }
 
     /// Whether `number` passes a numeric filter, in which zero or less matches everything.
-    private static func admits(_ form: Value, _ field: String, _ number: Int?) -> Bool {
+    private static func matchesNumber(_ form: Value, _ field: String, _ number: Int?) -> Bool {
         Int(form.text(field)).map { $0 <= 0 || $0 == number } ?? true
     }
 

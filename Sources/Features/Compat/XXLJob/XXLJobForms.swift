@@ -15,10 +15,10 @@ struct XXLJobForms: Sendable {
 
     let member: CompatMember
 
-    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+    func respond(_ call: CompatCall) async throws(Problem) -> HTTPResponse {
         let form = Self.form(of: call.request)
         // The query is part of the form, whose ignored fields each response reports itself.
-        call.account.obey(call.request.query.map(\.name))
+        call.tracker.markUsed(call.request.query.map(\.name))
         let path = call.path.joined(separator: "/")
         if ["logout", "auth/logout"].contains(path) {
             return Self.reply(withCookie: "; Max-Age=0")
@@ -33,33 +33,33 @@ struct XXLJobForms: Sendable {
         case "joblog/pageList": return try await listRuns(jobs, form, caller)
         case "jobinfo/nextTriggerTime": return try await nextTimes(form, caller)
         case _ where call.path.count != 2 || !["GET", "POST"].contains(call.request.method):
-            throw call.unknown
+            throw call.unknownCall
         case _ where call.path[0] == "jobgroup":
-            return try await answerOfGroups(call, form, jobs, caller)
+            return try await respondForGroups(call, form, jobs, caller)
         case "jobinfo/add", "jobinfo/insert":
             // Pick an id far above those of imported jobs.
             let id = 1 << 30 + Int(SecureRandom.seed() >> 34)
             let left = try await put(form.with(["id": .of(id)]), over: nil, among: jobs, caller)
-            return XXLJobEndpoint.reply(.string("\(id)")).leavingOut(left)
+            return XXLJobEndpoint.reply(.string("\(id)")).reportingIgnored(left)
         case "jobinfo/update":
             let entry = try Self.named(by: form, jobs).first
-            return XXLJobEndpoint.reply().leavingOut(
+            return XXLJobEndpoint.reply().reportingIgnored(
                 try await put(form, over: entry, among: jobs, caller)
             )
         case _ where call.path[0] == "jobinfo":
             for entry in try Self.named(by: form, jobs) {
-                try await act(call, on: entry, form, caller)
+                try await performAction(call, on: entry, form, caller)
             }
             let known =
                 ["id", "ids[]"]
                 + (path == "jobinfo/trigger" ? ["executorParam", "addressList"] : [])
-            return XXLJobEndpoint.reply().leavingOut(form.fields(besides: known))
-        case _: throw call.unknown
+            return XXLJobEndpoint.reply().reportingIgnored(form.fields(besides: known))
+        case _: throw call.unknownCall
         }
     }
 
-    private func act(
-        _ call: ForeignCall,
+    private func performAction(
+        _ call: CompatCall,
         on entry: Entry,
         _ form: Value,
         _ caller: Caller
@@ -84,20 +84,20 @@ struct XXLJobForms: Sendable {
                 throw Refusals.compat.executorFieldsTooLarge()
             }
             _ = try await operations.start(name, inputs: inputs, as: caller)
-        case _: throw call.unknown
+        case _: throw call.unknownCall
         }
     }
 
     // MARK: Who asks, and what
 
     /// Logs in with the token in the URL, or else treats the password as a token.
-    private func logIn(_ call: ForeignCall, _ form: Value) async throws(Problem) -> HTTPResponse {
+    private func logIn(_ call: CompatCall, _ form: Value) async throws(Problem) -> HTTPResponse {
         var signed = call
         signed.key = call.key ?? form.text("password")
         _ = try await member.reader(of: signed)
         return Self.reply(
             withCookie: call.key == nil ? PercentCoding.encode(form.text("password")) : "key"
-        ).leavingOut(form.fields(besides: ["userName", "password"]))
+        ).reportingIgnored(form.fields(besides: ["userName", "password"]))
     }
 
     private static func reply(withCookie value: String) -> HTTPResponse {

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let compat = CompatRefusals()
+    package static let compat = CompatProblems()
 }
 
 /// Compatibility errors, mostly returned in the other protocol's format and without their code.
-package final class CompatRefusals: Catalogue {
+package final class CompatProblems: Catalogue {
     package let noSuchEndpoint = Refusal<String>(
         "no-such-endpoint",
         .notFound,
@@ -86,7 +86,7 @@ package final class CompatRefusals: Catalogue {
         .badRequest,
         "The body is no list of callbacks."
     )
-    package let callbackNodeSilent = Refusal<String>(
+    package let callbackNodeUnreachable = Refusal<String>(
         "callback-node-silent",
         .nodeDown,
         "{node} does not answer; call again."
