@@ -20,7 +20,7 @@ enum ScheduleChecks {
             let instant = Instant(unixMilliseconds: extreme)
             _ = (schedule.next(after: instant), schedule.previous(before: instant))
         }
-        check(!schedule.words.isEmpty, "no words")
+        check(!schedule.summary.isEmpty, "no words")
         let random = Int64(SeededGenerator.mixed(chance) % 7_258_118_400_000)
         let instants =
             seconds.map { Instant(unixSeconds: $0) } + [Instant(unixMilliseconds: random)]

@@ -5,7 +5,7 @@ internal import Vocabulary
 /// A calendar, its blackouts and jitter, applied in this order; most schedules have none.
 final class Restriction: Sendable {
     let calendar: CalendarRule?
-    let closures: Closures
+    let blackouts: ExcludedPeriods
     /// Added to every fire, unless there are ``periods``.
     let delay: Duration
     /// Empty unless the jitter has been edited.
@@ -13,12 +13,12 @@ final class Restriction: Sendable {
     /// The members of a schedule list; if present, they supply the fire times instead of the
     /// timing.
     let alternatives: [Schedule]
-    /// The bounds, kept for descriptions; `closures` is what enforces them.
+    /// The bounds, kept for descriptions; `blackouts` is what enforces them.
     let bounds: ScheduleBounds
 
     init(
         calendar: CalendarRule?,
-        closures: Closures,
+        blackouts: ExcludedPeriods,
         delay: Duration,
         periods: [DelayPeriod] = [],
         alternatives: [Schedule] = [],
@@ -27,7 +27,7 @@ final class Restriction: Sendable {
         self.bounds = bounds
         self.alternatives = alternatives
         self.calendar = calendar
-        self.closures = closures
+        self.blackouts = blackouts
         self.delay = delay
         self.periods = periods
     }
@@ -42,15 +42,15 @@ final class Restriction: Sendable {
         delay: Duration
     ) throws(ScheduleError) {
         if case .every = timing, calendar?.shift != nil { throw .shiftedGrid }
-        let closures = calendar.map { Closures($0.blackouts, in: zone) } ?? Closures()
-        self.init(calendar: calendar, closures: closures, delay: delay)
+        let blackouts = calendar.map { ExcludedPeriods($0.blackouts, in: zone) } ?? ExcludedPeriods()
+        self.init(calendar: calendar, blackouts: blackouts, delay: delay)
     }
 
     /// Copies `other`, or starts empty if it is `nil`, and sets the delay.
     convenience init(like other: Restriction?, delay: Duration, periods: [DelayPeriod] = []) {
         self.init(
             calendar: other?.calendar,
-            closures: other?.closures ?? Closures(),
+            blackouts: other?.blackouts ?? ExcludedPeriods(),
             delay: delay,
             periods: periods,
             alternatives: other?.alternatives ?? [],
@@ -69,11 +69,11 @@ final class Restriction: Sendable {
         let end = bounds.last?.seconds(in: zone).upperBound ?? ever.upperBound
         // Each member of a schedule list applies the blackouts itself.
         let calendar = other?.alternatives.isEmpty == true ? other?.calendar : nil
-        var closures = Closures(calendar?.blackouts ?? [], in: zone)
-        closures.add([(.min..<start).clamped(to: ever), (end..<Int64.max).clamped(to: ever)])
+        var blackouts = ExcludedPeriods(calendar?.blackouts ?? [], in: zone)
+        blackouts.add([(.min..<start).clamped(to: ever), (end..<Int64.max).clamped(to: ever)])
         self.init(
             calendar: other?.calendar,
-            closures: closures,
+            blackouts: blackouts,
             delay: other?.delay ?? .zero,
             periods: other?.periods ?? [],
             alternatives: other?.alternatives ?? [],
@@ -82,27 +82,27 @@ final class Restriction: Sendable {
     }
 
     func next(after instant: Instant, of timing: Timing, by clock: WallClock) -> Instant? {
-        var start = earlier(instant)
+        var start = removingDelay(instant)
         while let fire = ruledNext(after: start, of: timing, by: clock) {
-            guard let period = closures.period(at: fire.unixSeconds) else { return later(fire) }
+            guard let period = blackouts.period(at: fire.unixSeconds) else { return addingDelay(fire) }
             start = Instant(unixMilliseconds: period.upperBound * 1_000 - 1)
         }
         return nil
     }
 
     func previous(before instant: Instant, of timing: Timing, by clock: WallClock) -> Instant? {
-        var start = earlier(instant)
+        var start = removingDelay(instant)
         while let fire = ruledPrevious(before: start, of: timing, by: clock) {
-            guard let period = closures.period(at: fire.unixSeconds) else { return later(fire) }
+            guard let period = blackouts.period(at: fire.unixSeconds) else { return addingDelay(fire) }
             start = Instant(unixSeconds: period.lowerBound)
         }
         return nil
     }
 
     func count(in instants: Range<Instant>, of timing: Timing, by clock: WallClock) -> Int {
-        let range = earlier(instants.lowerBound)..<earlier(instants.upperBound)
+        let range = removingDelay(instants.lowerBound)..<removingDelay(instants.upperBound)
         let seconds = range.lowerBound.unixSeconds..<range.upperBound.secondsRoundedUp
-        return closures.parts(in: seconds).reduce(ruledCount(in: range, of: timing, by: clock)) {
+        return blackouts.overlaps(in: seconds).reduce(ruledCount(in: range, of: timing, by: clock)) {
             sum,
             part in
             let closed =
@@ -137,15 +137,15 @@ final class Restriction: Sendable {
 
     private func ruledCount(in range: Range<Instant>, of timing: Timing, by clock: WallClock) -> Int
     {
-        guard alternatives.isEmpty else { return alternatives.countOnce(in: range) }
+        guard alternatives.isEmpty else { return alternatives.countDistinct(in: range) }
         guard let calendar else { return timing.count(in: range, by: clock) }
         return timing.count(in: range, by: clock, under: calendar)
     }
 
-    private func later(_ fire: Instant) -> Instant { fire.advanced(by: delay) }
+    private func addingDelay(_ fire: Instant) -> Instant { fire.advanced(by: delay) }
 
     /// `instant` with the jitter subtracted, clamped so that no arithmetic overflows.
-    private func earlier(_ instant: Instant) -> Instant {
+    private func removingDelay(_ instant: Instant) -> Instant {
         let bounds: ClosedRange<Int64> = -1_000_000...Grid.last * 2
         let bounded = min(max(instant.unixMilliseconds, bounds.lowerBound), bounds.upperBound)
         return Instant(unixMilliseconds: bounded - delay.milliseconds)
@@ -155,7 +155,7 @@ final class Restriction: Sendable {
 extension Restriction: Equatable {
     static func == (lhs: Restriction, rhs: Restriction) -> Bool {
         lhs === rhs
-            || lhs.calendar == rhs.calendar && lhs.closures == rhs.closures
+            || lhs.calendar == rhs.calendar && lhs.blackouts == rhs.blackouts
                 && lhs.delay == rhs.delay && lhs.periods == rhs.periods
                 && lhs.alternatives == rhs.alternatives
     }

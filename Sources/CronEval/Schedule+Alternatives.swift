@@ -30,15 +30,15 @@ extension [Schedule] {
     /// The number of distinct fire times of these schedules in `range`.
     ///
     /// - Complexity: O(fire times of all but the most frequent schedule).
-    func countOnce(in range: Range<Instant>) -> Int {
+    func countDistinct(in range: Range<Instant>) -> Int {
         let ranked = map { (schedule: $0, count: $0.count(in: range)) }.sorted {
             $0.count > $1.count
         }
         var total = ranked.first?.count ?? 0
-        for place in ranked.indices.dropFirst() {
+        for index in ranked.indices.dropFirst() {
             var last = range.lowerBound.advanced(by: .milliseconds(-1))
-            while let fire = ranked[place].schedule.next(after: last), fire < range.upperBound {
-                if !ranked[..<place].contains(where: { $0.schedule.fires(at: fire) }) { total += 1 }
+            while let fire = ranked[index].schedule.next(after: last), fire < range.upperBound {
+                if !ranked[..<index].contains(where: { $0.schedule.fires(at: fire) }) { total += 1 }
                 last = fire
             }
         }

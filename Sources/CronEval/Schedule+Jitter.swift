@@ -65,8 +65,8 @@ extension Schedule {
             // Delays often differ by whole seconds, so two scheduled times could get the same fire
             // time. While a longer delay still has fire times, add a fraction of a second to the
             // shorter one.
-            let rivals = earlier.filter { ($0.delay - delay).milliseconds.isMultiple(of: 1_000) }
-            let shared = rivals.map { $0.through.advanced(by: $0.delay - delay) }.max() ?? start
+            let colliding = earlier.filter { ($0.delay - delay).milliseconds.isMultiple(of: 1_000) }
+            let shared = colliding.map { $0.through.advanced(by: $0.delay - delay) }.max() ?? start
             let extra = 1 + (earlier.last?.through.unixMilliseconds ?? 0) % 997
             for (end, delay) in [(min(shared, end), delay + .milliseconds(extra)), (end, delay)]
             where end > start {

@@ -65,7 +65,7 @@ package struct Schedule: Equatable, Sendable {
                 )
                 return
             }
-            self = try Self.elaborate(
+            self = try Self.parseFully(
                 text: text,
                 zone: zone,
                 zones: zones,
@@ -91,7 +91,7 @@ package struct Schedule: Equatable, Sendable {
     ///
     /// It is a separate function so that the fast path can build its result in place.
     @inline(never)
-    private static func elaborate(
+    private static func parseFully(
         text: String,
         zone: String,
         zones: borrowing ZoneCatalog,
@@ -126,7 +126,7 @@ package struct Schedule: Equatable, Sendable {
                 delay: Spread.delay(upTo: jitter, seed: seed)
             )
         }
-        if let calendar, timing.isClosed(by: clock, under: calendar) {
+        if let calendar, timing.hasNoAllowedDay(by: clock, under: calendar) {
             warnings.insert(.neverFires)
         }
         return Self(
@@ -165,7 +165,7 @@ package struct Schedule: Equatable, Sendable {
             clock: all[0].clock,
             restriction: Restriction(
                 calendar: all[0].restriction?.calendar,
-                closures: Closures(),
+                blackouts: ExcludedPeriods(),
                 delay: delay,
                 alternatives: all
             ),

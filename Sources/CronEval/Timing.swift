@@ -27,7 +27,7 @@ extension Timing {
 extension Timing {
     func next(after instant: Instant, by clock: WallClock) -> Instant? {
         switch self {
-        case .fields(let pattern): pattern.walls.next(after: instant, by: clock)
+        case .fields(let pattern): pattern.wallTimes.next(after: instant, by: clock)
         case .every(let grid): grid.first(after: instant)
         case .at(let only): only > instant ? only : nil
         }
@@ -35,7 +35,7 @@ extension Timing {
 
     func previous(before instant: Instant, by clock: WallClock) -> Instant? {
         switch self {
-        case .fields(let pattern): pattern.walls.previous(before: instant, by: clock)
+        case .fields(let pattern): pattern.wallTimes.previous(before: instant, by: clock)
         case .every(let grid): grid.last(before: instant)
         case .at(let only): only < instant ? only : nil
         }
@@ -43,7 +43,7 @@ extension Timing {
 
     func count(in instants: Range<Instant>, by clock: WallClock) -> Int {
         switch self {
-        case .fields(let pattern): pattern.walls.count(in: instants, by: clock)
+        case .fields(let pattern): pattern.wallTimes.count(in: instants, by: clock)
         case .every(let grid): grid.count(in: instants)
         case .at(let only): instants.contains(only) ? 1 : 0
         }
@@ -59,11 +59,11 @@ extension Timing {
     ) -> Instant? {
         switch self {
         case .fields(let pattern):
-            calendar.walls(of: pattern).next(after: instant, by: clock)
+            calendar.wallTimes(of: pattern).next(after: instant, by: clock)
         case .every(let grid):
-            RuledGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).first(after: instant)
+            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).first(after: instant)
         case .at(let only):
-            calendar.place(of: only, in: clock.zone).flatMap { $0 > instant ? $0 : nil }
+            calendar.adjustedTime(of: only, in: clock.zone).flatMap { $0 > instant ? $0 : nil }
         }
     }
 
@@ -74,12 +74,12 @@ extension Timing {
     ) -> Instant? {
         switch self {
         case .fields(let pattern):
-            calendar.walls(of: pattern).previous(before: instant, by: clock)
+            calendar.wallTimes(of: pattern).previous(before: instant, by: clock)
         case .every(let grid):
-            RuledGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone)
+            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone)
                 .last(before: instant)
         case .at(let only):
-            calendar.place(of: only, in: clock.zone).flatMap { $0 < instant ? $0 : nil }
+            calendar.adjustedTime(of: only, in: clock.zone).flatMap { $0 < instant ? $0 : nil }
         }
     }
 
@@ -90,19 +90,19 @@ extension Timing {
     ) -> Int {
         switch self {
         case .fields(let pattern):
-            calendar.walls(of: pattern).count(in: instants, by: clock)
+            calendar.wallTimes(of: pattern).count(in: instants, by: clock)
         case .every(let grid):
-            RuledGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).count(in: instants)
+            FilteredGrid(grid: grid, allowed: calendar.allowed, zone: clock.zone).count(in: instants)
         case .at(let only):
-            calendar.place(of: only, in: clock.zone).map(instants.contains) == true ? 1 : 0
+            calendar.adjustedTime(of: only, in: clock.zone).map(instants.contains) == true ? 1 : 0
         }
     }
 
     /// Whether `calendar` leaves no day to fire on.
-    func isClosed(by clock: WallClock, under calendar: CalendarRule) -> Bool {
+    func hasNoAllowedDay(by clock: WallClock, under calendar: CalendarRule) -> Bool {
         switch self {
         case .fields(let pattern):
-            calendar.walls(of: pattern).dates.first(atOrAfter: DayBounds.first) == nil
+            calendar.wallTimes(of: pattern).dates.first(atOrAfter: DayBounds.first) == nil
         case .every, .at:
             next(after: Instant(unixSeconds: -1), by: clock, under: calendar) == nil
         }
@@ -110,13 +110,13 @@ extension Timing {
 }
 
 extension CalendarRule {
-    func walls(of pattern: FieldPattern) -> WallTimes<RuledDates> {
-        let dates = RuledDates(pattern: pattern.dates, allowed: allowed, shift: shift)
+    func wallTimes(of pattern: FieldPattern) -> WallTimes<FilteredDates> {
+        let dates = FilteredDates(pattern: pattern.dates, allowed: allowed, shift: shift)
         return WallTimes(times: pattern.times, dates: dates)
     }
 
     /// Applies the calendar to one fire time, which is kept, moved to another day, or dropped.
-    fileprivate func place(of instant: Instant, in zone: TimeZoneRules) -> Instant? {
+    fileprivate func adjustedTime(of instant: Instant, in zone: TimeZoneRules) -> Instant? {
         let wall = instant.unixSeconds + Int64(zone.offsetInSeconds(at: instant))
         let day = wall.floorDivided(by: 86_400)
         if allowed.contains(day) { return instant }

@@ -180,7 +180,7 @@ extension NodeParts {
         let former = zones.release
         let news = watch.renewal(found: ZoneInfoFiles.version, at: SystemClock.monotonic)
         guard let release = news else { return }
-        zones.renew(to: release)
+        zones.reset(to: release)
         await dispatcher.renewZones()
         await gossip.setZoneData(release, missing: zones.missing)
         log.info("tzdata.renewed", ["from": former, "to": release])

@@ -63,7 +63,7 @@ import Vocabulary
 
     @Test func `says so in its words`() throws {
         let schedule = try schedule("0 3 * * *", "2027-01-01", "2027-02-01")
-        #expect(schedule.words == "at 03:00 every day, from 2027-01-01, through 2027-02-01")
+        #expect(schedule.summary == "at 03:00 every day, from 2027-01-01, through 2027-02-01")
         #expect(schedule.explanation(at: .epoch, in: .chinese).sentence.hasSuffix("2027-02-01 止"))
     }
 

@@ -44,7 +44,7 @@ import Vocabulary
                 )
                 accepted += 1
                 let time = Instant(unixMilliseconds: Int64.random(in: .min ... .max, using: &dice))
-                _ = (schedule.next(after: time), schedule.previous(before: time), schedule.words)
+                _ = (schedule.next(after: time), schedule.previous(before: time), schedule.summary)
             } catch {
                 let end = error.column - 1 + error.length
                 #expect(error.column >= 1 && end <= text.utf8.count, "\(text): \(error)")

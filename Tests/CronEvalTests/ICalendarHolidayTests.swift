@@ -57,10 +57,10 @@ import Vocabulary
                 """
         )
         #expect(
-            file.events.map(\.mark) == [.holiday, .workday, .workday, .holiday, .workday, nil]
+            file.events.map(\.marker) == [.holiday, .workday, .workday, .holiday, .workday, nil]
         )
         func days(_ mark: AllDayEvent.Mark) -> [CalendarDays] {
-            file.events.filter { $0.mark == mark }.flatMap(\.days).map { .once($0) }
+            file.events.filter { $0.marker == mark }.flatMap(\.days).map { .once($0) }
         }
         let workdays = DayCalendar(
             weekdays: DayCalendar.workweek,

@@ -19,7 +19,7 @@ import Vocabulary
         let slow = Result { () throws(ScheduleError) in try newYork(thorough(text)) }
         switch (quick, slow) {
         case (.success(let quick), .success(let slow)):
-            #expect(quick.words == slow.words, "\(text)")
+            #expect(quick.summary == slow.summary, "\(text)")
             #expect(quick.warnings == slow.warnings, "\(text)")
             // An hour before clocks go forward, and before they go back.
             for second: Int64 in [1_772_949_600, 1_793_505_600] {

@@ -38,7 +38,7 @@ private struct CountedDates<Dates: DateSource>: DateSource {
             Issue.record("\(text) has no fields")
             return 0
         }
-        let dates = CountedDates(dates: rule.walls(of: pattern).dates)
+        let dates = CountedDates(dates: rule.wallTimes(of: pattern).dates)
         let walls = WallTimes(times: pattern.times, dates: dates)
         var most = 0
         for time in stride(from: Int64(0), to: 84_000 * 86_400, by: 1_037 * 86_400 + 4_711) {

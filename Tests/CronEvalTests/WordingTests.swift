@@ -131,7 +131,7 @@ import Vocabulary
         let report = try Self.schedules.map { text in
             let schedule = try Schedule(text)
             let warnings = schedule.warnings.map { "    \($0.code): \($0)\n" }.joined()
-            return "\(text)\n    \(schedule.words)\n\(warnings)"
+            return "\(text)\n    \(schedule.summary)\n\(warnings)"
         }
         try expectGolden(report.joined(), named: "words.txt")
     }

@@ -35,7 +35,7 @@ import Workers
         Reasons.jobs, Reasons.store,
         Reasons.messages, Reasons.obstacles, Reasons.omissions, Reasons.remedies, Reasons.requests,
         Reasons.results,
-        Reasons.scheduleFaults, Reasons.schedules,
+        Reasons.scheduleErrors, Reasons.schedules,
         Reasons.skips, Reasons.steps, Reasons.tasks, Reasons.timers, Reasons.troubles,
         Reasons.sentences, Reasons.waits, Reasons.warnings, Reasons.why,
     ]

@@ -58,7 +58,7 @@ import Vocabulary
 
     @Test func `an instant that a calendar took out is told from those it left`() throws {
         let since = try at("2025-01-01T00:00:00Z")
-        let calendars = ["cn-workdays": DatedCalendar(present: try workdays(), since: since)]
+        let calendars = ["cn-workdays": DatedCalendar(current: try workdays(), since: since)]
         let timeline = try timeline(CalendarUse(only: "cn-workdays"), calendars)
         let festival = try at("2026-02-17T01:00:00Z")
         #expect(timeline.bareInstant(atOrBefore: festival) == festival)
@@ -83,8 +83,8 @@ import Vocabulary
         freeze.periods = [try CalendarPeriod(parsing: "2026-06-01T08:00..2026-06-01T10:00")]
         let since = try at("2025-01-01T00:00:00Z")
         let calendars = [
-            "cn-workdays": DatedCalendar(present: try workdays(), since: since),
-            "freeze": DatedCalendar(present: freeze, since: since),
+            "cn-workdays": DatedCalendar(current: try workdays(), since: since),
+            "freeze": DatedCalendar(current: freeze, since: since),
         ]
         let use = CalendarUse(only: "cn-workdays", except: ["freeze"], shift: .next)
         let timeline = try timeline(use, calendars)
@@ -108,7 +108,7 @@ import Vocabulary
         let edit = try at("2026-03-01T00:00:00Z")
         let calendars = [
             "c": DatedCalendar(
-                present: DayCalendar(weekdays: 0),
+                current: DayCalendar(weekdays: 0),
                 eras: [DatedCalendar.Era(calendar: try workdays(), until: edit)],
                 since: try at("2026-02-10T00:00:00Z")
             )

@@ -28,7 +28,7 @@ import Vocabulary
             revision: Revision(epoch: 1, sequence: revision),
             digest: Digest(high: revision, low: isIn ? 1 : 0),
             calendar: DatedCalendar(
-                present: day(isIn),
+                current: day(isIn),
                 eras: eras.map {
                     DatedCalendar.Era(calendar: day($0.isIn), until: Transcript.instant($0.until))
                 },

@@ -40,7 +40,7 @@ import Vocabulary
         }
         #expect(hours() == [11, 11])
         isNew.withLock { $0 = true }
-        zones.renew(to: "b")
+        zones.reset(to: "b")
         library.renew()
         #expect(zones.release == "b" && hours() == [17, 17])
     }

@@ -115,14 +115,14 @@ struct SpanCompiler {
             return append(nil, stretch, through: stretch.through)
         }
         let named = use.names.compactMap { calendars[$0, in: tenant] }
-        let pieces = use.pieces(
+        let pieces = use.spans(
             after: start,
             through: stretch.through,
             of: named.map(\.calendar)
         )
         for piece in pieces {
             var schedule: ScheduleLibrary.Index?
-            if let places = piece.places {
+            if let places = piece.versions {
                 let states = zip(named, places).map {
                     ScheduleLibrary.RuleKey.State(digest: $0.digest, place: $1)
                 }

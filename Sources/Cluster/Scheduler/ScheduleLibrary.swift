@@ -45,7 +45,7 @@ struct ScheduleLibrary: Sendable {
         let key: Key
         let rule: CalendarRule?
         /// The `H` fields that vary by job; `nil` if all jobs share one compiled schedule.
-        let dials: SpreadDials?
+        let dials: HashTerms?
         /// The index in `compiled` for each combination of `H` values, or -1.
         ///
         /// Empty if there are too many combinations to cache.
@@ -57,13 +57,13 @@ struct ScheduleLibrary: Sendable {
         func place(for seed: JobSeed) -> Int? {
             guard let dials else { return 0 }
             guard !places.isEmpty else { return nil }
-            let place = places[Int(dials.setting(after: seed.hash))]
+            let place = places[Int(dials.variant(after: seed.hash))]
             return place < 0 ? nil : Int(place)
         }
 
         mutating func keep(_ schedule: Schedule, for seed: JobSeed) -> Int? {
             guard let dials, !places.isEmpty else { return nil }
-            places[Int(dials.setting(after: seed.hash))] = Int32(compiled.count)
+            places[Int(dials.variant(after: seed.hash))] = Int32(compiled.count)
             compiled.append(Compiled(schedule))
             return compiled.count - 1
         }
@@ -147,7 +147,7 @@ struct ScheduleLibrary: Sendable {
         let rule = calendar.map { ruleShelves[$0.key]?.rule ?? $0.rule() }
         // Whether a schedule parses does not depend on the seed.
         let schedule = try compile(key, rule, seed: "")
-        var cache = Cache(key: key, rule: rule, dials: try SpreadDials(of: text))
+        var cache = Cache(key: key, rule: rule, dials: try HashTerms(of: text))
         if let count = cache.dials?.count, count <= Self.settingLimit {
             cache.places = Array(repeating: -1, count: Int(count))
         } else if cache.dials == nil {
@@ -241,7 +241,7 @@ struct ScheduleLibrary: Sendable {
     ///
     /// Jobs with the same number are always due at the same time.
     func setting(_ index: Index, for hash: StableHash) -> Int {
-        caches[index]?.dials.map { Int($0.setting(after: hash)) } ?? 0
+        caches[index]?.dials.map { Int($0.variant(after: hash)) } ?? 0
     }
 
     func settings(of index: Index) -> Int { caches[index]?.places.count ?? 0 }

@@ -22,7 +22,7 @@ package struct JobSchedules: Sendable {
         if let use = job.spec.rules.calendar {
             let found = try await calendars.all(of: use, in: record.key.tenant)
             guard found.count == use.names.count else { return nil }
-            rule = use.rule(use.names.compactMap { found[$0]?.present })
+            rule = use.rule(use.names.compactMap { found[$0]?.current })
         }
         return job.schedule(uid: record.uid, under: rule, in: zones)
     }

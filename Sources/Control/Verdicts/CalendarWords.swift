@@ -23,7 +23,7 @@ package enum CalendarWords {
         let allowed = use.rule(calendars.map(\.calendar)).allowed
         return calendars.enumerated().map { index, entry in
             let isOnly = index == 0 && use.only != nil
-            switch entry.calendar.finding(at: named, in: zone) {
+            switch entry.calendar.match(at: named, in: zone) {
             case .day(let date):
                 let end = isOnly ? Reasons.why.dayAllowed() : fate(date, use.shift, allowed)
                 return Reasons.why.calendarDay(entry.name, weekday(of: date), date, true, end)

@@ -15,16 +15,16 @@ package enum CalendarDays: Hashable, Sendable {
     ///   backward.
     package init(parsing text: String) throws(CalendarError) {
         let parts = text.split(separator: "..", omittingEmptySubsequences: false)
-        guard let first = parts.first, parts.count <= 2 else { throw .noDays(text) }
+        guard let first = parts.first, parts.count <= 2 else { throw .invalidDays(text) }
         let last = parts[parts.count - 1]
         if let from = CivilDate(text: first), let through = CivilDate(text: last) {
             guard from <= through else { throw .backwardDays(text) }
-            guard from.year >= 1970, through.year <= YearSet.last else { throw .noDays(text) }
+            guard from.year >= 1970, through.year <= YearSet.last else { throw .invalidDays(text) }
             self = .once(from...through)
         } else if let from = MonthDay(text: first), let through = MonthDay(text: last) {
             self = .yearly(from: from, through: through)
         } else {
-            throw .noDays(text)
+            throw .invalidDays(text)
         }
     }
 

@@ -9,7 +9,7 @@ package struct CalendarError: Error, Hashable, Sendable {
         self.message = message
     }
 
-    static func noDays(_ text: String) -> Self {
+    static func invalidDays(_ text: String) -> Self {
         Self(
             """
             "\(text.quotable)" names no days from 1970 to 2199. Write 2026-02-17, \
@@ -22,7 +22,7 @@ package struct CalendarError: Error, Hashable, Sendable {
         Self("\"\(text.quotable)\" runs backward. Write the earlier date first")
     }
 
-    static func noPeriod(_ text: String) -> Self {
+    static func invalidPeriod(_ text: String) -> Self {
         Self(
             """
             "\(text.quotable)" is no period. Write 2026-12-20T18:00..2027-01-03T06:00, on the wall \

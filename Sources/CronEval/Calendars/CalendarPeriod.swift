@@ -10,11 +10,11 @@ package struct CalendarPeriod: Hashable, Sendable {
     ///
     /// - Throws: An error that quotes `text` if it is malformed or does not end after it begins.
     package init(parsing text: String) throws(CalendarError) {
-        let parts = text.split(separator: "..", omittingEmptySubsequences: false)
+        let overlaps = text.split(separator: "..", omittingEmptySubsequences: false)
         // With one local and one absolute time, their order would depend on the zone.
-        guard parts.count == 2, let from = Moment(parts[0]), let until = Moment(parts[1]),
-            from.isOnWall == until.isOnWall
-        else { throw .noPeriod(text) }
+        guard overlaps.count == 2, let from = Moment(overlaps[0]), let until = Moment(overlaps[1]),
+            from.isWallClock == until.isWallClock
+        else { throw .invalidPeriod(text) }
         guard from.seconds(in: .utc) < until.seconds(in: .utc) else { throw .backwardPeriod(text) }
         self.text = text
         self.from = from
@@ -34,7 +34,7 @@ extension CalendarPeriod: CustomStringConvertible {
 }
 
 /// Periods in which nothing fires, in UTC seconds.
-struct Closures: Equatable, Sendable {
+struct ExcludedPeriods: Equatable, Sendable {
     /// Sorted, disjoint ranges.
     private var ranges: [Range<Int64>] = []
 
@@ -72,7 +72,7 @@ struct Closures: Equatable, Sendable {
     }
 
     /// The parts of the periods that lie in `seconds`.
-    func parts(in seconds: Range<Int64>) -> [Range<Int64>] {
+    func overlaps(in seconds: Range<Int64>) -> [Range<Int64>] {
         ranges.map { $0.clamped(to: seconds) }.filter { !$0.isEmpty }
     }
 }

@@ -16,15 +16,15 @@ package struct DatedCalendar: Hashable, Sendable {
     }
 
     /// The current version.
-    package let present: DayCalendar
+    package let current: DayCalendar
     /// The earlier versions, in strictly ascending order of time.
     package let eras: [Era]
     /// The last instant at which the calendar did not exist yet.
     package let since: Instant
 
     /// Creates a dated calendar, dropping eras that are out of order.
-    package init(present: DayCalendar, eras: [Era] = [], since: Instant) {
-        self.present = present
+    package init(current: DayCalendar, eras: [Era] = [], since: Instant) {
+        self.current = current
         self.since = since
         var kept: [Era] = []
         for era in eras where era.until > kept.last?.until ?? .startOfTime { kept.append(era) }
@@ -34,14 +34,14 @@ package struct DatedCalendar: Hashable, Sendable {
     /// The index of the version in effect at `instant`, or `nil` if the calendar did not exist.
     ///
     /// Equal bodies give equal indexes, regardless of when their calendars were created.
-    package func place(at instant: Instant) -> Int? {
+    package func versionIndex(at instant: Instant) -> Int? {
         guard instant > since else { return nil }
         return eras.firstIndex { instant <= $0.until } ?? eras.count
     }
 
-    /// The version at an index returned by ``place(at:)``.
+    /// The version at an index returned by ``versionIndex(at:)``.
     package subscript(place: Int) -> DayCalendar {
-        place < eras.count ? eras[place].calendar : present
+        versionIndex < eras.count ? eras[versionIndex].calendar : current
     }
 
     /// The instants after which the calendar's content changed, oldest first.
@@ -49,15 +49,15 @@ package struct DatedCalendar: Hashable, Sendable {
 }
 
 /// A time span in which none of the calendars of a `CalendarUse` changed.
-package struct CalendarPiece: Equatable, Sendable {
+package struct CalendarSpan: Equatable, Sendable {
     /// Each calendar's version index, in the order of ``CalendarUse/names``; `nil` if one was
     /// missing.
-    package let places: [Int]?
+    package let versions: [Int]?
     /// The last instant of the stretch.
     package let through: Instant
 
-    package init(places: [Int]?, through: Instant) {
-        self.places = places
+    package init(versions: [Int]?, through: Instant) {
+        self.versions = versions
         self.through = through
     }
 }
@@ -66,16 +66,16 @@ extension CalendarUse {
     /// Splits `(after, through]` at each change of one of `calendars`, oldest first.
     ///
     /// `calendars` must match ``names`` in order.
-    package func pieces(
+    package func spans(
         after: Instant,
         through: Instant,
         of calendars: [DatedCalendar]
-    ) -> [CalendarPiece] {
+    ) -> [CalendarSpan] {
         let changes = Set(calendars.flatMap(\.changes)).filter { after < $0 && $0 < through }
         return (changes.sorted() + [through]).map { end in
-            let places = calendars.compactMap { $0.place(at: end) }
-            return CalendarPiece(
-                places: places.count == calendars.count ? places : nil,
+            let versions = calendars.compactMap { $0.versionIndex(at: end) }
+            return CalendarSpan(
+                versions: versions.count == calendars.count ? versions : nil,
                 through: end
             )
         }

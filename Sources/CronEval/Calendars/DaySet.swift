@@ -32,7 +32,7 @@ package struct DaySet: Equatable, Sendable {
         self.init()
         let weekdays = weekdays & DayPattern.allWeekdays
         let pattern = DayPattern(days: 0, weekdays: weekdays, needsBoth: false)
-        for place in masks.indices { masks[place] = pattern.mask(in: Self.month(at: place)) }
+        for index in masks.indices { masks[index] = pattern.mask(in: Self.month(at: index)) }
     }
 
     package func contains(_ date: CivilDate) -> Bool {
@@ -49,11 +49,11 @@ package struct DaySet: Equatable, Sendable {
     }
 
     package mutating func formUnion(_ other: Self) {
-        for place in masks.indices { masks[place] |= other.masks[place] }
+        for index in masks.indices { masks[index] |= other.masks[index] }
     }
 
     package mutating func subtract(_ other: Self) {
-        for place in masks.indices { masks[place] &= ~other.masks[place] }
+        for index in masks.indices { masks[index] &= ~other.masks[index] }
     }
 
     package var isEmpty: Bool { masks.allSatisfy { $0 == 0 } }
@@ -80,7 +80,7 @@ extension DaySet {
 
     /// The days of `month` that are in the set, one bit per day, at 1 to 31.
     func mask(of month: CivilMonth) -> UInt32 {
-        masks[Self.place(of: month)]
+        masks[Self.index(of: month)]
     }
 
     mutating func insert(_ days: ClosedRange<Int64>) {
@@ -103,12 +103,12 @@ extension DaySet {
         return nil
     }
 
-    private static func place(of month: CivilMonth) -> Int {
+    private static func index(of month: CivilMonth) -> Int {
         (month.year - firstYear) * 12 + month.month - 1
     }
 
-    private static func month(at place: Int) -> CivilMonth {
-        CivilMonth(year: firstYear + place / 12, month: place % 12 + 1)
+    private static func month(at index: Int) -> CivilMonth {
+        CivilMonth(year: firstYear + index / 12, month: index % 12 + 1)
     }
 
     private mutating func forEachMonth(
@@ -119,7 +119,7 @@ extension DaySet {
         let last = min(days.upperBound, DayBounds.last)
         while day <= last {
             let month = CivilMonth(containing: day)
-            change(&masks[Self.place(of: month)], month.days(from: day, through: last))
+            change(&masks[Self.index(of: month)], month.days(from: day, through: last))
             day = month.firstDay + Int64(month.length)
         }
     }
@@ -130,28 +130,28 @@ extension DaySet: DateSource {
     func first(atOrAfter day: Int64) -> Int64? {
         guard day <= DayBounds.last else { return nil }
         let month = CivilMonth(containing: max(day, Self.firstDay))
-        var place = Self.place(of: month)
-        var mask = masks[place] & month.days(from: day, through: DayBounds.last)
+        var index = Self.index(of: month)
+        var mask = masks[index] & month.days(from: day, through: DayBounds.last)
         while mask == 0 {
-            place += 1
-            guard place < masks.count else { return nil }
-            mask = masks[place]
+            index += 1
+            guard index < masks.count else { return nil }
+            mask = masks[index]
         }
-        return Self.month(at: place).firstDay + Int64(mask.trailingZeroBitCount - 1)
+        return Self.month(at: index).firstDay + Int64(mask.trailingZeroBitCount - 1)
     }
 
     /// - Complexity: The same as ``first(atOrAfter:)``.
     func last(atOrBefore day: Int64) -> Int64? {
         guard day >= Self.firstDay else { return nil }
         let month = CivilMonth(containing: min(day, DayBounds.last))
-        var place = Self.place(of: month)
-        var mask = masks[place] & month.days(from: Self.firstDay, through: day)
+        var index = Self.index(of: month)
+        var mask = masks[index] & month.days(from: Self.firstDay, through: day)
         while mask == 0 {
-            place -= 1
-            guard place >= 0 else { return nil }
-            mask = masks[place]
+            index -= 1
+            guard index >= 0 else { return nil }
+            mask = masks[index]
         }
-        return Self.month(at: place).firstDay + Int64(31 - mask.leadingZeroBitCount - 1)
+        return Self.month(at: index).firstDay + Int64(31 - mask.leadingZeroBitCount - 1)
     }
 
     func count(in days: Range<Int64>) -> Int {

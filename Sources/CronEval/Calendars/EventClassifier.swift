@@ -7,7 +7,7 @@ package struct EventClassifier {
     /// How many years ahead movable dates are listed.
     private static let years = 50
     /// The maximum number of distinct descriptions that are still treated as categories.
-    private static let kindLimit = 8
+    private static let categoryLimit = 8
     /// The limit on a calendar's days, ranges and periods combined.
     private static let entryLimit = 5_000
 
@@ -16,11 +16,11 @@ package struct EventClassifier {
     /// Strings that mark a day off in a summary or description; if empty, every event is a day off.
     private let daysOff: [String]
     private let today: CivilDate
-    private var met: Set<String> = []
+    private var matched: Set<String> = []
     private var included: [AllDayEvent] = []
     private var excluded: [AllDayEvent] = []
     /// Event counts by the first line of the description, such as `Public holiday`.
-    private var kinds: [String: Int] = [:]
+    private var categories: [String: Int] = [:]
 
     /// - Parameters:
     ///   - events: The file's events.
@@ -39,30 +39,30 @@ package struct EventClassifier {
         self.texts = texts
         self.daysOff = daysOff
         self.today = today
-        for event in events { sort(event) }
+        for event in events { classify(event) }
     }
 
     package var isEmpty: Bool { included.isEmpty && excluded.isEmpty }
     /// The search strings that matched no event, possibly because of a typo.
-    package var unmet: [String] { (texts + daysOff).filter { !met.contains($0) } }
+    package var unmatched: [String] { (texts + daysOff).filter { !matched.contains($0) } }
 
     /// The file's categories of days with their counts, if any, as in `12 of "Public holiday"`.
-    package var told: [String] {
-        guard (2...Self.kindLimit).contains(kinds.count), daysOff.isEmpty else { return [] }
-        return kinds.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { kind, count in
+    package var categoryCounts: [String] {
+        guard (2...Self.categoryLimit).contains(categories.count), daysOff.isEmpty else { return [] }
+        return categories.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { kind, count in
             "\(count) of \(kind.quoted)"
         }
     }
 
-    private mutating func sort(_ event: AllDayEvent) {
+    private mutating func classify(_ event: AllDayEvent) {
         let found = texts.filter(event.summary.contains)
-        met.formUnion(found)
-        if let kind = event.remark.split(whereSeparator: \.isNewline).first {
-            kinds[String(kind), default: 0] += 1
+        matched.formUnion(found)
+        if let kind = event.details.split(whereSeparator: \.isNewline).first {
+            categories[String(kind), default: 0] += 1
         }
         // A make-up workday is included in a work calendar, but not in a calendar of days off.
-        let isWorked = !found.isEmpty || event.mark == .workday && isWorkCalendar
-        let isIn = isWorked || (!isWorkCalendar && event.mark != .workday)
+        let isWorked = !found.isEmpty || event.marker == .workday && isWorkCalendar
+        let isIn = isWorked || (!isWorkCalendar && event.marker != .workday)
         if isIn {
             included.append(event)
         } else if isDayOff(event) {
@@ -71,8 +71,8 @@ package struct EventClassifier {
     }
 
     private mutating func isDayOff(_ event: AllDayEvent) -> Bool {
-        let found = daysOff.filter { event.summary.contains($0) || event.remark.contains($0) }
-        met.formUnion(found)
+        let found = daysOff.filter { event.summary.contains($0) || event.details.contains($0) }
+        matched.formUnion(found)
         return daysOff.isEmpty || !found.isEmpty
     }
 

@@ -27,9 +27,9 @@ package struct AllDayEvent: Equatable, Sendable {
     /// The unescaped title, or empty if there is none.
     package let summary: String
     /// The unescaped description, which in some files is the only marker of holidays.
-    package let remark: String
+    package let details: String
     package let categories: [String]
-    package let mark: Mark?
+    package let marker: Mark?
     /// The event's days from 1970 to 2199, sorted, with adjacent or overlapping ranges merged.
     package let days: [ClosedRange<CivilDate>]
     package let recurrence: Recurrence
@@ -37,17 +37,17 @@ package struct AllDayEvent: Equatable, Sendable {
     package init(
         line: Int,
         summary: String,
-        remark: String = "",
+        details: String = "",
         categories: [String] = [],
-        mark: Mark? = nil,
+        marker: Mark? = nil,
         days: [ClosedRange<CivilDate>],
         recurrence: Recurrence = .listed
     ) {
         self.line = line
         self.summary = summary
-        self.remark = remark
+        self.details = details
         self.categories = categories
-        self.mark = mark
+        self.marker = marker
         self.days = days
         self.recurrence = recurrence
     }

@@ -188,7 +188,7 @@ extension ICalendarError {
 // MARK: - Values
 
 extension ICalendarError {
-    static func lengthTwice(line: Int) -> Self {
+    static func endAndDuration(line: Int) -> Self {
         Self(
             .contradiction,
             line: line,

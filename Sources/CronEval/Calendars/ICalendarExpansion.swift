@@ -65,7 +65,7 @@ struct ICalendarExpansion {
         }
         if date.hasTime {
             if try property.parameter("VALUE") == "DATE" {
-                noteTime(of: property, value)
+                recordIgnoredTime(of: property, value)
             } else if try !isWholeDays(entry, from: date) {
                 timedEventCount += 1
                 skip(.timedEvent, entry, "has a time of day")
@@ -127,9 +127,9 @@ struct ICalendarExpansion {
         return AllDayEvent(
             line: entry.line,
             summary: entry.summary,
-            remark: entry.remark,
+            details: entry.details,
             categories: entry.categories,
-            mark: entry.mark,
+            marker: entry.marker,
             days: days,
             recurrence: try recurrence(of: entry, from: start, length: length)
         )
@@ -159,7 +159,7 @@ struct ICalendarExpansion {
         from start: Int64
     ) throws(ICalendarError) -> Int64 {
         if let end = entry[.end] {
-            guard entry[.duration] == nil else { throw .lengthTwice(line: end.line) }
+            guard entry[.duration] == nil else { throw .endAndDuration(line: end.line) }
             let value = try end.plainValue()
             guard let date = ICalendarDate(value), let day = date.day else {
                 throw .invalidDate(value, of: end.name, line: end.line)
@@ -170,11 +170,11 @@ struct ICalendarExpansion {
                 return max(day - start, 1)
             }
             // The end day is exclusive only at midnight, as it is for a plain date.
-            let words = "DTEND's \(value.quoted) has a time although DTSTART has none"
+            let text = "DTEND's \(value.quoted) has a time although DTSTART has none"
             notes.add(
                 .ignoredTime,
                 line: end.line,
-                "\(words): " + (date.isMidnight ? "its date counts" : "its date is the last day")
+                "\(text): " + (date.isMidnight ? "its date counts" : "its date is the last day")
             )
             return max(day - start, 1) + (date.isMidnight || day == start ? 0 : 1)
         }
@@ -194,8 +194,8 @@ struct ICalendarExpansion {
         length: Int64
     ) throws(ICalendarError) -> Set<Int64>? {
         if let property = entry.exceptRule {
-            let words = "has an EXRULE (line \(property.line)), which iCalendar has dropped"
-            skip(.unsupportedRecurrence, entry, words)
+            let text = "has an EXRULE (line \(property.line)), which iCalendar has dropped"
+            skip(.unsupportedRecurrence, entry, text)
             return nil
         }
         var starts: Set<Int64> = []
@@ -203,8 +203,8 @@ struct ICalendarExpansion {
         for property in entry.rules {
             switch try ICalendarRule.read(property) {
             case .unsupported(let part):
-                let words = "recurs by \(part) (line \(property.line)), which is not supported"
-                skip(.unsupportedRecurrence, entry, words)
+                let text = "recurs by \(part) (line \(property.line)), which is not supported"
+                skip(.unsupportedRecurrence, entry, text)
                 return nil
             case .rule(let rule, let remarks):
                 for (kind, remark) in remarks { notes.add(kind, line: property.line, remark) }
@@ -261,8 +261,8 @@ extension ICalendarExpansion {
         let value = try property.plainValue()
         guard !value.isEmpty else { return [] }
         var days: [Int64] = []
-        let words = value.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
-        for word in words { days.append(try day(word.trimmed, of: property)) }
+        let text = value.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
+        for word in text { days.append(try day(word.trimmed, of: property)) }
         return days
     }
 
@@ -273,20 +273,20 @@ extension ICalendarExpansion {
         guard let date = ICalendarDate(value), let day = date.day else {
             throw .invalidDate(value, of: property.name, line: property.line)
         }
-        if date.hasTime, !date.isLocalMidnight { noteTime(of: property, value) }
+        if date.hasTime, !date.isLocalMidnight { recordIgnoredTime(of: property, value) }
         return day
     }
 
-    private mutating func noteTime(of property: ICalendarProperty, _ value: [UInt8]) {
-        let words = "\(property.name)'s \(value.quoted) has a time where a date is meant"
-        notes.add(.ignoredTime, line: property.line, "\(words): its date counts")
+    private mutating func recordIgnoredTime(of property: ICalendarProperty, _ value: [UInt8]) {
+        let text = "\(property.name)'s \(value.quoted) has a time where a date is meant"
+        notes.add(.ignoredTime, line: property.line, "\(text): its date counts")
     }
 
     private mutating func skip(
         _ kind: ICalendarNote.Kind,
         _ entry: ICalendarEntry,
-        _ words: String
+        _ text: String
     ) {
-        notes.add(kind, line: entry.line, "\(entry.summary.utf8.quoted) \(words): passed over")
+        notes.add(kind, line: entry.line, "\(entry.summary.utf8.quoted) \(text): passed over")
     }
 }

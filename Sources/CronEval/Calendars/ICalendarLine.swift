@@ -12,11 +12,11 @@ struct ICalendarLines {
     private var position: Int
     private var number = 1
 
-    private static let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
+    private static let marker: [UInt8] = [0xEF, 0xBB, 0xBF]
 
     init(bytes: [UInt8]) {
         self.bytes = bytes
-        position = bytes.starts(with: Self.mark) ? Self.mark.count : 0
+        position = bytes.starts(with: Self.marker) ? Self.marker.count : 0
     }
 
     /// The next line, or `nil` at the end; lines end with LF, CRLF or, in some files, CR CR LF.
@@ -81,10 +81,10 @@ struct ICalendarProperty {
             rest = rest.dropFirst()
             let part = rest.prefix(Self.lengthOutsideQuotes(of: rest, before: UInt8(ascii: ";")))
             rest = rest[part.endIndex...]
-            let words = part.split(separator: UInt8(ascii: "="), maxSplits: 1)
-            guard words.count == 2, String(decoding: words[0], as: UTF8.self).uppercased() == name
+            let pair = part.split(separator: UInt8(ascii: "="), maxSplits: 1)
+            guard pair.count == 2, String(decoding: pair[0], as: UTF8.self).uppercased() == name
             else { continue }
-            let value = words[1].filter { $0 != UInt8(ascii: "\"") }
+            let value = pair[1].filter { $0 != UInt8(ascii: "\"") }
             return String(decoding: value, as: UTF8.self).uppercased()
         }
         return nil
@@ -97,12 +97,12 @@ struct ICalendarProperty {
         return rest.startIndex + length
     }
 
-    /// The number of bytes before the first unquoted `mark`.
-    private static func lengthOutsideQuotes(of text: ArraySlice<UInt8>, before mark: UInt8) -> Int {
+    /// The number of bytes before the first unquoted `marker`.
+    private static func lengthOutsideQuotes(of text: ArraySlice<UInt8>, before marker: UInt8) -> Int {
         var isQuoted = false
-        for place in text.indices {
-            if text[place] == UInt8(ascii: "\"") { isQuoted.toggle() }
-            if text[place] == mark, !isQuoted { return place - text.startIndex }
+        for index in text.indices {
+            if text[index] == UInt8(ascii: "\"") { isQuoted.toggle() }
+            if text[index] == marker, !isQuoted { return index - text.startIndex }
         }
         return text.count
     }

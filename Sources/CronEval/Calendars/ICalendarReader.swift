@@ -13,9 +13,9 @@ struct ICalendarEntry {
     let line: Int
     var uid: [UInt8]?
     var summary = ""
-    var remark = ""
+    var details = ""
     var categories: [String] = []
-    var mark: AllDayEvent.Mark?
+    var marker: AllDayEvent.Mark?
     var isCancelled = false
     /// Whether Outlook has marked the event's midnight times as meaning whole days.
     var isMarkedAllDay = false
@@ -69,7 +69,7 @@ struct ICalendarReader {
             guard !line.bytes.trimmed.isEmpty else { continue }
             guard let property = ICalendarProperty(line) else {
                 guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
-                passOver(line)
+                ignore(line)
                 continue
             }
             switch property.name {
@@ -77,7 +77,7 @@ struct ICalendarReader {
             case "END": try end(property, in: line)
             case _ where open.isEmpty:
                 guard hasCalendar else { throw .notICalendar(line.bytes, line: line.number) }
-                passOver(line)
+                ignore(line)
             case _: try read(property)
             }
         }
@@ -85,7 +85,7 @@ struct ICalendarReader {
         guard hasCalendar else { throw .notICalendar([], line: 1) }
     }
 
-    private mutating func passOver(_ line: ICalendarLines.Line) {
+    private mutating func ignore(_ line: ICalendarLines.Line) {
         let reason = open.isEmpty ? "is outside of any calendar" : "has no name and value"
         notes.add(.ignoredLine, line: line.number, "\(line.bytes.quoted) \(reason): ignored")
     }
@@ -137,13 +137,13 @@ struct ICalendarReader {
 
     private mutating func read(_ property: ICalendarProperty) throws(ICalendarError) {
         if open.count == 1, open[0].name == Self.calendar {
-            try readOfCalendar(property)
+            try readCalendarProperty(property)
         } else if open.count == 2, entry != nil {
-            try readOfEvent(property)
+            try readEventProperty(property)
         }
     }
 
-    private mutating func readOfCalendar(_ property: ICalendarProperty) throws(ICalendarError) {
+    private mutating func readCalendarProperty(_ property: ICalendarProperty) throws(ICalendarError) {
         switch property.name {
         case "VERSION":
             let value = try property.plainValue()
@@ -156,7 +156,7 @@ struct ICalendarReader {
         }
     }
 
-    private mutating func readOfEvent(_ property: ICalendarProperty) throws(ICalendarError) {
+    private mutating func readEventProperty(_ property: ICalendarProperty) throws(ICalendarError) {
         if let single = ICalendarEntry.Single(rawValue: property.name) {
             try entry?.set(single, property)
             return
@@ -176,29 +176,29 @@ struct ICalendarReader {
             entry?.summary = summary
             hasSummary = true
         case "DESCRIPTION":
-            let remark = text(try property.text(), of: property)
-            entry?.remark = remark
+            let details = text(try property.text(), of: property)
+            entry?.details = details
         case "CATEGORIES":
             for bytes in try property.textList() {
                 let category = text(bytes, of: property)
                 entry?.categories.append(category)
             }
         case "STATUS":
-            let status = try word(of: property)
+            let status = try keyword(of: property)
             entry?.isCancelled = status == "CANCELLED"
         case "X-APPLE-SPECIAL-DAY":
-            switch try word(of: property) {
-            case "WORK-HOLIDAY": entry?.mark = .holiday
-            case "ALTERNATE-WORKDAY": entry?.mark = .workday
+            switch try keyword(of: property) {
+            case "WORK-HOLIDAY": entry?.marker = .holiday
+            case "ALTERNATE-WORKDAY": entry?.marker = .workday
             case _: break
             }
         case "X-MICROSOFT-CDO-ALLDAYEVENT", "X-MICROSOFT-MSNCALENDAR-ALLDAYEVENT":
-            if try word(of: property) == "TRUE" { entry?.isMarkedAllDay = true }
+            if try keyword(of: property) == "TRUE" { entry?.isMarkedAllDay = true }
         case _: break
         }
     }
 
-    private func word(of property: ICalendarProperty) throws(ICalendarError) -> String {
+    private func keyword(of property: ICalendarProperty) throws(ICalendarError) -> String {
         String(decoding: try property.plainValue(), as: UTF8.self).uppercased()
     }
 

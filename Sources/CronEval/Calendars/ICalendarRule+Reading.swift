@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 extension ICalendarRule {
-    enum Reading {
+    enum ParseResult {
         /// A parsed rule, with notes about its line.
         case rule(ICalendarRule, remarks: [(kind: ICalendarNote.Kind, text: String)])
         /// The unsupported part of a valid rule, with its value.
@@ -11,7 +11,7 @@ extension ICalendarRule {
     }
 
     /// Parses an RRULE value, case-insensitively and with its parts in any order.
-    static func read(_ property: ICalendarProperty) throws(ICalendarError) -> Reading {
+    static func read(_ property: ICalendarProperty) throws(ICalendarError) -> ParseResult {
         var reader = ICalendarRuleReader(line: property.line)
         return try reader.read(String(decoding: try property.plainValue(), as: UTF8.self))
     }
@@ -37,7 +37,7 @@ private struct ICalendarRuleReader {
         self.line = line
     }
 
-    mutating func read(_ text: String) throws(ICalendarError) -> ICalendarRule.Reading {
+    mutating func read(_ text: String) throws(ICalendarError) -> ICalendarRule.ParseResult {
         try split(text)
         guard let name = value("FREQ") else {
             throw invalid("the rule has no FREQ. Write it first, as in FREQ=YEARLY")
@@ -110,7 +110,7 @@ private struct ICalendarRuleReader {
         case "BYWEEKNO":
             for week in try numbers(name, value, upTo: 53) { rule.weekNumbers.insert(week) }
         case "BYSETPOS":
-            for place in try numbers(name, value, upTo: 366) { rule.positions.insert(place) }
+            for position in try numbers(name, value, upTo: 366) { rule.positions.insert(position) }
         case "BYDAY":
             for word in elements(value) { try readWeekday(word, into: &rule) }
         case "BYHOUR", "BYMINUTE", "BYSECOND":
@@ -174,7 +174,7 @@ private struct ICalendarRuleReader {
             throw invalid("BYDAY", text, "Write 1\(name) to 53\(name), or below 0 from the end")
         }
         if rule.numberedWeekdays.isEmpty {
-            rule.numberedWeekdays = Array(repeating: ICalendarPlaces(), count: 7)
+            rule.numberedWeekdays = Array(repeating: ICalendarPositions(), count: 7)
         }
         rule.numberedWeekdays[day].insert(number)
     }

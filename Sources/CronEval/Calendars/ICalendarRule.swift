@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// A set of positions in a sequence, counted from its start or, if negative, from its end.
-struct ICalendarPlaces: Equatable, Sendable {
+struct ICalendarPositions: Equatable, Sendable {
     /// One bit per place: from the beginning in the first half, from the end in the second.
     private var bits: [UInt64] = []
 
@@ -13,17 +13,18 @@ struct ICalendarPlaces: Equatable, Sendable {
 
     var isEmpty: Bool { bits.isEmpty }
 
-    /// - Precondition: `place` is from -366 to 366.
-    mutating func insert(_ place: Int) {
+    /// - Precondition: `position` is from -366 to 366.
+    mutating func insert(_ position: Int) {
         if bits.isEmpty { bits = Array(repeating: 0, count: 2 * Self.half / 64) }
-        let bit = place >= 0 ? place : Self.half - place
+        let bit = position >= 0 ? position : Self.half - position
         bits[bit / 64] |= 1 << UInt64(bit % 64)
     }
 
-    /// Whether the set has the position that is `place` from the start and `fromEnd` from the end.
-    func contains(_ place: Int, fromEnd: Int) -> Bool {
+    /// Whether the set has the position that is `position` from the start and `fromEnd` from the
+    /// end.
+    func contains(_ position: Int, fromEnd: Int) -> Bool {
         guard !bits.isEmpty else { return false }
-        return hasBit(place) || hasBit(Self.half + fromEnd)
+        return hasBit(position) || hasBit(Self.half + fromEnd)
     }
 
     private func hasBit(_ bit: Int) -> Bool { bits[bit / 64] >> UInt64(bit % 64) & 1 == 1 }
@@ -51,17 +52,17 @@ struct ICalendarRule: Equatable, Sendable {
     /// One bit per month, at 1 to 12; 0 means every month.
     var months: UInt32 = 0
     /// The selected days of the month (BYMONTHDAY).
-    var monthDays = ICalendarPlaces()
+    var monthDays = ICalendarPositions()
     /// The selected days of the year (BYYEARDAY).
-    var yearDays = ICalendarPlaces()
+    var yearDays = ICalendarPositions()
     /// The selected weeks of the year, numbered as in ISO 8601 but beginning on `weekStart`.
-    var weekNumbers = ICalendarPlaces()
+    var weekNumbers = ICalendarPositions()
     /// Bits 0 for Sunday to 6 for Saturday.
     var weekdays: UInt8 = 0
     /// Each weekday's selected occurrences in the month or year, as in `2MO`; empty if unused.
-    var numberedWeekdays: [ICalendarPlaces] = []
+    var numberedWeekdays: [ICalendarPositions] = []
     /// The positions to keep among the matching days of each period (BYSETPOS).
-    var positions = ICalendarPlaces()
+    var positions = ICalendarPositions()
 
     var namesWeekdays: Bool { weekdays != 0 || !numberedWeekdays.isEmpty }
     var namesDays: Bool { namesWeekdays || !monthDays.isEmpty || !yearDays.isEmpty }

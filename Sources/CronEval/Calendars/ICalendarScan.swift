@@ -60,7 +60,7 @@ struct ICalendarScan {
             }
             month.advance()
         }
-        try choose(spending: &budget)
+        try selectByPosition(spending: &budget)
         return found
     }
 
@@ -108,7 +108,7 @@ struct ICalendarScan {
             if rule.positions.isEmpty {
                 try addOccurrence(day, spending: &budget)
             } else {
-                if period != self.period { try choose(spending: &budget) }
+                if period != self.period { try selectByPosition(spending: &budget) }
                 self.period = period
                 candidates.append(day)
             }
@@ -131,12 +131,12 @@ struct ICalendarScan {
     }
 
     /// Ends a period by adding the candidate days that BYSETPOS selects.
-    private mutating func choose(
+    private mutating func selectByPosition(
         spending budget: inout ICalendarBudget
     ) throws(ICalendarError) {
         let count = candidates.count
-        for (place, day) in candidates.enumerated()
-        where rule.positions.contains(place + 1, fromEnd: count - place) {
+        for (position, day) in candidates.enumerated()
+        where rule.positions.contains(position + 1, fromEnd: count - position) {
             try addOccurrence(day, spending: &budget)
         }
         candidates.removeAll(keepingCapacity: true)
@@ -166,15 +166,15 @@ struct ICalendarScan {
         {
             return false
         }
-        let place = month.firstPlace + number - 1
+        let position = month.firstDayOfYear + number - 1
         if !rule.yearDays.isEmpty,
-            !rule.yearDays.contains(place, fromEnd: month.yearLength - place + 1)
+            !rule.yearDays.contains(position, fromEnd: month.yearLength - position + 1)
         {
             return false
         }
         let weekday = (month.firstWeekday + number - 1) % 7
         if rule.namesWeekdays, rule.weekdays >> UInt8(weekday) & 1 == 0,
-            !hasNumbered(weekday, number, place, of: month)
+            !hasNumbered(weekday, number, position, of: month)
         {
             return false
         }
@@ -187,14 +187,14 @@ struct ICalendarScan {
     private func hasNumbered(
         _ weekday: Int,
         _ number: Int,
-        _ place: Int,
+        _ position: Int,
         of month: Month
     ) -> Bool {
         guard !rule.numberedWeekdays.isEmpty else { return false }
         let isOfYear = rule.frequency == .yearly && rule.months == 0
-        let (place, length) = isOfYear ? (place, month.yearLength) : (number, month.length)
+        let (position, length) = isOfYear ? (position, month.yearLength) : (number, month.length)
         return rule.numberedWeekdays[weekday]
-            .contains((place - 1) / 7 + 1, fromEnd: (length - place) / 7 + 1)
+            .contains((position - 1) / 7 + 1, fromEnd: (length - position) / 7 + 1)
     }
 }
 
@@ -205,7 +205,7 @@ extension ICalendarScan {
         private(set) var month: Int
         private(set) var firstDay: Int64
         /// The 1-based day of the year on which the month begins.
-        private(set) var firstPlace: Int
+        private(set) var firstDayOfYear: Int
         private(set) var length = 0
         /// 0 for Sunday.
         private(set) var firstWeekday = 0
@@ -221,11 +221,11 @@ extension ICalendarScan {
             self.month = month
             self.weekStart = weekStart
             firstDay = Self.newYear(year)
-            firstPlace = 1
+            firstDayOfYear = 1
             for earlier in 1..<month {
-                firstPlace += CivilDate.length(ofMonth: earlier, year: Int(year))
+                firstDayOfYear += CivilDate.length(ofMonth: earlier, year: Int(year))
             }
-            firstDay += Int64(firstPlace - 1)
+            firstDay += Int64(firstDayOfYear - 1)
             measureYear()
             measure()
         }
@@ -237,10 +237,10 @@ extension ICalendarScan {
         /// Goes on to the next month.
         mutating func advance() {
             firstDay += Int64(length)
-            firstPlace += length
+            firstDayOfYear += length
             month += 1
             if month > 12 {
-                (year, month, firstPlace) = (year + 1, 1, 1)
+                (year, month, firstDayOfYear) = (year + 1, 1, 1)
                 measureYear()
             }
             measure()
@@ -271,11 +271,11 @@ extension ICalendarScan {
         ///
         /// - SeeAlso: RFC 5545, section 3.3.10, BYWEEKNO.
         func week(of day: Int64) -> (number: Int, fromEnd: Int) {
-            var place = 1
-            if day < firstWeeks[1] { place = 0 }
-            if day >= firstWeeks[2] { place = 2 }
-            let week = (day - firstWeeks[place]) / 7
-            let weeks = (firstWeeks[place + 1] - firstWeeks[place]) / 7
+            var position = 1
+            if day < firstWeeks[1] { position = 0 }
+            if day >= firstWeeks[2] { position = 2 }
+            let week = (day - firstWeeks[position]) / 7
+            let weeks = (firstWeeks[position + 1] - firstWeeks[position]) / 7
             return (Int(week + 1), Int(weeks - week))
         }
     }

@@ -48,8 +48,8 @@ struct FieldReader {
 
     private mutating func readItem() throws(ScheduleError) {
         guard let first = next else { throw .emptyElement(in: field, at: position) }
-        if let mark = bytes[item].firstIndex(of: UInt8(ascii: "?")) {
-            throw .misplacedMark(in: field, at: mark)
+        if let index = bytes[item].firstIndex(of: UInt8(ascii: "?")) {
+            throw .misplacedQuestionMark(in: field, at: index)
         }
         switch first {
         case UInt8(ascii: "*"):
@@ -121,7 +121,7 @@ struct FieldReader {
 
     private mutating func readName() throws(ScheduleError) -> Int {
         guard field.hasNames, bytes[position].isLetter else {
-            throw .strangeCharacter(in: field, bytes: bytes, item: item, at: position)
+            throw .unexpectedCharacter(in: field, bytes: bytes, item: item, at: position)
         }
         var close = position
         while close < item.upperBound, bytes[close].isLetter { close += 1 }
@@ -154,7 +154,7 @@ struct FieldReader {
             guard next != nil else {
                 throw .missingNumber(in: field, at: position, bounds: bounds)
             }
-            throw .strangeCharacter(in: field, bytes: bytes, item: item, at: position)
+            throw .unexpectedCharacter(in: field, bytes: bytes, item: item, at: position)
         }
         guard position - start <= 10, bounds.contains(value) else {
             throw .outOfRange(in: field, bytes: bytes, at: start..<position, bounds: bounds)
@@ -167,8 +167,8 @@ struct FieldReader {
         guard next == UInt8(ascii: "/") else { return nil }
         let range = position + 1..<item.upperBound
         var step = 0
-        for place in range.prefix(10) where bytes[place].isDigit {
-            step = step * 10 + Int(bytes[place] - 0x30)
+        for index in range.prefix(10) where bytes[index].isDigit {
+            step = step * 10 + Int(bytes[index] - 0x30)
         }
         guard (1...10).contains(range.count), step > 0, range.allSatisfy({ bytes[$0].isDigit })
         else { throw .invalidStep(in: field, bytes: bytes, at: range) }
@@ -208,7 +208,7 @@ struct FieldReader {
     private mutating func readHash() throws(ScheduleError) {
         let start = position - 1
         guard field != .year else { throw .hashInYear(at: start) }
-        var bounds = field.spread
+        var bounds = field.hashRange
         if next == UInt8(ascii: "(") {
             position += 1
             bounds = try readHashBounds()
@@ -260,14 +260,14 @@ struct FieldReader {
     private mutating func expect(_ character: Unicode.Scalar) throws(ScheduleError) {
         guard let byte = next else { throw .emptyElement(in: field, at: position) }
         guard byte == UInt8(ascii: character) else {
-            throw .strangeCharacter(in: field, bytes: bytes, item: item, at: position)
+            throw .unexpectedCharacter(in: field, bytes: bytes, item: item, at: position)
         }
         position += 1
     }
 
     private func expectEnd() throws(ScheduleError) {
         guard next == nil else {
-            throw .strangeCharacter(in: field, bytes: bytes, item: item, at: position)
+            throw .unexpectedCharacter(in: field, bytes: bytes, item: item, at: position)
         }
     }
 

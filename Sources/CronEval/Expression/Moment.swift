@@ -5,7 +5,7 @@ internal import Vocabulary
 /// An absolute time, or a wall-clock time that depends on the time zone.
 enum Moment: Hashable, Sendable {
     /// Seconds since 1970 in UTC.
-    case elapsed(Int64)
+    case absolute(Int64)
     /// Seconds since 1970 in wall-clock time.
     case wall(Int64)
 
@@ -21,9 +21,9 @@ enum Moment: Hashable, Sendable {
     }
 
     /// Whether the moment depends on the time zone.
-    var isOnWall: Bool {
+    var isWallClock: Bool {
         switch self {
-        case .elapsed: false
+        case .absolute: false
         case .wall: true
         }
     }
@@ -31,7 +31,7 @@ enum Moment: Hashable, Sendable {
     /// The moment in UTC seconds, using the first occurrence of a wall-clock time in `zone`.
     func seconds(in zone: TimeZoneRules) -> Int64 {
         switch self {
-        case .elapsed(let seconds): seconds
+        case .absolute(let seconds): seconds
         case .wall(let wall): zone.second(ofWall: wall)
         }
     }
@@ -44,7 +44,7 @@ private struct MomentScanner {
     mutating func scan() -> Moment? {
         if rest.allSatisfy(\.isDigit) {
             guard (1...12).contains(rest.count) else { return nil }
-            return .elapsed(rest.reduce(0) { $0 * 10 + Int64($1 - 0x30) })
+            return .absolute(rest.reduce(0) { $0 * 10 + Int64($1 - 0x30) })
         }
         guard let year = number(digits: 4), accept("-"), let month = number(digits: 2), accept("-"),
             let day = number(digits: 2), accept("T"),
@@ -59,7 +59,7 @@ private struct MomentScanner {
         }
         if rest.isEmpty { return .wall(wall) }
         guard let offset = offset(), rest.isEmpty else { return nil }
-        return .elapsed(wall - Int64(offset))
+        return .absolute(wall - Int64(offset))
     }
 
     private mutating func offset() -> Int? {

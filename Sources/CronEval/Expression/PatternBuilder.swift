@@ -51,8 +51,8 @@ struct PatternBuilder {
         case .dayOfWeek: weekdays = selection
         case .year: years = selection.isPlain ? .all : selection.years
         }
-        if selection.hasExcessiveStep, let place = ScheduleField.allCases.firstIndex(of: field) {
-            excessiveSteps.insert(.stepExceedsField(at: place))
+        if selection.hasExcessiveStep, let index = ScheduleField.allCases.firstIndex(of: field) {
+            excessiveSteps.insert(.stepExceedsField(at: index))
         }
     }
 

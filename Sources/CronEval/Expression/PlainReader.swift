@@ -52,10 +52,10 @@ struct PlainReader {
         word = Self.word(at: 0, in: bytes)
         rest = 0
         guard bytes.count <= Self.shortLength else { return }
-        var place = bytes.count
-        while place > 8 {
-            place -= 1
-            rest = rest << 8 | UInt64(bytes[place])
+        var index = bytes.count
+        while index > 8 {
+            index -= 1
+            rest = rest << 8 | UInt64(bytes[index])
         }
     }
 
@@ -199,11 +199,11 @@ struct PlainReader {
     @inline(__always)
     private mutating func refill(_ bytes: Span<UInt8>) {
         guard bytes.count > Self.shortLength else { return }
-        word = Self.wordFarIn(at: position, bytes)
+        word = Self.loadWord(at: position, bytes)
     }
 
     @inline(never)
-    private static func wordFarIn(at position: Int, _ bytes: Span<UInt8>) -> UInt64 {
+    private static func loadWord(at position: Int, _ bytes: Span<UInt8>) -> UInt64 {
         let start = min(position, bytes.count - 8)
         return word(at: start, in: bytes) >> UInt64((position - start) * 8)
     }
@@ -241,8 +241,8 @@ struct PlainReader {
 
 extension UInt64 {
     @inline(__always)
-    fileprivate func byte(_ place: UInt64) -> UInt8 {
-        UInt8(truncatingIfNeeded: self &>> (place &* 8))
+    fileprivate func byte(_ index: UInt64) -> UInt8 {
+        UInt8(truncatingIfNeeded: self &>> (index &* 8))
     }
 }
 

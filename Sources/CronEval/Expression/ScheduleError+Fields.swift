@@ -20,58 +20,58 @@ extension ScheduleError {
         "\(bounds.lowerBound)-\(bounds.upperBound)"
     }
 
-    static func emptyElement(in field: ScheduleField, at place: Int) -> Self {
-        Self(.emptyElement, in: field, at: place..<place, faults.cronValueMissing(field.bounds))
+    static func emptyElement(in field: ScheduleField, at index: Int) -> Self {
+        Self(.emptyElement, in: field, at: index..<index, errors.cronValueMissing(field.bounds))
     }
 
     /// A required number is missing after `L-`, `#` or `H(`.
     static func missingNumber(
         in field: ScheduleField,
-        at place: Int,
+        at index: Int,
         bounds: ClosedRange<Int>
     ) -> Self {
-        Self(.emptyElement, in: field, at: place..<place, faults.cronNumberMissing(text(bounds)))
+        Self(.emptyElement, in: field, at: index..<index, errors.cronNumberMissing(text(bounds)))
     }
 
-    static func misplacedMark(in field: ScheduleField, at place: Int) -> Self {
-        let fault = faults.cronMarkMisplaced(field.isDay ? nil : field.words)
-        return Self(.unsupportedHere, in: field, at: place..<place + 1, fault)
+    static func misplacedQuestionMark(in field: ScheduleField, at index: Int) -> Self {
+        let reason = errors.cronQuestionMarkMisplaced(field.isDay ? nil : field.displayName)
+        return Self(.unsupportedHere, in: field, at: index..<index + 1, reason)
     }
 
-    static func hashInYear(at place: Int) -> Self {
-        let fault = faults.cronHashInYear(ScheduleField.year.bounds)
-        return Self(.unsupportedHere, in: .year, at: place..<place + 1, fault)
+    static func hashInYear(at index: Int) -> Self {
+        let reason = errors.cronHashInYear(ScheduleField.year.bounds)
+        return Self(.unsupportedHere, in: .year, at: index..<index + 1, reason)
     }
 
-    static func strangeCharacter(
+    static func unexpectedCharacter(
         in field: ScheduleField,
         bytes: [UInt8],
         item: Range<Int>,
-        at place: Int
+        at index: Int
     ) -> Self {
-        let byte = bytes[place]
+        let byte = bytes[index]
         let advice =
             switch byte {
-            case UInt8(ascii: "h"): faults.writeCapitalHash()
-            case UInt8(ascii: "~"): faults.writeHash(spread(meantBy: bytes[item]))
-            case UInt8(ascii: "\""), UInt8(ascii: "'"): faults.writeNoQuotes()
+            case UInt8(ascii: "h"): errors.writeCapitalHash()
+            case UInt8(ascii: "~"): errors.writeHash(spread(meantBy: bytes[item]))
+            case UInt8(ascii: "\""), UInt8(ascii: "'"): errors.writeNoQuotes()
             case UInt8(ascii: "L"), UInt8(ascii: "W"), UInt8(ascii: "l"), UInt8(ascii: "w"):
-                field == .dayOfMonth ? faults.writeLastDay() : faults.writeNoLastDay(field.bounds)
-            case _ where byte.isLetter && !field.hasNames: faults.writeNoNames(field.bounds)
-            case _: faults.writeCronValues(field.bounds)
+                field == .dayOfMonth ? errors.writeLastDay() : errors.writeNoLastDay(field.bounds)
+            case _ where byte.isLetter && !field.hasNames: errors.writeNoNames(field.bounds)
+            case _: errors.writeCronValues(field.bounds)
             }
-        let fault = faults.cronStrangeSign(String(Unicode.Scalar(byte)), text(bytes, item), advice)
-        return Self(.invalidCharacter, in: field, at: place..<place + 1, fault)
+        let reason = errors.cronUnexpectedCharacter(String(Unicode.Scalar(byte)), text(bytes, item), advice)
+        return Self(.invalidCharacter, in: field, at: index..<index + 1, reason)
     }
 
     static func unknownName(in field: ScheduleField, bytes: [UInt8], at range: Range<Int>) -> Self {
         let first = bytes[range.lowerBound] & 0xDF
         let isLast = field == .dayOfWeek && range.count == 1 && first == UInt8(ascii: "L")
-        let fault =
+        let reason =
             field == .month
-            ? faults.cronNoMonth(text(bytes, range), field.bounds)
-            : faults.cronNoWeekday(text(bytes, range), isLast ? nil : field.bounds)
-        return Self(.unknownName, in: field, at: range, fault)
+            ? errors.cronInvalidMonth(text(bytes, range), field.bounds)
+            : errors.cronInvalidWeekday(text(bytes, range), isLast ? nil : field.bounds)
+        return Self(.unknownName, in: field, at: range, reason)
     }
 
     static func outOfRange(
@@ -81,16 +81,16 @@ extension ScheduleError {
         bounds: ClosedRange<Int>
     ) -> Self {
         let isMidnight = field == .hour && bytes[range].elementsEqual("24".utf8)
-        let fault = faults.cronOutOfRange(text(bytes, range), text(bounds), isMidnight)
-        return Self(.outOfRange, in: field, at: range, fault)
+        let reason = errors.cronOutOfRange(text(bytes, range), text(bounds), isMidnight)
+        return Self(.outOfRange, in: field, at: range, reason)
     }
 
-    static func twoHyphens(in field: ScheduleField, at place: Int) -> Self {
-        Self(.invalidRange, in: field, at: place..<place + 1, faults.cronTwoHyphens())
+    static func twoHyphens(in field: ScheduleField, at index: Int) -> Self {
+        Self(.invalidRange, in: field, at: index..<index + 1, errors.cronTwoHyphens())
     }
 
     static func backwardYears(_ first: Int, _ last: Int, at range: Range<Int>) -> Self {
-        Self(.invalidRange, in: .year, at: range, faults.cronYearsBackward(first, last))
+        Self(.invalidRange, in: .year, at: range, errors.cronYearsBackward(first, last))
     }
 
     static func backwardHash(
@@ -99,21 +99,21 @@ extension ScheduleError {
         _ high: Int,
         at range: Range<Int>
     ) -> Self {
-        Self(.invalidRange, in: field, at: range, faults.cronHashBackward(low, high))
+        Self(.invalidRange, in: field, at: range, errors.cronHashBackward(low, high))
     }
 
     static func invalidStep(in field: ScheduleField, bytes: [UInt8], at range: Range<Int>) -> Self {
-        let fault =
+        let reason =
             if range.isEmpty {
-                faults.cronStepMissing()
+                errors.cronStepMissing()
             } else if bytes[range].contains(UInt8(ascii: "/")) {
-                faults.cronTwoSteps()
+                errors.cronTwoSteps()
             } else if bytes[range].allSatisfy({ $0 == UInt8(ascii: "0") }) {
-                faults.cronStepZero()
+                errors.cronStepZero()
             } else {
-                faults.cronNoStep(text(bytes, range))
+                errors.cronInvalidStep(text(bytes, range))
             }
-        return Self(.invalidStep, in: field, at: range, faults.cronStepWrong(fault))
+        return Self(.invalidStep, in: field, at: range, errors.cronStepWrong(reason))
     }
 
     static func wideHashStep(
@@ -121,7 +121,7 @@ extension ScheduleError {
         bounds: ClosedRange<Int>,
         at range: Range<Int>
     ) -> Self {
-        Self(.invalidStep, in: field, at: range, faults.cronHashStepWide(bounds.count))
+        Self(.invalidStep, in: field, at: range, errors.cronHashStepWide(bounds.count))
     }
 
     /// `L`, `W`, `#` or `H` inside a range or with a step.
@@ -132,11 +132,11 @@ extension ScheduleError {
         at range: Range<Int>
     ) -> Self {
         let example = field == .dayOfWeek ? "MON#1,TUE#1" : "1W,15W"
-        let fault = faults.cronSpecialNotAlone(text(bytes, range), code == .invalidStep, example)
-        return Self(code, in: field, at: range, fault)
+        let reason = errors.cronSpecialNotAlone(text(bytes, range), code == .invalidStep, example)
+        return Self(code, in: field, at: range, reason)
     }
 
     static func hashSeedRequired(in field: ScheduleField, at range: Range<Int>) -> Self {
-        Self(.hashSeedRequired, in: field, at: range, faults.cronHashWithoutJob())
+        Self(.hashSeedRequired, in: field, at: range, errors.cronHashWithoutJob())
     }
 }

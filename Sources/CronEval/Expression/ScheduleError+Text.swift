@@ -5,87 +5,87 @@ internal import Vocabulary
 extension ScheduleError {
     static func tooLong(_ count: Int) -> Self {
         let limit = ScheduleReader.maximumLength
-        return Self(.tooLong, at: limit..<count, faults.scheduleTooLong(count, limit))
+        return Self(.tooLong, at: limit..<count, errors.scheduleTooLong(count, limit))
     }
 
-    static func empty(at place: Int) -> Self {
-        Self(.empty, at: place..<place, faults.scheduleEmpty())
+    static func empty(at index: Int) -> Self {
+        Self(.empty, at: index..<index, errors.scheduleEmpty())
     }
 
     /// A control or non-ASCII character anywhere in the text.
-    static func strangeCharacter(in text: String, at place: Int) -> Self {
+    static func unexpectedCharacter(in text: String, at place: Int) -> Self {
         let index = text.utf8.index(text.startIndex, offsetBy: place)
         let scalar = text.unicodeScalars[index]
         let digits = String(scalar.value, radix: 16, uppercase: true)
         let code = "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
         let range = place..<place + scalar.utf8.count
-        return Self(.invalidCharacter, at: range, faults.scheduleNotAscii(code))
+        return Self(.invalidCharacter, at: range, errors.scheduleNotAscii(code))
     }
 
     static func fieldCount(_ count: Int, at range: Range<Int>) -> Self {
-        Self(.fieldCount, at: range, faults.cronFieldCount(count))
+        Self(.fieldCount, at: range, errors.cronFieldCount(count))
     }
 
     static func unknownTimeZone(_ name: String, at range: Range<Int>?) -> Self {
-        Self(.unknownTimeZone, at: range ?? 0..<0, faults.noSuchZone(name))
+        Self(.unknownTimeZone, at: range ?? 0..<0, errors.noSuchZone(name))
     }
 
     static func unknownMacro(_ name: String, at range: Range<Int>) -> Self {
         let lower = name.lowercased()
         let isKnown = ["@every", "@at"].contains(lower) || FieldPattern.isNamed(lower)
-        let fault = faults.noSuchMacro(name.quotable, isKnown ? lower : nil)
-        return Self(.unknownMacro, at: range, fault)
+        let reason = errors.noSuchMacro(name.quotable, isKnown ? lower : nil)
+        return Self(.unknownMacro, at: range, reason)
     }
 
-    static func noBoot(at range: Range<Int>) -> Self {
-        Self(.unsupportedMacro, at: range, faults.noReboot())
+    static func rebootUnsupported(at range: Range<Int>) -> Self {
+        Self(.unsupportedMacro, at: range, errors.noReboot())
     }
 
-    static func behindMacro(_ name: String, at range: Range<Int>) -> Self {
-        Self(.fieldCount, at: range, faults.macroNotAlone(name))
+    static func textAfterMacro(_ name: String, at range: Range<Int>) -> Self {
+        Self(.fieldCount, at: range, errors.macroNotAlone(name))
     }
 
-    static func missingDuration(at place: Int) -> Self {
-        Self(.invalidDuration, at: place..<place, faults.intervalMissing())
+    static func missingDuration(at index: Int) -> Self {
+        Self(.invalidDuration, at: index..<index, errors.intervalMissing())
     }
 
     static func invalidDuration(_ text: String, at range: Range<Int>) -> Self {
-        Self(.invalidDuration, at: range, faults.intervalInvalid(text.quotable))
+        Self(.invalidDuration, at: range, errors.intervalInvalid(text.quotable))
     }
 
     static func durationOutOfBounds(_ text: String, at range: Range<Int>) -> Self {
-        Self(.invalidDuration, at: range, faults.intervalOutOfBounds(text.quotable))
+        Self(.invalidDuration, at: range, errors.intervalOutOfBounds(text.quotable))
     }
 
-    static func behindDuration(at range: Range<Int>) -> Self {
-        Self(.invalidDuration, at: range, faults.intervalNotLast())
+    static func textAfterDuration(at range: Range<Int>) -> Self {
+        Self(.invalidDuration, at: range, errors.intervalNotLast())
     }
 
     static func invalidCycle(at range: Range<Int>) -> Self {
-        Self(.invalidDuration, at: range, faults.cycleInvalid())
+        Self(.invalidDuration, at: range, errors.cycleInvalid())
     }
 
-    static func missingInstant(at place: Int) -> Self {
-        Self(.invalidInstant, at: place..<place, faults.momentMissing(faults.momentForms()))
+    static func missingTime(at index: Int) -> Self {
+        Self(.invalidInstant, at: index..<index, errors.momentMissing(errors.momentForms()))
     }
 
     static func invalidInstant(_ text: String, at range: Range<Int>) -> Self {
-        Self(.invalidInstant, at: range, faults.momentInvalid(text.quotable, faults.momentForms()))
+        Self(.invalidInstant, at: range, errors.momentInvalid(text.quotable, errors.momentForms()))
     }
 
-    static func instantOutOfBounds(_ text: String, at range: Range<Int>) -> Self {
-        Self(.invalidInstant, at: range, faults.momentOutOfBounds(text.quotable))
+    static func timeOutOfBounds(_ text: String, at range: Range<Int>) -> Self {
+        Self(.invalidInstant, at: range, errors.momentOutOfBounds(text.quotable))
     }
 
-    static func behindInstant(at range: Range<Int>) -> Self {
-        Self(.invalidInstant, at: range, faults.momentNotLast(faults.momentForms()))
+    static func textAfterTime(at range: Range<Int>) -> Self {
+        Self(.invalidInstant, at: range, errors.momentNotLast(errors.momentForms()))
     }
 
     static var jitterSeedRequired: Self {
-        Self(.hashSeedRequired, at: 0..<0, faults.jitterWithoutJob())
+        Self(.hashSeedRequired, at: 0..<0, errors.jitterWithoutJob())
     }
 
-    static var shiftedGrid: Self { Self(.unsupportedHere, at: 0..<0, faults.intervalShifted()) }
+    static var shiftedGrid: Self { Self(.unsupportedHere, at: 0..<0, errors.intervalShifted()) }
 }
 
 extension FieldPattern {

@@ -33,28 +33,28 @@ package struct ScheduleError: Error, Equatable, Sendable {
     /// The number of offending bytes, or 0 if something is missing at ``column``.
     package let length: Int
     /// The problem, the offending value and a suggested fix, without the position.
-    package let fault: Reason
+    package let detail: Reason
 
     init(
         _ code: Code,
         in field: ScheduleField? = nil,
         at range: Range<Int>,
-        _ fault: Reason
+        _ detail: Reason
     ) {
         self.code = code
         self.field = field
         column = range.lowerBound + 1
         length = range.count
-        self.fault = fault
+        self.detail = detail
     }
 
-    /// The text of ``fault``.
-    package var message: String { fault.text }
+    /// The text of ``detail``.
+    package var message: String { detail.text }
 
     /// The full message: position, problem and suggested fix.
-    package var reason: Reason { Self.faults.inSchedule(field?.words, column, fault) }
+    package var reason: Reason { Self.errors.inSchedule(field?.displayName, column, detail) }
 
-    static var faults: ScheduleFaultReasons { Reasons.scheduleFaults }
+    static var errors: ScheduleErrorReasons { Reasons.scheduleErrors }
 }
 
 extension ScheduleError: CustomStringConvertible {

@@ -5,7 +5,7 @@ package enum ScheduleField: String, CaseIterable, Hashable, Sendable {
     case second, minute, hour, dayOfMonth, month, dayOfWeek, year
 
     /// The human-readable name, as in `day of month`.
-    package var words: String {
+    package var displayName: String {
         switch self {
         case .dayOfMonth: "day of month"
         case .dayOfWeek: "day of week"
@@ -31,7 +31,7 @@ package enum ScheduleField: String, CaseIterable, Hashable, Sendable {
     }
 
     /// The default range of `H`; for the day of month, only days that every month has.
-    var spread: ClosedRange<Int> {
+    var hashRange: ClosedRange<Int> {
         self == .dayOfMonth ? 1...28 : cycle
     }
 
@@ -49,14 +49,14 @@ package enum ScheduleField: String, CaseIterable, Hashable, Sendable {
         let word =
             UInt32(first & 0xDF) << 16 | UInt32(second & 0xDF) << 8 | UInt32(third & 0xDF)
         switch self {
-        case .month: return Self.monthWords.firstIndex(of: word).map { $0 + 1 }
-        case .dayOfWeek: return Self.dayWords.firstIndex(of: word)
+        case .month: return Self.packedMonths.firstIndex(of: word).map { $0 + 1 }
+        case .dayOfWeek: return Self.packedDays.firstIndex(of: word)
         case .second, .minute, .hour, .dayOfMonth, .year: return nil
         }
     }
 
-    private static let monthWords = packed("JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC")
-    private static let dayWords = packed("SUNMONTUEWEDTHUFRISAT")
+    private static let packedMonths = packed("JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC")
+    private static let packedDays = packed("SUNMONTUEWEDTHUFRISAT")
 
     private static func packed(_ names: String) -> [UInt32] {
         let bytes = Array(names.utf8)

@@ -33,7 +33,7 @@ extension ScheduleReader {
             throw .durationOutOfBounds(string(word), at: word)
         }
         skipBlanks()
-        guard position == end else { throw .behindDuration(at: position..<end) }
+        guard position == end else { throw .textAfterDuration(at: position..<end) }
         return Grid(periodInMilliseconds: total, anchor: anchor)
     }
 
@@ -48,7 +48,7 @@ extension ScheduleReader {
     /// Reads seconds since 1970, or a date and time with or without an offset, up to the end.
     mutating func readInstant(in zone: TimeZoneRules) throws(ScheduleError) -> Instant {
         let word = nextWord()
-        guard !word.isEmpty else { throw .missingInstant(at: position) }
+        guard !word.isEmpty else { throw .missingTime(at: position) }
         guard let moment = Moment(bytes[word]) else {
             throw .invalidInstant(string(word), at: word)
         }
@@ -56,11 +56,11 @@ extension ScheduleReader {
         // Accept 1970 through 2199, in UTC.
         let limit = CivilMonth(year: 2200, month: 1).firstDay * 86_400
         guard (0..<limit).contains(seconds) else {
-            throw .instantOutOfBounds(string(word), at: word)
+            throw .timeOutOfBounds(string(word), at: word)
         }
         position = word.upperBound
         skipBlanks()
-        guard position == end else { throw .behindInstant(at: position..<end) }
+        guard position == end else { throw .textAfterTime(at: position..<end) }
         return Instant(unixSeconds: seconds)
     }
 }

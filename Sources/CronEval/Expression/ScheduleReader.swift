@@ -13,7 +13,7 @@ struct ScheduleReader {
     /// The index after the last non-blank byte.
     let end: Int
     private(set) var warnings: WarningSet = []
-    private var dials: [SpreadDials.Dial] = []
+    private var hashTerms: [HashTerms.Term] = []
 
     /// - Throws: If the text is too long or contains a byte that is never valid in a schedule.
     init(text: String, seed: String?, anchor: Instant) throws(ScheduleError) {
@@ -21,8 +21,8 @@ struct ScheduleReader {
         bytes = Array(text.utf8)
         self.seed = seed
         self.anchor = anchor
-        if let place = bytes.firstIndex(where: { $0 != 0x09 && !(0x20...0x7E).contains($0) }) {
-            throw .strangeCharacter(in: text, at: place)
+        if let index = bytes.firstIndex(where: { $0 != 0x09 && !(0x20...0x7E).contains($0) }) {
+            throw .unexpectedCharacter(in: text, at: index)
         }
         end = (bytes.lastIndex { !$0.isBlank } ?? -1) + 1
         skipBlanks()
@@ -55,7 +55,7 @@ struct ScheduleReader {
             guard let pattern = try FieldPattern.named(name, at: word) else {
                 throw .unknownMacro(name, at: word)
             }
-            guard position == end else { throw .behindMacro(name, at: position..<end) }
+            guard position == end else { throw .textAfterMacro(name, at: position..<end) }
             return .fields(pattern)
         }
     }
@@ -76,11 +76,11 @@ struct ScheduleReader {
         guard (5...7).contains(count) else { throw .fieldCount(count, at: start..<end) }
         var builder = PatternBuilder()
         let skipped = count == 5 ? 1 : 0
-        for (place, word) in words.enumerated() {
-            let field = ScheduleField.allCases[place + skipped]
+        for (index, word) in words.enumerated() {
+            let field = ScheduleField.allCases[index + skipped]
             var reader = FieldReader(bytes: bytes, word: word, field: field, seed: seed)
             let selection = try reader.read()
-            dials += selection.moduli.map { SpreadDials.Dial(field: field, modulus: $0) }
+            hashTerms += selection.moduli.map { HashTerms.Term(field: field, modulus: $0) }
             builder.add(selection, to: field)
         }
         let pattern = builder.pattern
@@ -100,11 +100,11 @@ struct ScheduleReader {
     }
 
     /// Parses the text after the prefix only to collect its `H`s.
-    mutating func readDials() throws(ScheduleError) -> [SpreadDials.Dial] {
+    mutating func readHashTerms() throws(ScheduleError) -> [HashTerms.Term] {
         guard position < end else { throw .empty(at: position) }
         guard bytes[position] != UInt8(ascii: "@") else { return [] }
         _ = try readFields()
-        return dials
+        return hashTerms
     }
 
     mutating func skipBlanks() {
@@ -140,7 +140,7 @@ extension FieldPattern {
         case "@weekly": weekly
         case "@daily", "@midnight": daily
         case "@hourly": hourly
-        case "@reboot": throw .noBoot(at: range)
+        case "@reboot": throw .rebootUnsupported(at: range)
         case _: nil
         }
     }

@@ -28,7 +28,7 @@ extension ScheduleWarning: CustomStringConvertible {
     /// A message that explains the behavior and how to write the alternative.
     package var reason: Reason {
         switch self {
-        case .stepExceedsField(let field): Reasons.schedules.stepExceedsField(field.words)
+        case .stepExceedsField(let field): Reasons.schedules.stepExceedsField(field.displayName)
         case .starStepDay: Reasons.schedules.starStepDay()
         case .neverFires: Reasons.schedules.neverFires()
         case .skipsMonths: Reasons.schedules.skipsMonths()
@@ -47,7 +47,7 @@ struct WarningSet: OptionSet, Sendable {
     static let skipsMonths = Self(rawValue: 1 << 9)
 
     /// The lowest seven bits, in the order of `ScheduleField.allCases`.
-    static func stepExceedsField(at place: Int) -> Self { Self(rawValue: 1 << UInt16(place)) }
+    static func stepExceedsField(at index: Int) -> Self { Self(rawValue: 1 << UInt16(index)) }
 
     init(rawValue: UInt16) {
         self.rawValue = rawValue
@@ -67,8 +67,8 @@ struct WarningSet: OptionSet, Sendable {
 
     var all: [ScheduleWarning] {
         var warnings: [ScheduleWarning] = []
-        for (place, field) in ScheduleField.allCases.enumerated()
-        where contains(.stepExceedsField(at: place)) {
+        for (index, field) in ScheduleField.allCases.enumerated()
+        where contains(.stepExceedsField(at: index)) {
             warnings.append(.stepExceedsField(field))
         }
         if contains(.starStepDay) { warnings.append(.starStepDay) }

@@ -2,17 +2,17 @@
 
 /// What the fields of a cron expression select.
 struct FieldPattern: Equatable, Sendable {
-    let walls: WallTimes<DatePattern>
+    let wallTimes: WallTimes<DatePattern>
     /// Whether the pattern follows the clock through offset changes, instead of firing exactly
     /// once.
     let isInterval: Bool
 
-    var times: TimePattern { walls.times }
-    var dates: DatePattern { walls.dates }
+    var times: TimePattern { wallTimes.times }
+    var dates: DatePattern { wallTimes.dates }
 
     @inline(__always)
     init(times: TimePattern, dates: DatePattern, isInterval: Bool) {
-        walls = WallTimes(times: times, dates: dates)
+        wallTimes = WallTimes(times: times, dates: dates)
         self.isInterval = isInterval
     }
 }

@@ -16,13 +16,13 @@ extension WallTimes {
     ///
     /// - Returns: `nil` if there is none until the end of 2199.
     func firstFire(atOrAfter time: Int64, by clock: WallClock) -> Int64? {
-        if clock.zone.isUniversal { return first(atOrAfter: time) }
+        if clock.zone.isUTC { return first(atOrAfter: time) }
         let segments = clock.zone.segments
-        var place = clock.zone.segmentIndex(at: time)
-        var segment = segments[place]
+        var index = clock.zone.segmentIndex(at: time)
+        var segment = segments[index]
         var echo: Int64?
         if clock.catchesUp(segment), time - segment.start < 60 {
-            echo = firstEcho(atOrAfter: time, in: segment, last: segments[place - 1])
+            echo = firstEcho(atOrAfter: time, in: segment, last: segments[index - 1])
         }
         var low = max(time, clock.start(of: segment)) + segment.offset
         var match = first(atOrAfter: low) ?? Self.none
@@ -30,10 +30,10 @@ extension WallTimes {
             let direct = match - segment.offset
             if direct < clock.end(of: segment) { return min(direct, echo ?? direct) }
             if let echo { return echo }
-            place += 1
-            guard place < segments.count else { return nil }
+            index += 1
+            guard index < segments.count else { return nil }
             let previous = segment
-            segment = segments[place]
+            segment = segments[index]
             // Up to here nothing matched since `low`, so only a match in the gap has an echo.
             if clock.catchesUp(segment), match < segment.start + segment.offset {
                 echo = firstEcho(atOrAfter: segment.start, in: segment, last: previous)
@@ -50,21 +50,21 @@ extension WallTimes {
     ///
     /// - Returns: `nil` if there is none since 1970.
     func lastFire(atOrBefore time: Int64, by clock: WallClock) -> Int64? {
-        if clock.zone.isUniversal { return last(atOrBefore: time).flatMap { $0 >= 0 ? $0 : nil } }
+        if clock.zone.isUTC { return last(atOrBefore: time).flatMap { $0 >= 0 ? $0 : nil } }
         let segments = clock.zone.segments
-        var place = clock.zone.segmentIndex(at: time)
-        var high = min(time, clock.end(of: segments[place]) - 1) + segments[place].offset
+        var index = clock.zone.segmentIndex(at: time)
+        var high = min(time, clock.end(of: segments[index]) - 1) + segments[index].offset
         var match = last(atOrBefore: high) ?? -Self.none
         while true {
-            let segment = segments[place]
+            let segment = segments[index]
             let direct = match - segment.offset
             let isDirect = direct >= clock.start(of: segment)
             // Echoes lie within the first minute, so later matches need not be compared.
             if isDirect, direct - segment.start >= 60 || !clock.catchesUp(segment) {
                 return direct >= 0 ? direct : nil
             }
-            guard segment.end > 0, place > 0 else { return nil }
-            let previous = segments[place - 1]
+            guard segment.end > 0, index > 0 else { return nil }
+            let previous = segments[index - 1]
             if clock.catchesUp(segment), isDirect || match >= segment.start + previous.offset {
                 let echo = lastEcho(atOrBefore: time, in: segment, last: previous)
                 if let latest = echo.map({ max($0, isDirect ? direct : $0) }) {
@@ -72,7 +72,7 @@ extension WallTimes {
                 }
             }
             if isDirect { return direct >= 0 ? direct : nil }
-            place -= 1
+            index -= 1
             let ended = clock.end(of: previous) - 1 + previous.offset
             if ended > high || ended < match {
                 high = ended
@@ -86,11 +86,11 @@ extension WallTimes {
     /// - Complexity: O(offset changes and months in the range), regardless of the number of fires.
     func fireCount(in seconds: Range<Int64>, by clock: WallClock) -> Int {
         guard !seconds.isEmpty else { return 0 }
-        if clock.zone.isUniversal { return count(in: seconds) }
+        if clock.zone.isUTC { return count(in: seconds) }
         let segments = clock.zone.segments
         var count = 0
-        for place in clock.zone.segmentIndex(at: seconds.lowerBound)..<segments.count {
-            let segment = segments[place]
+        for index in clock.zone.segmentIndex(at: seconds.lowerBound)..<segments.count {
+            let segment = segments[index]
             guard segment.start < seconds.upperBound else { break }
             let low = max(seconds.lowerBound, clock.start(of: segment))
             let high = min(seconds.upperBound, clock.end(of: segment))
@@ -98,7 +98,7 @@ extension WallTimes {
                 count += self.count(in: low + segment.offset..<high + segment.offset)
             }
             if clock.catchesUp(segment) {
-                count += echoCount(in: seconds, of: segment, last: segments[place - 1])
+                count += echoCount(in: seconds, of: segment, last: segments[index - 1])
             }
         }
         return count

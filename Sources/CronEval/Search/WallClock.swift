@@ -6,12 +6,12 @@ internal import Vocabulary
 struct WallClock: Equatable, Sendable {
     let zone: TimeZoneRules
     /// Whether skipped wall times fire after the gap.
-    private let makesUp: Bool
+    private let firesAfterGap: Bool
     let overlap: ClockChangePolicy.Overlap
 
     /// Whether the schedule follows the real clock: skipped times never fire, repeated ones fire
     /// twice.
-    var followsChanges: Bool { !makesUp && overlap == .both }
+    var followsChanges: Bool { !firesAfterGap && overlap == .both }
 
     init(_ zone: TimeZoneRules, _ policy: ClockChangePolicy, for timing: Timing) {
         let isInterval = if case .fields(let pattern) = timing { pattern.isInterval } else { false }
@@ -22,13 +22,13 @@ struct WallClock: Equatable, Sendable {
     @inline(__always)
     init(_ zone: consuming TimeZoneRules, _ policy: ClockChangePolicy, isInterval: Bool) {
         self.zone = zone
-        makesUp = policy.gap.map { $0 == .next } ?? !isInterval
+        firesAfterGap = policy.gap.map { $0 == .next } ?? !isInterval
         overlap = policy.overlap ?? (isInterval ? .both : .first)
     }
 
     /// Whether the wall times skipped at the start of `segment` fire after the gap.
     func catchesUp(_ segment: TimeZoneRules.Segment) -> Bool {
-        makesUp && segment.beginsWithGap
+        firesAfterGap && segment.beginsWithGap
     }
 
     /// The UTC second from which the segment's wall times can fire.

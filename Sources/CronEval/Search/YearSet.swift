@@ -20,22 +20,22 @@ struct YearSet: Equatable, Sendable {
     }
 
     mutating func insert(_ year: Int) {
-        let place = year - Self.first
-        words[place >> 6] |= 1 << UInt64(place & 63)
+        let offset = year - Self.first
+        words[offset >> 6] |= 1 << UInt64(offset & 63)
     }
 
     func contains(_ year: Int) -> Bool {
-        let place = year - Self.first
-        guard (0...Self.last - Self.first).contains(place) else { return false }
-        return words[place >> 6] >> UInt64(place & 63) & 1 == 1
+        let offset = year - Self.first
+        guard (0...Self.last - Self.first).contains(offset) else { return false }
+        return words[offset >> 6] >> UInt64(offset & 63) & 1 == 1
     }
 
     /// The first year after `year`, or `nil`.
     func first(after year: Int) -> Int? {
-        let place = max(0, year + 1 - Self.first)
-        guard place <= Self.last - Self.first else { return nil }
-        var word = words[place >> 6] & (.max << UInt64(place & 63))
-        var index = place >> 6
+        let offset = max(0, year + 1 - Self.first)
+        guard offset <= Self.last - Self.first else { return nil }
+        var word = words[offset >> 6] & (.max << UInt64(offset & 63))
+        var index = offset >> 6
         while word == 0 {
             index += 1
             guard index < 4 else { return nil }
@@ -46,10 +46,10 @@ struct YearSet: Equatable, Sendable {
 
     /// The last year before `year`, or `nil`.
     func last(before year: Int) -> Int? {
-        let place = min(Self.last, year - 1) - Self.first
-        guard place >= 0 else { return nil }
-        var word = words[place >> 6] & (.max >> UInt64(63 - place & 63))
-        var index = place >> 6
+        let offset = min(Self.last, year - 1) - Self.first
+        guard offset >= 0 else { return nil }
+        var word = words[offset >> 6] & (.max >> UInt64(63 - offset & 63))
+        var index = offset >> 6
         while word == 0 {
             index -= 1
             guard index >= 0 else { return nil }

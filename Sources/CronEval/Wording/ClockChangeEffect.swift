@@ -6,7 +6,7 @@ internal import Vocabulary
 struct ClockChangeEffect {
     enum Outcome: Equatable {
         /// The skipped time fires in the first minute after the gap.
-        case madeUp
+        case caughtUp
         case skipped
         case repeated(ClockChangePolicy.Overlap)
     }
@@ -20,7 +20,7 @@ struct ClockChangeEffect {
     let count: Int
     let outcome: Outcome
 
-    private var madeUpAt: Int64 {
+    private var caughtUpAt: Int64 {
         wallAfter + TimeZoneRules.residue(of: first, since: wallAfter)
     }
 
@@ -36,8 +36,8 @@ struct ClockChangeEffect {
         let time = WallText.time(first)
         let times = count == 1 ? time : Phrases.fill(phrases.andMore, time, "\(count - 1)")
         return switch outcome {
-        case .madeUp:
-            Phrases.fill(phrases.skippedAndMade, change, times, WallText.time(madeUpAt))
+        case .caughtUp:
+            Phrases.fill(phrases.skippedAndCaughtUp, change, times, WallText.time(caughtUpAt))
         case .skipped: Phrases.fill(phrases.skipped, change, times)
         case .repeated(.first): Phrases.fill(phrases.repeatedFirst, change, times)
         case .repeated(.last): Phrases.fill(phrases.repeatedLast, change, times)
@@ -60,8 +60,8 @@ extension Schedule {
         let seconds = instants.lowerBound.unixSeconds..<instants.upperBound.unixSeconds
         let segments = clock.zone.segments
         return segments.indices.dropFirst().filter { seconds.contains(segments[$0].start) }
-            .compactMap { place in
-                effect(of: segments[place], after: segments[place - 1], on: pattern)
+            .compactMap { index in
+                effect(of: segments[index], after: segments[index - 1], on: pattern)
             }
     }
 
@@ -76,7 +76,7 @@ extension Schedule {
         let walls: Range<Int64>
         if segment.beginsWithGap {
             walls = wallBefore..<wallAfter
-            outcome = clock.catchesUp(segment) ? .madeUp : .skipped
+            outcome = clock.catchesUp(segment) ? .caughtUp : .skipped
         } else if segment.newSince > segment.start {
             walls = wallAfter..<wallBefore
             outcome = .repeated(clock.overlap)
@@ -99,12 +99,12 @@ extension Schedule {
 
 extension FieldPattern {
     fileprivate func firstWall(atOrAfter wall: Int64, under rule: Restriction?) -> Int64? {
-        guard let calendar = rule?.calendar else { return walls.first(atOrAfter: wall) }
-        return calendar.walls(of: self).first(atOrAfter: wall)
+        guard let calendar = rule?.calendar else { return wallTimes.first(atOrAfter: wall) }
+        return calendar.wallTimes(of: self).first(atOrAfter: wall)
     }
 
     fileprivate func wallCount(in range: Range<Int64>, under rule: Restriction?) -> Int {
-        guard let calendar = rule?.calendar else { return walls.count(in: range) }
-        return calendar.walls(of: self).count(in: range)
+        guard let calendar = rule?.calendar else { return wallTimes.count(in: range) }
+        return calendar.wallTimes(of: self).count(in: range)
     }
 }

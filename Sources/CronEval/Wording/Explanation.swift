@@ -33,7 +33,7 @@ extension Schedule {
     }
 
     private func sentence(in phrases: Phrases) -> String {
-        var text = words(by: phrases)
+        var text = summary(by: phrases)
         if case .fields = timing { text = Phrases.fill(phrases.inZone, text, zoneName) }
         guard let restriction else { return text }
         text = addingBounds(to: text, by: phrases)

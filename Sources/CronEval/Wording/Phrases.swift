@@ -77,7 +77,7 @@ struct Phrases: Sendable {
 
     var forward = "On {0}, clocks of {1} go forward from {2} to {3}"
     var back = "On {0}, clocks of {1} go back from {2} to {3}"
-    var skippedAndMade = "{0}: {1} is skipped, so it runs at {2}"
+    var skippedAndCaughtUp = "{0}: {1} is skipped, so it runs at {2}"
     var skipped = "{0}: {1} is skipped, and so is its run"
     var repeatedFirst = "{0}: {1} comes twice, and it runs the first time"
     var repeatedLast = "{0}: {1} comes twice, and it runs the second time"
@@ -89,7 +89,7 @@ struct Phrases: Sendable {
         let one: String
         let many: String
         /// The word for a position, as in "minute 5", if it differs from the word for a duration.
-        var place: String?
+        var position: String?
     }
 
     /// Substitutes `parts` for the placeholders in a template such as `{0} more times`.
@@ -99,8 +99,8 @@ struct Phrases: Sendable {
         while let open = rest.firstIndex(of: "{") {
             text += rest[..<open]
             let digit = rest.index(after: open)
-            if let place = rest[digit].wholeNumberValue, place < parts.count {
-                text += parts[place]
+            if let position = rest[digit].wholeNumberValue, position < parts.count {
+                text += parts[position]
             }
             rest = rest[rest.index(digit, offsetBy: 2)...]
         }

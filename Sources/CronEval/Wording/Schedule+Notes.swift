@@ -6,40 +6,40 @@ extension Schedule {
     /// The schedule's ``warnings`` and other likely mistakes, without duplicates.
     package var notes: [Reason] {
         let bounds = restriction?.bounds ?? ScheduleBounds()
-        let slips = (alternatives.isEmpty ? [self] : alternatives).flatMap {
-            $0.slips(within: bounds)
+        let likelyMistakes = (alternatives.isEmpty ? [self] : alternatives).flatMap {
+            $0.likelyMistakes(within: bounds)
         }
         var seen: Set<Reason> = []
-        return (warnings.map(\.reason) + slips).filter { seen.insert($0).inserted }
+        return (warnings.map(\.reason) + likelyMistakes).filter { seen.insert($0).inserted }
     }
 
-    private func slips(within bounds: ScheduleBounds) -> [Reason] {
-        let words = Reasons.schedules
-        var origin = bounds.anchor == nil ? [words.notAnchored()] : []
-        if bounds.first == nil { origin = [words.countsFromEpoch()] }
+    private func likelyMistakes(within bounds: ScheduleBounds) -> [Reason] {
+        let texts = Reasons.schedules
+        var origin = bounds.anchor == nil ? [texts.notAnchored()] : []
+        if bounds.first == nil { origin = [texts.countsFromEpoch()] }
         switch timing {
         case .at: return []
         case .every(let grid):
-            if grid.period.isMultiple(of: 86_400_000) { return [words.ignoresWallClock()] + origin }
+            if grid.period.isMultiple(of: 86_400_000) { return [texts.ignoresWallClock()] + origin }
             return bounds.first == nil ? [] : origin
         case .fields(let pattern):
-            return slips(of: pattern) + (pattern.cycle == nil ? [] : origin)
+            return likelyMistakes(of: pattern) + (pattern.cycle == nil ? [] : origin)
         }
     }
 
-    private func slips(of pattern: FieldPattern) -> [Reason] {
-        let (words, times, days) = (Reasons.schedules, pattern.times, pattern.dates.days)
+    private func likelyMistakes(of pattern: FieldPattern) -> [Reason] {
+        let (texts, times, days) = (Reasons.schedules, pattern.times, pattern.dates.days)
         var found: [Reason] = []
         // A range of hours, as in `* 9-17`, is usually intentional.
         if times.seconds.nonzeroBitCount == 60, times.minutes & times.minutes << 1 == 0 {
-            found.append(words.everySecond())
+            found.append(texts.everySecond())
         } else if times.seconds == 1, times.minutes.nonzeroBitCount == 60,
             times.hours & times.hours << 1 == 0 || !days.selectsEveryDate
                 || days.weekdays.nonzeroBitCount <= 1
         {
-            found.append(words.everyMinute(times.count))
+            found.append(texts.everyMinute(times.count))
         }
-        if !days.needsBoth { found.append(words.eitherDay()) }
+        if !days.needsBoth { found.append(texts.eitherDay()) }
         return found + unevenSteps
     }
 
@@ -53,7 +53,7 @@ extension Schedule {
             guard text.hasPrefix("*/") || text.hasPrefix("0/"), let step = Int(text.dropFirst(2)),
                 step < field.1, !field.1.isMultiple(of: step)
             else { return nil }
-            return Reasons.schedules.unevenStep(step, field.0.words)
+            return Reasons.schedules.unevenStep(step, field.0.displayName)
         }
     }
 }

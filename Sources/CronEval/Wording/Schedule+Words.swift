@@ -7,32 +7,32 @@ extension Schedule {
     ///
     /// It is derived from the schedule's meaning, not its spelling. For the zone and the effects of
     /// calendars, jitter and clock changes, see ``explanation(at:in:)``.
-    package var words: String { words(in: .english) }
+    package var summary: String { summary(in: .english) }
 
     /// Describes the fire times in `language`, including the job's `cooldown` if given.
-    package func words(in language: Language, cooldown: Duration? = nil) -> String {
+    package func summary(in language: Language, cooldown: Duration? = nil) -> String {
         let phrases = language.phrases
-        let text = addingBounds(to: words(by: phrases), by: phrases)
+        let text = addingBounds(to: summary(by: phrases), by: phrases)
         guard let length = cooldown?.milliseconds else { return text }
         return Phrases.fill(phrases.cooledDown, text, phrases.duration(milliseconds: length))
     }
 
-    func addingBounds(to words: String, by phrases: Phrases) -> String {
+    func addingBounds(to summary: String, by phrases: Phrases) -> String {
         let bounds = restriction?.bounds
-        let text = bounds?.first.map { Phrases.fill(phrases.fromDay, words, "\($0)") } ?? words
+        let text = bounds?.first.map { Phrases.fill(phrases.fromDay, summary, "\($0)") } ?? summary
         return bounds?.last.map { Phrases.fill(phrases.throughDay, text, "\($0)") } ?? text
     }
 
-    func words(by phrases: Phrases) -> String {
+    func summary(by phrases: Phrases) -> String {
         guard alternatives.isEmpty else {
-            let parts = alternatives.map { $0.words(by: phrases) }
+            let parts = alternatives.map { $0.summary(by: phrases) }
             return phrases.scheduleSeparator.map { parts.joined(separator: $0) }
                 ?? phrases.list(parts)
         }
         switch timing {
         case .fields(let pattern):
-            let words = PatternWords(pattern: pattern, phrases: phrases).sentence
-            return neverFires ? Phrases.fill(phrases.never, words) : words
+            let summary = PatternDescription(pattern: pattern, phrases: phrases).sentence
+            return neverFires ? Phrases.fill(phrases.never, summary) : summary
         case .every(let grid): return phrases.every(milliseconds: grid.period)
         case .at(let instant): return Phrases.fill(phrases.once, "\(instant)")
         }

@@ -5,7 +5,7 @@
 /// - SeeAlso: POSIX.1-2024, base definitions 8.3; RFC 9636, section 3.3.1, for hours to ±167.
 struct PosixZoneRule: Equatable, Sendable {
     /// The day and time of a yearly clock change.
-    private struct Turn: Equatable {
+    private struct Transition: Equatable {
         enum Day: Equatable {
             /// 1 to 365; 29 February is never counted.
             case julian(Int)
@@ -44,12 +44,12 @@ struct PosixZoneRule: Equatable, Sendable {
     /// Seconds east of Greenwich.
     let standardOffset: Int64
     private let summerOffset: Int64
-    private let turns: (toSummer: Turn, toStandard: Turn)?
+    private let transitions: (toSummer: Transition, toStandard: Transition)?
 
     static func == (lhs: Self, rhs: Self) -> Bool {
         lhs.standardOffset == rhs.standardOffset && lhs.summerOffset == rhs.summerOffset
-            && lhs.turns?.toSummer == rhs.turns?.toSummer
-            && lhs.turns?.toStandard == rhs.turns?.toStandard
+            && lhs.transitions?.toSummer == rhs.transitions?.toSummer
+            && lhs.transitions?.toStandard == rhs.transitions?.toStandard
     }
 
     /// Reads `text`, or returns `nil` if it is anything else, a bare `EST5EDT` included.
@@ -58,7 +58,7 @@ struct PosixZoneRule: Equatable, Sendable {
         guard scanner.skipName(), let west = scanner.time(hours: 24) else { return nil }
         standardOffset = -west
         if scanner.rest.isEmpty {
-            (summerOffset, turns) = (standardOffset, nil)
+            (summerOffset, transitions) = (standardOffset, nil)
             return
         }
         guard scanner.skipName() else { return nil }
@@ -68,22 +68,22 @@ struct PosixZoneRule: Equatable, Sendable {
             guard let west = scanner.time(hours: 24) else { return nil }
             summerOffset = -west
         }
-        guard let toSummer = scanner.turn(), let toStandard = scanner.turn(),
+        guard let toSummer = scanner.transition(), let toStandard = scanner.transition(),
             scanner.rest.isEmpty
         else { return nil }
-        turns = (toSummer, toStandard)
+        transitions = (toSummer, toStandard)
     }
 
     /// The changes after the UTC second `time`, from 1970 at the earliest, to the end of 2200.
     func changes(after time: Int64) -> [(time: Int64, offset: Int64)] {
-        guard let turns else {
+        guard let transitions else {
             // Files repeat the last explicit offset here; a file without records has no other.
             return []
         }
         var changes: [(time: Int64, offset: Int64)] = []
         for year in 1970...2200 {
-            let summer = (turns.toSummer.wall(in: year) - standardOffset, summerOffset)
-            let winter = (turns.toStandard.wall(in: year) - summerOffset, standardOffset)
+            let summer = (transitions.toSummer.wall(in: year) - standardOffset, summerOffset)
+            let winter = (transitions.toStandard.wall(in: year) - summerOffset, standardOffset)
             let ordered = summer.0 < winter.0 ? [summer, winter] : [winter, summer]
             for change in ordered where change.0 > time {
                 if let last = changes.last, change.0 <= last.time {
@@ -141,13 +141,13 @@ struct PosixZoneRule: Equatable, Sendable {
         }
 
         /// `,date[/time]`.
-        mutating func turn() -> Turn? {
+        mutating func transition() -> Transition? {
             guard accept(","), let day = day() else { return nil }
-            guard accept("/") else { return Turn(day: day, time: 7_200) }
-            return time(hours: 167).map { Turn(day: day, time: $0) }
+            guard accept("/") else { return Transition(day: day, time: 7_200) }
+            return time(hours: 167).map { Transition(day: day, time: $0) }
         }
 
-        private mutating func day() -> Turn.Day? {
+        private mutating func day() -> Transition.Day? {
             if accept("J") {
                 guard let day = number(upTo: 365), day >= 1 else { return nil }
                 return .julian(day)

@@ -43,10 +43,10 @@ package struct TimeZoneRules: Sendable {
 
         init(segments: [Segment]) {
             self.segments = segments
-            var place = 0
+            var position = 0
             index = (0...TimeZoneRules.lastBucket).map { bucket in
-                while segments[place].end <= bucket << 24 { place += 1 }
-                return UInt16(place)
+                while segments[position].end <= bucket << 24 { position += 1 }
+                return UInt16(position)
             }
         }
     }
@@ -120,7 +120,7 @@ package struct TimeZoneRules: Sendable {
     }
 
     /// Whether wall time is UTC, always.
-    var isUniversal: Bool { table == nil }
+    var isUTC: Bool { table == nil }
 
     var segments: [Segment] { table?.segments ?? Self.universal }
 
@@ -135,9 +135,9 @@ package struct TimeZoneRules: Sendable {
         guard time >= 0 else {
             return segments.firstIndex { time < $0.end } ?? segments.count - 1
         }
-        var place = Int(table.index[Int(min(time >> 24, Self.lastBucket))])
-        while place < segments.count - 1, segments[place].end <= time { place += 1 }
-        return place
+        var position = Int(table.index[Int(min(time >> 24, Self.lastBucket))])
+        while position < segments.count - 1, segments[position].end <= time { position += 1 }
+        return position
     }
 
     /// The UTC second at which the local time `wall` first occurs.
@@ -146,15 +146,15 @@ package struct TimeZoneRules: Sendable {
     func second(ofWall wall: Int64) -> Int64 {
         guard let table else { return wall }
         let segments = table.segments
-        var place = segmentIndex(at: wall - 2 * 86_400)
-        while place < segments.count - 1 {
-            let (segment, next) = (segments[place], segments[place + 1])
+        var position = segmentIndex(at: wall - 2 * 86_400)
+        while position < segments.count - 1 {
+            let (segment, next) = (segments[position], segments[position + 1])
             if wall - segment.offset < segment.end { return wall - segment.offset }
             let resumed = next.start + next.offset
             if wall < resumed { return next.start + Self.residue(of: wall, since: resumed) }
-            place += 1
+            position += 1
         }
-        return wall - segments[place].offset
+        return wall - segments[position].offset
     }
 
     /// Seconds from `resumed` to the first time not before it that is whole minutes from `wall`.

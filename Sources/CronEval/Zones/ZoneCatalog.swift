@@ -29,7 +29,7 @@ package final class ZoneCatalog: Sendable {
     package var missing: [String] { state.withLock { $0.missing.sorted() } }
 
     /// Clears the cache so that zones are reloaded; existing schedules keep their old rules.
-    package func renew(to release: String) {
+    package func reset(to release: String) {
         state.withLock { $0 = State(release: release) }
     }
 

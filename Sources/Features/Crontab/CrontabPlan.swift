@@ -119,7 +119,7 @@ package struct CrontabPlan: Sendable {
         }
         jobs.append(Job(name: "", entry: entry, spec: spec, place: lines.count))
         let who = entry.user.map { ["runs as \($0)"] } ?? []
-        let words = Self.words(of: entry.schedule) ?? schedule.words
+        let words = Self.words(of: entry.schedule) ?? schedule.summary
         return .job(name: "", words: words, notes: who + entry.notes)
     }
 

@@ -75,7 +75,7 @@ package enum CalendarDocument {
     package static func decode(_ record: ObjectRecord) throws(DocumentFaults) -> DatedCalendar {
         let body = try decodeBody(record.body)
         return DatedCalendar(
-            present: body.spec.calendar,
+            current: body.spec.calendar,
             eras: body.eras,
             since: record.createdAt
         )

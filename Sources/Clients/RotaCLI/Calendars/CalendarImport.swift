@@ -29,7 +29,7 @@ enum CalendarImport {
         let file = given.argument("FILE") ?? ""
         let source = try read(file, session)
         let sorting = try sort(source, given, today: session.today)
-        for text in sorting.unmet { session.note("note: no event has the text \(text.quoted)") }
+        for text in sorting.unmatched { session.note("note: no event has the text \(text.quoted)") }
         guard !sorting.isEmpty else {
             throw Failure(
                 .failed,
@@ -38,8 +38,8 @@ enum CalendarImport {
             )
         }
         let present = try await current(name, session)
-        if !sorting.told.isEmpty {
-            session.note("note: these days are \(sorting.told.joined(separator: ", "))")
+        if !sorting.categoryCounts.isEmpty {
+            session.note("note: these days are \(sorting.categoryCounts.joined(separator: ", "))")
             session.note("      --exclude-matching takes out those with a text only")
         }
         let days = sorting.days(besides: present.entries(\.periods).count)

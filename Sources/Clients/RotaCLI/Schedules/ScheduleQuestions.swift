@@ -189,7 +189,7 @@ enum ScheduleQuestions {
                     ? "\(text.quoted) is never due: no such date exists" : "Nothing is due."
             )
         } else if session.settings.format.isForPeople, session.times.isRelative {
-            session.note("\(schedule.words), \(zone)")
+            session.note("\(schedule.summary), \(zone)")
         }
         print(found, times, session)
     }

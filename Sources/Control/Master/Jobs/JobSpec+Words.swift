@@ -12,7 +12,7 @@ extension JobSpec {
     /// If the job has a schedule but `schedule` is `nil`, a calendar or its time zone is missing.
     func words(for schedule: Schedule?, in language: Language = .english) -> String {
         if let reason = reasonInPlace(of: schedule) { return reason.text }
-        let words = schedule?.words(in: language, cooldown: flow.cooldown) ?? ""
+        let words = schedule?.summary(in: language, cooldown: flow.cooldown) ?? ""
         guard let use = rules.calendar else { return words }
         return switch language {
         case .english: "\(words), \(use.words)"

@@ -27,7 +27,7 @@ struct ZoneManager {
         }
         guard installed.since.duration(to: now) >= Self.patience else { return false }
         self.installed = nil
-        zones.renew(to: found)
+        zones.reset(to: found)
         return true
     }
 }

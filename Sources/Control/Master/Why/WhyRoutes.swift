@@ -320,7 +320,7 @@ extension JobTimeline {
         return WhyFacts.Clock(
             schedule: span.stretch.schedule,
             zone: span.stretch.timeZone,
-            words: span.bare?.words(in: language) ?? "",
+            words: span.bare?.summary(in: language) ?? "",
             until: span.stretch.isPast ? span.stretch.through : nil,
             isGuessed: span.stretch.through <= job.uncertainThrough ?? .startOfTime,
             isPaused: span.stretch.isPaused

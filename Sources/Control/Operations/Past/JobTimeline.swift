@@ -49,10 +49,10 @@ package struct JobTimeline: Sendable {
             let pieces =
                 use.flatMap { use in
                     known.count < named.count
-                        ? nil : use.pieces(after: start, through: stretch.through, of: known)
-                } ?? [CalendarPiece(places: use == nil ? [] : nil, through: stretch.through)]
+                        ? nil : use.spans(after: start, through: stretch.through, of: known)
+                } ?? [CalendarSpan(versions: use == nil ? [] : nil, through: stretch.through)]
             for piece in pieces {
-                let states = piece.places.map { zip(known, $0).map { $0[$1] } }
+                let states = piece.versions.map { zip(known, $0).map { $0[$1] } }
                 func compile(_ rule: CalendarRule?) -> Schedule? {
                     stretch.schedule.flatMap { text in
                         ifValid {

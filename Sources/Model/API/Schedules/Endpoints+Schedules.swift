@@ -81,7 +81,7 @@ package struct ScheduleView: Payload {
     /// Describes `schedule`, with notes on clock changes from `now` on; `items` is left empty.
     package init(_ schedule: Schedule, at now: Instant, in language: Language = .english) {
         let explanation = schedule.explanation(at: now, in: language)
-        scheduleDescription = schedule.words(in: language)
+        scheduleDescription = schedule.summary(in: language)
         sentence = explanation.sentence
         timeZone = schedule.zoneName
         isNeverDue = schedule.neverFires
@@ -106,7 +106,7 @@ package struct ScheduleView: Payload {
 let zoneField = JobSpec.name(of: \.timeZone)
 
 extension Field where Owner: Payload {
-    /// The field `scheduleDescription` of a response about a schedule.
+    /// The field `words` of a response about a schedule.
     static func scheduleDescription(_ path: Path<String>) -> Self {
         .always("words", path, "When it is due, for people.", as: "at 06:30 every day")
     }

@@ -55,7 +55,7 @@ struct ScheduleCheck {
             _ = try Schedule(parsing: "0 0 1 1 *", zone: zone, in: zones)
             return true
         } catch {
-            place.fault(error.fault)
+            place.fault(error.detail)
             return false
         }
     }

@@ -18,13 +18,13 @@ import Vocabulary
 
     @Test func `set alike give the same schedule, and only then`() throws {
         for text in texts {
-            let dials = try #require(try SpreadDials(of: text))
+            let dials = try #require(try HashTerms(of: text))
             let count = try #require(dials.count)
             var known: [UInt64: Schedule] = [:]
             var distinct: [Schedule] = []
             for number in 0..<600 {
                 let seed = "job-\(number)"
-                let setting = dials.setting(after: hash(seed))
+                let setting = dials.variant(after: hash(seed))
                 #expect(setting < count, "\(text)")
                 let schedule = try Schedule(parsing: text, in: zones, seed: seed)
                 #expect(known[setting] ?? schedule == schedule, "\(text), \(seed)")
@@ -37,15 +37,15 @@ import Vocabulary
 
     @Test func `are none without an H, and faults are the reader's`() throws {
         for text in ["0 3 * * THU", "@hourly", "@every 5m", "CRON_TZ=Asia/Tokyo 0 3 * MAR *"] {
-            #expect(try SpreadDials(of: text) == nil, "\(text)")
+            #expect(try HashTerms(of: text) == nil, "\(text)")
         }
-        #expect(throws: ScheduleError.self) { try SpreadDials(of: "H(9-3) * * * *") }
-        #expect(try SpreadDials(of: "CRON_TZ=Asia/Tokyo H(0-9) 3 * * *")?.count == 10)
+        #expect(throws: ScheduleError.self) { try HashTerms(of: "H(9-3) * * * *") }
+        #expect(try HashTerms(of: "CRON_TZ=Asia/Tokyo H(0-9) 3 * * *")?.count == 10)
     }
 
     @Test func `too many settings to count are said to be so`() throws {
         let fields = (2...60).map { "H/\($0)" }.joined(separator: ",")
-        let dials = try #require(try SpreadDials(of: "\(fields) \(fields) * * *".prefixed))
+        let dials = try #require(try HashTerms(of: "\(fields) \(fields) * * *".prefixed))
         #expect(dials.count == nil)
     }
 

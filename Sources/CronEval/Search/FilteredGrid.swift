@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// A grid, thinned out to those fires whose date in the zone is allowed.
-struct RuledGrid: Equatable, Sendable {
+struct FilteredGrid: Equatable, Sendable {
     let grid: Grid
     let allowed: DaySet
     let zone: TimeZoneRules
@@ -11,9 +11,9 @@ struct RuledGrid: Equatable, Sendable {
     func first(after instant: Instant) -> Instant? {
         var start = instant
         while let fire = grid.first(after: start) {
-            guard let opening = opening(atOrAfter: fire.unixSeconds) else { return nil }
-            guard opening > fire.unixSeconds else { return fire }
-            start = Instant(unixMilliseconds: opening * 1_000 - 1)
+            guard let firstAllowed = firstAllowed(atOrAfter: fire.unixSeconds) else { return nil }
+            guard firstAllowed > fire.unixSeconds else { return fire }
+            start = Instant(unixMilliseconds: firstAllowed * 1_000 - 1)
         }
         return nil
     }
@@ -21,9 +21,9 @@ struct RuledGrid: Equatable, Sendable {
     func last(before instant: Instant) -> Instant? {
         var start = instant
         while let fire = grid.last(before: start) {
-            guard let closing = closing(atOrBefore: fire.unixSeconds) else { return nil }
-            guard closing < fire.unixSeconds else { return fire }
-            start = Instant(unixSeconds: closing + 1)
+            guard let lastAllowed = lastAllowed(atOrBefore: fire.unixSeconds) else { return nil }
+            guard lastAllowed < fire.unixSeconds else { return fire }
+            start = Instant(unixSeconds: lastAllowed + 1)
         }
         return nil
     }
@@ -32,50 +32,50 @@ struct RuledGrid: Equatable, Sendable {
         let end = min(instants.upperBound, Instant(unixMilliseconds: Grid.last + 1))
         var count = 0
         var start = max(instants.lowerBound, .epoch)
-        while start < end, let opening = opening(atOrAfter: start.unixSeconds) {
-            start = max(start, Instant(unixSeconds: opening))
+        while start < end, let firstAllowed = firstAllowed(atOrAfter: start.unixSeconds) {
+            start = max(start, Instant(unixSeconds: firstAllowed))
             guard start < end else { break }
-            let closure = min(end, Instant(unixSeconds: closure(after: start.unixSeconds)))
-            count += grid.count(in: start..<closure)
-            start = closure
+            let allowedEnd = min(end, Instant(unixSeconds: allowedEnd(after: start.unixSeconds)))
+            count += grid.count(in: start..<allowedEnd)
+            start = allowedEnd
         }
         return count
     }
 
     /// The first second from `second` on whose date is allowed.
-    private func opening(atOrAfter second: Int64) -> Int64? {
-        var place = zone.segmentIndex(at: second)
+    private func firstAllowed(atOrAfter second: Int64) -> Int64? {
+        var index = zone.segmentIndex(at: second)
         var second = second
-        while place < zone.segments.count {
-            let segment = zone.segments[place]
+        while index < zone.segments.count {
+            let segment = zone.segments[index]
             let day = (second + segment.offset).floorDivided(by: 86_400)
             guard let open = allowed.first(atOrAfter: day) else { return nil }
-            let opening = max(second, open * 86_400 - segment.offset)
-            if opening < segment.end { return opening }
+            let firstAllowed = max(second, open * 86_400 - segment.offset)
+            if firstAllowed < segment.end { return firstAllowed }
             second = segment.end
-            place += 1
+            index += 1
         }
         return nil
     }
 
     /// The last second up to `second` whose date is allowed.
-    private func closing(atOrBefore second: Int64) -> Int64? {
-        var place = zone.segmentIndex(at: second)
+    private func lastAllowed(atOrBefore second: Int64) -> Int64? {
+        var index = zone.segmentIndex(at: second)
         var second = second
-        while place >= 0 {
-            let segment = zone.segments[place]
+        while index >= 0 {
+            let segment = zone.segments[index]
             let day = (second + segment.offset).floorDivided(by: 86_400)
             guard let open = allowed.last(atOrBefore: day) else { return nil }
-            let closing = min(second, (open + 1) * 86_400 - 1 - segment.offset)
-            if closing >= segment.start { return closing }
+            let lastAllowed = min(second, (open + 1) * 86_400 - 1 - segment.offset)
+            if lastAllowed >= segment.start { return lastAllowed }
             second = segment.start - 1
-            place -= 1
+            index -= 1
         }
         return nil
     }
 
     /// The first second after `second` at which the date is not allowed or the offset changes.
-    private func closure(after second: Int64) -> Int64 {
+    private func allowedEnd(after second: Int64) -> Int64 {
         let segment = zone.segments[zone.segmentIndex(at: second)]
         let day = (second + segment.offset).floorDivided(by: 86_400)
         let closed = allowed.firstMissing(atOrAfter: day) ?? DayBounds.last + 1

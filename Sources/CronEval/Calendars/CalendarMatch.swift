@@ -3,7 +3,7 @@
 package import Vocabulary
 
 /// Where an instant falls in a calendar.
-package enum CalendarFinding: Equatable, Sendable {
+package enum CalendarMatch: Equatable, Sendable {
     /// Its date is one of the calendar's days.
     case day(CivilDate)
     /// It lies in one of the calendar's periods.
@@ -14,7 +14,7 @@ package enum CalendarFinding: Equatable, Sendable {
 
 extension DayCalendar {
     /// Where `instant` falls as seen in `zone`.
-    package func finding(at instant: Instant, in zone: TimeZoneRules) -> CalendarFinding {
+    package func match(at instant: Instant, in zone: TimeZoneRules) -> CalendarMatch {
         let wall = instant.unixSeconds + Int64(zone.offsetInSeconds(at: instant))
         let date = CivilDate(daysSinceEpoch: wall.floorDivided(by: 86_400))
         if days.contains(date) { return .day(date) }

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// The days of a pattern under a calendar's rule.
-struct RuledDates: Equatable, Sendable {
+struct FilteredDates: Equatable, Sendable {
     let pattern: DatePattern
     let allowed: DaySet
     /// Where disallowed days move to; `nil` drops them.
@@ -12,7 +12,7 @@ struct RuledDates: Equatable, Sendable {
 
 // A selected day belongs to the run of days that ends at the allowed day it moves to (or begins
 // there, when shifting to the previous day). So each search takes two or three simpler searches.
-extension RuledDates: DateSource {
+extension FilteredDates: DateSource {
     func first(atOrAfter day: Int64) -> Int64? {
         switch shift {
         case nil:

@@ -1,26 +1,26 @@
 // Describes a cron expression in plain language.
 
 /// Builds the description of one pattern.
-struct PatternWords {
+struct PatternDescription {
     let pattern: FieldPattern
     let phrases: Phrases
 
     var sentence: String {
         let clock = clockTimes
         var parts = [clock ?? timeOfDay]
-        let days = dayWords
+        let days = dayText
         if !days.isEmpty {
             parts.append(Phrases.fill(phrases.on, days))
         } else if clock != nil, pattern.cycle?.unit != .days {
             parts.append(phrases.everyDay)
         }
-        if let cycle = pattern.cycle { parts.append(words(of: cycle)) }
+        if let cycle = pattern.cycle { parts.append(text(of: cycle)) }
         if !monthsAreNamed, !months.isEmpty { parts.append(Phrases.fill(phrases.within, months)) }
         if pattern.dates.years != .all { parts.append(Phrases.fill(phrases.within, years)) }
         return phrases.sentence(parts)
     }
 
-    private func words(of cycle: DayCycle) -> String {
+    private func text(of cycle: DayCycle) -> String {
         let unit =
             switch cycle.unit {
             case .days: phrases.day
@@ -30,9 +30,9 @@ struct PatternWords {
         return Phrases.fill(phrases.every, phrases.count(cycle.count, unit))
     }
 
-    private var seconds: [Int] { Self.places(pattern.times.seconds) }
-    private var minutes: [Int] { Self.places(pattern.times.minutes) }
-    private var hours: [Int] { Self.places(UInt64(pattern.times.hours)) }
+    private var seconds: [Int] { Self.setBits(pattern.times.seconds) }
+    private var minutes: [Int] { Self.setBits(pattern.times.minutes) }
+    private var hours: [Int] { Self.setBits(UInt64(pattern.times.hours)) }
 
     /// `at 03:00 and 15:00`, if the times are few.
     private var clockTimes: String? {
@@ -59,11 +59,11 @@ struct PatternWords {
     }
 
     private var minutesOfHours: String {
-        if minutes == [0], let words = every(hours, of: 24, phrases.hour) { return words }
+        if minutes == [0], let text = every(hours, of: 24, phrases.hour) { return text }
         let some = hours.count == 24 ? nil : numbered(hours, phrases.hour)
-        if let words = every(minutes, of: 60, phrases.minute) {
+        if let text = every(minutes, of: 60, phrases.minute) {
             return phrases.sentence(
-                [words] + [some].compactMap { $0.map { Phrases.fill(phrases.within, $0) } }
+                [text] + [some].compactMap { $0.map { Phrases.fill(phrases.within, $0) } }
             )
         }
         let minutes = numbered(minutes, phrases.minute)
@@ -82,7 +82,7 @@ struct PatternWords {
     private var special: SpecialDates { pattern.dates.special ?? .none }
 
     /// The description of the selected days, or empty if every day is selected.
-    private var dayWords: String {
+    private var dayText: String {
         if days.isEveryDay { return "" }
         if days.needsBoth {
             if days.selectsEveryDate { return weekdays }
@@ -100,13 +100,13 @@ struct PatternWords {
     /// `day 1 of the month`, `the last day of February`.
     private var dates: String {
         var parts: [String] = []
-        let plain = Self.places(UInt64(days.days))
+        let plain = Self.setBits(UInt64(days.days))
         if !plain.isEmpty { parts.append(numbered(plain, phrases.day)) }
-        parts += Self.places(UInt64(special.nearest)).map {
+        parts += Self.setBits(UInt64(special.nearest)).map {
             Phrases.fill(phrases.nearestWeekday, numbered([$0], phrases.day))
         }
-        parts += Self.places(UInt64(special.fromLast)).reversed().map { fromLast(31 - $0) }
-        parts += Self.places(UInt64(special.nearestFromLast)).reversed().map {
+        parts += Self.setBits(UInt64(special.fromLast)).reversed().map { fromLast(31 - $0) }
+        parts += Self.setBits(UInt64(special.nearestFromLast)).reversed().map {
             Phrases.fill(phrases.nearestWeekday, fromLast(31 - $0))
         }
         let months = monthsAreNamed ? months : phrases.theMonth
@@ -126,25 +126,25 @@ struct PatternWords {
         var parts: [String] = []
         let always = UInt64(days.weekdays)
         let lanes = (0..<5).map { special.weeks >> UInt64(7 * $0) & 0x7F }
-        parts += runs(Self.places(always).map { ($0, phrases.weekdays[$0]) })
+        parts += runs(Self.setBits(always).map { ($0, phrases.weekdays[$0]) })
         let isPlain = special.weeks == 0 && special.lastWeek == 0
         for (lane, ordinal) in zip(lanes, phrases.ordinals) {
-            parts += Self.places(lane).map {
+            parts += Self.setBits(lane).map {
                 Phrases.fill(phrases.ordinalWeekday, ordinal, phrases.weekdays[$0])
             }
         }
-        parts += Self.places(UInt64(special.lastWeek)).map {
+        parts += Self.setBits(UInt64(special.lastWeek)).map {
             Phrases.fill(phrases.lastWeekday, phrases.weekdays[$0])
         }
-        let words = phrases.list(parts)
-        return isPlain ? words : Phrases.fill(phrases.ofMonths, words, phrases.theMonth)
+        let text = phrases.list(parts)
+        return isPlain ? text : Phrases.fill(phrases.ofMonths, text, phrases.theMonth)
     }
 
     /// The list of selected months, or empty if every month is selected.
     private var months: String {
-        let places = Self.places(UInt64(pattern.dates.months))
-        guard places.count < 12 else { return "" }
-        return phrases.list(runs(places.map { ($0, phrases.months[$0 - 1]) }))
+        let setBits = Self.setBits(UInt64(pattern.dates.months))
+        guard setBits.count < 12 else { return "" }
+        return phrases.list(runs(setBits.map { ($0, phrases.months[$0 - 1]) }))
     }
 
     private var years: String {
@@ -152,14 +152,14 @@ struct PatternWords {
         return phrases.list(runs(all.map { ($0, "\($0)") }))
     }
 
-    private static func places(_ mask: UInt64) -> [Int] {
-        var places: [Int] = []
+    private static func setBits(_ mask: UInt64) -> [Int] {
+        var setBits: [Int] = []
         var rest = mask
         while rest != 0 {
-            places.append(rest.trailingZeroBitCount)
+            setBits.append(rest.trailingZeroBitCount)
             rest &= rest - 1
         }
-        return places
+        return setBits
     }
 
     /// `minute 5`, `minutes 0 to 9 and 30`.
@@ -167,7 +167,7 @@ struct PatternWords {
         let list = phrases.list(runs(values.map { ($0, "\($0)") }))
         return Phrases.fill(
             phrases.numbered,
-            unit.place ?? (values.count == 1 ? unit.one : unit.many),
+            unit.position ?? (values.count == 1 ? unit.one : unit.many),
             list
         )
     }

@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Reasons {
-    package static let scheduleFaults = ScheduleFaultReasons()
+    package static let scheduleErrors = ScheduleErrorReasons()
 }
 
 /// The sentences of ``ScheduleError``.
-package final class ScheduleFaultReasons: Catalogue {
+package final class ScheduleErrorReasons: Catalogue {
     package let inSchedule = Sentence<String?, Int, Reason>(
         "in-schedule",
         "[[{field} field, ]]column {column}: {fault}"
@@ -130,7 +130,7 @@ package final class ScheduleFaultReasons: Catalogue {
         "cron-number-missing",
         "a number is missing. Write one from {bounds}"
     )
-    package let cronMarkMisplaced = Sentence<String?>(
+    package let cronQuestionMarkMisplaced = Sentence<String?>(
         "cron-mark-misplaced",
         """
         "?" means nothing here. [[Write * for every {field}||It stands alone in a day field: \
@@ -141,7 +141,7 @@ package final class ScheduleFaultReasons: Catalogue {
         "cron-hash-in-year",
         #""H" means nothing here. Write a year from {bounds}, or *"#
     )
-    package let cronStrangeSign = Sentence<String, String, Reason>(
+    package let cronUnexpectedCharacter = Sentence<String, String, Reason>(
         "cron-strange-sign",
         #""{character}" has no meaning here in "{item}". {advice}"#
     )
@@ -172,11 +172,11 @@ package final class ScheduleFaultReasons: Catalogue {
         Write values from {bounds}, with "," between them, "-" for a range and "/" for a step
         """
     )
-    package let cronNoMonth = Sentence<String, String>(
+    package let cronInvalidMonth = Sentence<String, String>(
         "cron-no-month",
         #""{text}" is no month. Write three letters, JAN to DEC, or a number from {bounds}"#
     )
-    package let cronNoWeekday = Sentence<String, String?>(
+    package let cronInvalidWeekday = Sentence<String, String?>(
         "cron-no-weekday",
         """
         "{text}" is no day. [[Write three letters, SUN to SAT, or a number from {bounds}||Write \
@@ -212,7 +212,7 @@ package final class ScheduleFaultReasons: Catalogue {
     package let cronStepMissing = PlainSentence("cron-step-missing", "the step is missing")
     package let cronTwoSteps = PlainSentence("cron-two-steps", "an item has one step")
     package let cronStepZero = PlainSentence("cron-step-zero", "a step of 0 never advances")
-    package let cronNoStep = Sentence<String>("cron-no-step", #""{text}" is no step"#)
+    package let cronInvalidStep = Sentence<String>("cron-no-step", #""{text}" is no step"#)
     package let cronHashStepWide = Sentence<Int>(
         "cron-hash-step-wide",
         """
