@@ -51,6 +51,6 @@ private func checkJobs(of plan: CrontabPlan) {
     }
     check(told == names, "the lines tell of other jobs: \(told)")
     // The same crontab again changes nothing.
-    let fit = EarlierImport(plan.manifests, plan.options).fit(plan.jobs)
+    let fit = EarlierImport(plan.manifests, plan.options).match(plan.jobs)
     check(fit.gone.isEmpty && fit.names.sorted() == names.sorted(), "\(names) became \(fit)")
 }

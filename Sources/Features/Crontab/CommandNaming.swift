@@ -22,11 +22,11 @@ enum CommandNaming {
     ///
     /// - Complexity: O(bytes of all lines).
     static func names(for lines: [Line], prefix: String) -> [String] {
-        let readings = lines.map { CommandReading(of: $0.command) }
-        let stems = readings.map { valid(prefix + valid($0.program)) }
+        let commands = lines.map { ParsedCommand(of: $0.command) }
+        let stems = commands.map { sanitized(prefix + sanitized($0.program)) }
         let programs = counts(stems)
-        var names = zip(stems, readings).map { stem, reading in
-            programs[stem] == 1 ? stem : joined(stem, valid(reading.subject, orElse: ""))
+        var names = zip(stems, commands).map { stem, reading in
+            programs[stem] == 1 ? stem : joined(stem, sanitized(reading.subject, orElse: ""))
         }
         // Try a digest of the command alone first, so that the name survives a schedule change.
         let texts: [(Line) -> String] = [{ $0.command }, { $0.command + "\n" + $0.schedule }]
@@ -50,7 +50,7 @@ enum CommandNaming {
     }
 
     /// `name` with a digest of `line` appended to make it unique.
-    static func name(_ name: String, toldApartBy line: Line) -> String {
+    static func name(_ name: String, distinguishedBy line: Line) -> String {
         joined(name, digest(of: line.command + "\n" + line.schedule))
     }
 
@@ -71,7 +71,7 @@ enum CommandNaming {
     }
 
     /// Lowercases `text` and turns invalid characters into hyphens, never doubled or at either end.
-    static func valid(_ text: String, orElse standard: String = "job") -> String {
+    static func sanitized(_ text: String, orElse standard: String = "job") -> String {
         var name = ""
         for character in text.lowercased() {
             let isPlain = character.isASCII && (character.isLetter || character.isNumber)
@@ -88,8 +88,8 @@ enum CommandNaming {
 }
 
 /// The main program of a command line, and its distinguishing arguments.
-struct CommandReading {
-    private static let tests: Set = [
+struct ParsedCommand {
+    private static let setupCommands: Set = [
         "cd", "test", "[", "[[", ":", "true", "sleep", "export", "set", "source", ".", "umask",
         "if",
         "echo", "ulimit",
@@ -102,7 +102,7 @@ struct CommandReading {
         "sh", "bash", "dash", "zsh", "ksh", "python", "python2", "python3", "perl", "ruby", "node",
         "php", "java",
     ]
-    private static let dullFolders: Set = [
+    private static let genericFolders: Set = [
         "bin", "sbin", "usr", "local", "etc", "home", "lib", ".",
     ]
 
@@ -118,9 +118,9 @@ struct CommandReading {
         for segment in command.split(whereSeparator: { "&|;\n".contains($0) }) {
             let words = Self.words(segment)
             guard let program = Self.program(in: words[...]) else { continue }
-            let place = words.firstIndex(of: program).map { $0 + 1 } ?? words.endIndex
+            let index = words.firstIndex(of: program).map { $0 + 1 } ?? words.endIndex
             self.program = Self.shortened(program)
-            subject = Self.subject(in: words[place...])
+            subject = Self.subject(in: words[index...])
             return
         }
         program = Self.words(command[...]).first.map { Self.shortened($0) } ?? "job"
@@ -146,7 +146,7 @@ struct CommandReading {
         guard let first = words.first else { return nil }
         let rest = words.dropFirst()
         let base = first.split(separator: "/").last.map(String.init) ?? first
-        if tests.contains(base) || first.hasPrefix(">") || first.hasPrefix("<") { return nil }
+        if setupCommands.contains(base) || first.hasPrefix(">") || first.hasPrefix("<") { return nil }
         if first.contains("="), !first.hasPrefix("/") { return program(in: rest) }
         if wrappers.contains(base) {
             return program(in: afterOptions(rest, of: base)) ?? base
@@ -203,7 +203,7 @@ struct CommandReading {
         {
             file = String(file[..<dot])
         }
-        guard program.hasPrefix("/"), let folder = parts.last, !dullFolders.contains(folder) else {
+        guard program.hasPrefix("/"), let folder = parts.last, !genericFolders.contains(folder) else {
             return file
         }
         return "\(folder)-\(file)"

@@ -34,7 +34,7 @@ package struct CrontabFile: Equatable, Sendable {
     /// Parses a whole file, however it was saved; a line that is not valid text is refused on its
     /// own.
     ///
-    /// Parsing stops before the first line that `isTaken` rejects.
+    /// Parsing stops before the first line that `isAccepted` rejects.
     ///
     /// - Throws: Only ``SavedTextError/cutUTF16``.
     /// - Complexity: O(bytes).
@@ -42,7 +42,7 @@ package struct CrontabFile: Equatable, Sendable {
         reading bytes: some Collection<UInt8>,
         layout: Layout,
         on host: CrontabHost = .unknown,
-        while isTaken: (Line) -> Bool = { _ in true }
+        while isAccepted: (Line) -> Bool = { _ in true }
     ) throws(SavedTextError) {
         var reader = CrontabReader(layout: layout, host: host)
         var comments = CrontabComments()
@@ -54,22 +54,22 @@ package struct CrontabFile: Equatable, Sendable {
             if text.last == "\r" { text.removeLast() }
             let body = text.drop { $0 == " " || $0 == "\t" }
             guard let first = body.first else {
-                comments.forget()
+                comments.reset()
                 continue
             }
             guard first != "#" else {
-                if line.fault == nil { comments.append(body) } else { comments.forget() }
+                if line.fault == nil { comments.append(body) } else { comments.reset() }
                 continue
             }
             let content: Content
-            if let fault = line.fault {
-                content = reader.refuse(body, because: "\(fault)")
+            if let encodingError = line.fault {
+                content = reader.refuse(body, because: "\(encodingError)")
             } else {
                 content = reader.content(of: body, under: comments.description)
             }
-            comments.forget()
+            comments.reset()
             let read = Line(number: line.number, text: String(body), content: content)
-            guard isTaken(read) else { break }
+            guard isAccepted(read) else { break }
             found.append(read)
         }
         self.lines = found
@@ -111,7 +111,7 @@ package struct CrontabHost: Sendable {
 }
 
 /// The reason why a line is not imported, as a sentence.
-struct CrontabRefusal: Error {
+struct CrontabError: Error {
     let reason: String
 
     init(_ reason: String) {
@@ -132,22 +132,22 @@ struct CrontabComments {
         return String(text.prefix(JobSpec.Limits.descriptionBytes / 4))
     }
 
-    mutating func forget() { lines = [] }
+    mutating func reset() { lines = [] }
 
     /// Adds a line of prose; a heading, a drawing or a commented-out entry clears the collection.
     mutating func append(_ comment: Substring) {
         var text = String(comment.drop { $0 == "#" }.trimmed)
         // Ansible marks its jobs with this prefix.
-        let mark = "Ansible: "
-        if text.hasPrefix(mark) { text.removeFirst(mark.count) }
-        if Self.isSentence(text) { lines.append(text) } else { forget() }
+        let prefix = "Ansible: "
+        if text.hasPrefix(prefix) { text.removeFirst(prefix.count) }
+        if Self.isSentence(text) { lines.append(text) } else { reset() }
     }
 
     private static func isSentence(_ text: String) -> Bool {
         guard let first = text.first, first.isLetter || first.isNumber else { return false }
         var rest = text[...]
         let words = (0..<5).map { _ in rest.takeWord() }
-        if words.allSatisfy({ CrontabWords.isField($0) }) { return false }
+        if words.allSatisfy({ CrontabTokens.isField($0) }) { return false }
         if CrontabSettings.assignment(text[...]) != nil { return false }
         // `m h dom mon dow command`, which Debian writes above the first line.
         let heading = Set(text.lowercased().split(separator: " "))

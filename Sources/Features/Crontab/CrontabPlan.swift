@@ -33,7 +33,7 @@ package struct CrontabPlan: Sendable {
         /// A variable assignment, with a description of its effect.
         case noted(String)
         /// A job, with its name, a description of its schedule, and remarks for the user.
-        case job(name: String, words: String, notes: [String])
+        case job(name: String, summary: String, notes: [String])
         case refused(String)
     }
 
@@ -43,7 +43,7 @@ package struct CrontabPlan: Sendable {
         let entry: CrontabEntry
         package let spec: Value
         /// The line's index in ``CrontabPlan/lines``.
-        fileprivate let place: Int
+        fileprivate let lineIndex: Int
 
         var naming: CommandNaming.Line {
             CommandNaming.Line(command: entry.command, schedule: entry.schedule)
@@ -112,20 +112,20 @@ package struct CrontabPlan: Sendable {
         }
         if schedule.neverFires { return .refused("it is never due: no such date exists") }
         let spec: Value
-        do throws(CrontabRefusal) {
+        do throws(CrontabError) {
             spec = try writer.spec(of: entry)
         } catch {
             return .refused(error.reason)
         }
-        jobs.append(Job(name: "", entry: entry, spec: spec, place: lines.count))
+        jobs.append(Job(name: "", entry: entry, spec: spec, lineIndex: lines.count))
         let who = entry.user.map { ["runs as \($0)"] } ?? []
-        let words = Self.words(of: entry.schedule) ?? schedule.summary
-        return .job(name: "", words: words, notes: who + entry.notes)
+        let summary = Self.summary(of: entry.schedule) ?? schedule.summary
+        return .job(name: "", summary: summary, notes: who + entry.notes)
     }
 
     /// Describes a schedule with `H`, whose times are unknown until the job exists; `nil` for
     /// others.
-    private static func words(of text: String) -> String? {
+    private static func summary(of text: String) -> String? {
         let names = ["minute", "hour", "day of the month", "month", "day of the week"]
         let own = zip(names, text.split(separator: " ")).filter { $0.1.contains("H") }.map(\.0)
         guard !text.hasPrefix("@"), !own.isEmpty else { return nil }
@@ -136,16 +136,16 @@ package struct CrontabPlan: Sendable {
     package mutating func rename(_ names: [String]) {
         for (index, name) in zip(jobs.indices, names) {
             jobs[index].name = name
-            let place = jobs[index].place
-            guard case .job(_, let words, let notes) = lines[place].outcome else { continue }
-            lines[place].outcome = .job(name: name, words: words, notes: notes)
+            let lineIndex = jobs[index].lineIndex
+            guard case .job(_, let summary, let notes) = lines[lineIndex].outcome else { continue }
+            lines[lineIndex].outcome = .job(name: name, summary: summary, notes: notes)
         }
     }
 
     /// Removes the jobs at the given indexes of ``jobs``, and marks their lines as refused.
     package mutating func refuse(_ reasons: [Int: String]) {
         for (index, reason) in reasons where jobs.indices.contains(index) {
-            lines[jobs[index].place].outcome = .refused(reason)
+            lines[jobs[index].lineIndex].outcome = .refused(reason)
         }
         jobs = jobs.enumerated().filter { reasons[$0.offset] == nil }.map(\.element)
     }
@@ -165,14 +165,14 @@ private struct CrontabSpecWriter {
         self.options = options
     }
 
-    mutating func spec(of entry: CrontabEntry) throws(CrontabRefusal) -> Value {
+    mutating func spec(of entry: CrontabEntry) throws(CrontabError) -> Value {
         guard entry.command.utf8.count <= ShellTask.Limits.commandBytes else {
             let most = ShellTask.Limits.commandBytes
-            throw CrontabRefusal("the command has more than \(most) bytes; put it into a script")
+            throw CrontabError("the command has more than \(most) bytes; put it into a script")
         }
         guard entry.input?.utf8.count ?? 0 <= ShellTask.Limits.inputBytes else {
             let most = ShellTask.Limits.inputBytes
-            throw CrontabRefusal("its input has more than \(most) bytes; put it into a file")
+            throw CrontabError("its input has more than \(most) bytes; put it into a file")
         }
         let settings = entry.settings
         let user = entry.user ?? options.user
@@ -204,10 +204,10 @@ private struct CrontabSpecWriter {
     private mutating func environment(
         _ settings: CrontabSettings,
         of user: String
-    ) throws(CrontabRefusal) -> Value {
-        let (count, most) = (settings.variableCount, CrontabSettings.mostVariables)
+    ) throws(CrontabError) -> Value {
+        let (count, most) = (settings.variableCount, CrontabSettings.maxVariables)
         guard count <= most else {
-            throw CrontabRefusal(
+            throw CrontabError(
                 "there are \(count) variables above it, and a job has at most \(most)"
             )
         }

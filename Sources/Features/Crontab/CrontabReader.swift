@@ -32,7 +32,7 @@ struct CrontabReader {
         of line: Substring,
         under description: String
     ) -> CrontabFile.Content {
-        do throws(CrontabRefusal) {
+        do throws(CrontabError) {
             if let (name, value) = CrontabSettings.assignment(line) {
                 let note = try settings.set(name, to: value)
                 refusedVariables.remove(name)
@@ -54,37 +54,37 @@ struct CrontabReader {
     }
 
     /// The settings for a command, including the variables that its `texts` reference.
-    private func settings(for texts: [String]) throws(CrontabRefusal) -> CrontabSettings {
+    private func settings(for texts: [String]) throws(CrontabError) -> CrontabSettings {
         var own = settings
         for name in VariableUses(in: texts.joined(separator: "\n")).all {
             guard !refusedVariables.contains(name) else {
-                throw CrontabRefusal("it names \(name), whose line above is refused; mend that one")
+                throw CrontabError("it names \(name), whose line above is refused; mend that one")
             }
             if let value = settingVariables[name],
-                own.variableCount <= CrontabSettings.mostVariables
+                own.variableCount <= CrontabSettings.maxVariables
             {
-                try own.pass(name, value)
+                try own.export(name, value)
             }
         }
-        return own.ofOneLine
+        return own.forOneLine
     }
 
     private mutating func entry(
         _ line: Substring,
         _ description: String
-    ) throws(CrontabRefusal) -> CrontabEntry {
+    ) throws(CrontabError) -> CrontabEntry {
         let schedule = try CrontabSchedule(line)
         var notes = schedule.notes
         var rest = schedule.rest
         var user: String?
         if layout == .system { user = try takeUser(&rest, schedule) }
         try takeFlags(&rest, &notes)
-        try doubt(rest, schedule)
-        if let (code, column) = CrontabWords.falseBlank(in: rest) {
+        try checkCommandStart(rest, schedule)
+        if let (code, column) = CrontabTokens.lookalikeSpace(in: rest) {
             notes.append("column \(column) has \(code), which is no blank to a shell")
         }
         let (command, input) = Self.resolvePercent(rest)
-        guard !command.isEmpty else { throw CrontabRefusal("there is no command") }
+        guard !command.isEmpty else { throw CrontabError("there is no command") }
         if input != nil {
             notes.append(
                 "cron cuts the command at %: \(command). The rest is its standard input; write "
@@ -106,12 +106,12 @@ struct CrontabReader {
     private func takeUser(
         _ rest: inout Substring,
         _ schedule: CrontabSchedule
-    ) throws(CrontabRefusal) -> String {
+    ) throws(CrontabError) -> String {
         let word = rest.takeWord()
-        guard !word.isEmpty else { throw CrontabRefusal("there is no command") }
+        guard !word.isEmpty else { throw CrontabError("there is no command") }
         try checkFields(word, schedule, rest)
         guard ShellTask.isUser(String(word)) else {
-            throw CrontabRefusal(
+            throw CrontabError(
                 "\(word.quoted) is no user: leave --user-field out if the lines have none"
             )
         }
@@ -122,29 +122,29 @@ struct CrontabReader {
     private func takeFlags(
         _ rest: inout Substring,
         _ notes: inout [String]
-    ) throws(CrontabRefusal) {
+    ) throws(CrontabError) {
         while rest.first == "-" {
             let flags = rest.takeWord()
             guard flags.count > 1, flags.dropFirst().allSatisfy({ "nqs".contains($0) }) else {
-                throw CrontabRefusal("\(flags.quoted) is no command: none begins with a dash")
+                throw CrontabError("\(flags.quoted) is no command: none begins with a dash")
             }
             notes.append("\(flags), a flag of OpenBSD's cron, is left out")
         }
     }
 
     /// Rejects a first word that cannot be, or is unlikely to be, the start of a command.
-    private mutating func doubt(
+    private mutating func checkCommandStart(
         _ rest: Substring,
         _ schedule: CrontabSchedule
-    ) throws(CrontabRefusal) {
-        var behind = rest
-        let word = behind.takeWord()
+    ) throws(CrontabError) {
+        var remainder = rest
+        let word = remainder.takeWord()
         guard !word.isEmpty else { return }
-        try checkFields(word, schedule, behind)
+        try checkFields(word, schedule, remainder)
         guard layout == .user, isUser(String(word)) else { return }
         let isProgram = Self.programFolders.contains { host.isFile("\($0)/\(word)") }
-        guard !isProgram || behind.first == "/" else { return }
-        throw CrontabRefusal(
+        guard !isProgram || remainder.first == "/" else { return }
+        throw CrontabError(
             "\(word.quoted) looks like a user: give --user-field for such a file"
                 + (Self.systemUsers.contains(String(word)) ? "" : ", or write the program's path")
         )
@@ -163,21 +163,21 @@ struct CrontabReader {
         _ word: Substring,
         _ schedule: CrontabSchedule,
         _ rest: Substring
-    ) throws(CrontabRefusal) {
-        guard CrontabWords.isField(word) else { return }
+    ) throws(CrontabError) {
+        guard CrontabTokens.isField(word) else { return }
         guard schedule.fields.count == 5 else {
-            throw CrontabRefusal("\(word.quoted) stands where the command should begin")
+            throw CrontabError("\(word.quoted) stands where the command should begin")
         }
-        var (behind, more) = (rest, [word])
-        while CrontabWords.isField(behind.prefix { $0 != " " && $0 != "\t" }) {
-            more.append(behind.takeWord())
+        var (remainder, more) = (rest, [word])
+        while CrontabTokens.isField(remainder.prefix { $0 != " " && $0 != "\t" }) {
+            more.append(remainder.takeWord())
         }
         let fields = schedule.fields + more
         let count = fields.count == 6 ? "six" : fields.count == 7 ? "seven" : "\(fields.count)"
         let meant = fields.dropFirst().prefix(5).joined(separator: " ")
-        throw CrontabRefusal(
+        throw CrontabError(
             "these are \(count) fields, and a crontab has five. If seconds come first, write: "
-                + "\(meant) \(behind)"
+                + "\(meant) \(remainder)"
         )
     }
 

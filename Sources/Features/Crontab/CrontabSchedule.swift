@@ -15,10 +15,10 @@ struct CrontabSchedule {
     /// The rest of the line: the command, possibly preceded by a user.
     private(set) var rest: Substring
 
-    init(_ line: Substring) throws(CrontabRefusal) {
+    init(_ line: Substring) throws(CrontabError) {
         rest = line
         if let quote = line.first, quote == "\"" || quote == "'" {
-            throw CrontabRefusal("the schedule is in quotes, which cron does not know: remove them")
+            throw CrontabError("the schedule is in quotes, which cron does not know: remove them")
         }
         let next = line.dropFirst().first ?? " "
         if line.first == "-", next.isNumber || "*@".contains(next) {
@@ -27,21 +27,21 @@ struct CrontabSchedule {
             notes.append("the minus before it, which silences cron's log, is left out")
         }
         let isMacro = rest.first == "@"
-        var behind = rest
-        let words = (0..<(isMacro ? 1 : 5)).map { _ in behind.takeWord() }
+        var remainder = rest
+        let words = (0..<(isMacro ? 1 : 5)).map { _ in remainder.takeWord() }
         let head = rest[..<(words.last { !$0.isEmpty }?.endIndex ?? rest.endIndex)]
-        if let (code, column) = CrontabWords.falseBlank(in: head) {
-            throw CrontabRefusal("column \(column) has \(code), which is no blank: write a space")
+        if let (code, column) = CrontabTokens.lookalikeSpace(in: head) {
+            throw CrontabError("column \(column) has \(code), which is no blank: write a space")
         }
         if isMacro {
-            rest = behind
+            rest = remainder
             try readMacro(words[0])
         } else {
             try Self.refuseAnacron(period: words[0], rest)
             guard !words.contains("") else {
-                throw CrontabRefusal("a line has five fields and a command; this has fewer")
+                throw CrontabError("a line has five fields and a command; this has fewer")
             }
-            rest = behind
+            rest = remainder
             fields = words
             let translation = CrontabFields(words)
             text = translation.text
@@ -49,11 +49,11 @@ struct CrontabSchedule {
         }
     }
 
-    private mutating func readMacro(_ word: Substring) throws(CrontabRefusal) {
+    private mutating func readMacro(_ word: Substring) throws(CrontabError) {
         let macro = String(word)
         switch macro {
         case "@reboot":
-            throw CrontabRefusal(
+            throw CrontabError(
                 "@reboot has no equal: a cluster does not boot. Start it with systemd instead"
             )
         case _ where Self.macros.contains(macro):
@@ -66,7 +66,7 @@ struct CrontabSchedule {
             notes.append("@every is not cron's own")
         case _:
             guard let seconds = Int(macro.dropFirst()), (1...31_622_400).contains(seconds) else {
-                throw CrontabRefusal(
+                throw CrontabError(
                     "there is no \(macro.showingTheInvisible); known are "
                         + Self.macros.joined(separator: " ")
                 )
@@ -82,19 +82,19 @@ struct CrontabSchedule {
     private static func refuseAnacron(
         period: Substring,
         _ line: some StringProtocol
-    ) throws(CrontabRefusal) {
+    ) throws(CrontabError) {
         var rest = Substring(line)
         _ = rest.takeWord()
         let (delay, name) = (rest.takeWord(), rest.takeWord())
         // A day-of-month field never has three letters.
-        guard CrontabWords.isNumber(delay), name.count(where: \.isLetter) > 2, !rest.isEmpty,
-            CrontabWords.isNumber(period) || period.first == "@"
+        guard CrontabTokens.isNumber(delay), name.count(where: \.isLetter) > 2, !rest.isEmpty,
+            CrontabTokens.isNumber(period) || period.first == "@"
         else { return }
         let macros = ["1": "@daily", "7": "@weekly", "30": "@monthly", "31": "@monthly"]
         let meant =
             period.first == "@"
             ? String(period) : macros[String(period)] ?? "@every \(period)d"
-        throw CrontabRefusal(
+        throw CrontabError(
             "this is a line of an anacrontab: period, delay, name, command. Write: \(meant) \(rest)"
         )
     }
@@ -123,7 +123,7 @@ struct CrontabFields {
     private(set) var notes: [String] = []
     /// Backward ranges by field index; Debian's cron accepts them, but they never match.
     private var backward: [Int: [Substring]] = [:]
-    private var foreign: [Substring] = []
+    private var nonstandard: [Substring] = []
     private var isRandom = false
 
     /// - Parameter words: The five fields.
@@ -137,8 +137,8 @@ struct CrontabFields {
         if isRandom {
             notes.append("~ becomes H: a value of the job's own, and not another one each time")
         }
-        if !foreign.isEmpty { notes.append("\(foreign.joined(separator: ", ")) is not cron's own") }
-        noteBackward(words)
+        if !nonstandard.isEmpty { notes.append("\(nonstandard.joined(separator: ", ")) is not cron's own") }
+        warnOfBackwardRanges(words)
     }
 
     private mutating func translate(_ element: Substring, _ field: Field, at index: Int) -> String {
@@ -161,15 +161,15 @@ struct CrontabFields {
             backward[index, default: []].append(element)
         }
         let isStar = steps[0] == "*"
-        let isOwn =
+        let isStandard =
             (isStar || values.count <= 2 && !values.contains(nil))
-            && (steps.count == 1 || (isStar || isRange) && CrontabWords.isNumber(steps[1]))
-        if !isOwn { foreign.append(element) }
+            && (steps.count == 1 || (isStar || isRange) && CrontabTokens.isNumber(steps[1]))
+        if !isStandard { nonstandard.append(element) }
         return String(element)
     }
 
     private static func value(of text: Substring, _ field: Field) -> Int? {
-        if CrontabWords.isNumber(text) { return Int(text) }
+        if CrontabTokens.isNumber(text) { return Int(text) }
         return text.isEmpty ? nil : field.names.firstIndex(of: text.lowercased())
     }
 
@@ -177,7 +177,7 @@ struct CrontabFields {
     ///
     /// Under cron, a field with only such ranges matched nothing, so the line never ran. However,
     /// one matching day field is enough if neither begins with a star.
-    private mutating func noteBackward(_ words: [Substring]) {
+    private mutating func warnOfBackwardRanges(_ words: [Substring]) {
         guard !backward.isEmpty else { return }
         let empty = Set(
             backward.keys.filter { index in

@@ -18,13 +18,13 @@ package struct CrontabSettings: Equatable, Sendable {
     package private(set) var variableCount = 0
 
     /// The maximum number of variables per job, leaving room for the three that cron sets itself.
-    static let mostVariables = ShellTask.Limits.variables - 3
+    static let maxVariables = ShellTask.Limits.variables - 3
 
     /// The settings for one line, with no variables if there are more than a job can have.
     ///
     /// Copying all preceding variables to every line would cost lines times variables.
-    var ofOneLine: Self {
-        guard variableCount > Self.mostVariables else { return self }
+    var forOneLine: Self {
+        guard variableCount > Self.maxVariables else { return self }
         var settings = self
         settings.environment = [:]
         return settings
@@ -61,11 +61,11 @@ package struct CrontabSettings: Equatable, Sendable {
     }
 
     /// Applies an assignment and returns a description of its effect.
-    mutating func set(_ name: String, to value: String) throws(CrontabRefusal) -> String {
+    mutating func set(_ name: String, to value: String) throws(CrontabError) -> String {
         switch name {
         case "SHELL":
             guard value.isEmpty || value.hasPrefix("/") else {
-                throw CrontabRefusal(
+                throw CrontabError(
                     "the shell is \(value.quoted); it must be a path that starts with /"
                 )
             }
@@ -85,19 +85,19 @@ package struct CrontabSettings: Equatable, Sendable {
     }
 
     /// Adds one of cron's own setting variables to the environment, for a command that reads it.
-    mutating func pass(_ name: String, _ value: String) throws(CrontabRefusal) {
+    mutating func export(_ name: String, _ value: String) throws(CrontabError) {
         _ = try setVariable(name, to: value)
     }
 
     private mutating func setVariable(
         _ name: String,
         to value: String
-    ) throws(CrontabRefusal) -> String {
+    ) throws(CrontabError) -> String {
         if let validationError = ShellTask.validationError(ofVariable: name) {
-            throw CrontabRefusal(validationError)
+            throw CrontabError(validationError)
         }
         guard value.utf8.count <= ShellTask.Limits.variableBytes else {
-            throw CrontabRefusal(
+            throw CrontabError(
                 "it has more than \(ShellTask.Limits.variableBytes) bytes; put it into a file"
             )
         }
@@ -115,9 +115,9 @@ package struct CrontabSettings: Equatable, Sendable {
         return "\(note); cron puts nothing in place of \(variable), and neither is it done here"
     }
 
-    private mutating func setJitter(_ value: String) throws(CrontabRefusal) -> String {
+    private mutating func setJitter(_ value: String) throws(CrontabError) -> String {
         guard let minutes = Int(value), (0...1_440).contains(minutes) else {
-            throw CrontabRefusal("\(value.quoted) is no number of minutes from 0 to 1440")
+            throw CrontabError("\(value.quoted) is no number of minutes from 0 to 1440")
         }
         jitter = minutes == 0 ? nil : .seconds(60 * minutes)
         guard let jitter else { return "the jobs below start on time" }

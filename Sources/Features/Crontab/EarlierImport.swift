@@ -18,7 +18,7 @@ package struct EarlierImport {
     }
 
     /// The job name for each line, and the jobs whose line is gone.
-    package struct Fit: Equatable, Sendable {
+    package struct Match: Equatable, Sendable {
         package var names: [String]
         package var gone: [Job]
     }
@@ -32,23 +32,23 @@ package struct EarlierImport {
     private let prefix: String
 
     /// - Parameters:
-    ///   - answers: Jobs as the API lists them, whether imported or not.
+    ///   - listings: Jobs as the API lists them, whether imported or not.
     ///   - options: The options of the current import.
-    package init(_ answers: [Value], _ options: CrontabOptions) {
+    package init(_ listings: [Value], _ options: CrontabOptions) {
         prefix = options.prefix
-        jobs = answers.compactMap { answer in
-            guard let command = Self.identity(of: answer) else { return nil }
-            let labels = (answer[.spec]?[Self.labelsField]?.array ?? []).compactMap(\.string)
+        jobs = listings.compactMap { listing in
+            guard let command = Self.identity(of: listing) else { return nil }
+            let labels = (listing[.spec]?[Self.labelsField]?.array ?? []).compactMap(\.string)
             let isLabelled = labels.contains(options.label)
             // Skip jobs that were imported from another crontab.
             let isOther = labels.contains { $0.hasPrefix("crontab") }
             guard isLabelled || !isOther else { return nil }
             return Job(
-                name: answer[.name]?.string ?? "",
-                version: answer[.version]?.integer,
+                name: listing[.name]?.string ?? "",
+                version: listing[.version]?.integer,
                 line: CommandNaming.Line(
                     command: command,
-                    schedule: answer[.spec]?[JobSpec.scheduleField]?.string ?? ""
+                    schedule: listing[.spec]?[JobSpec.scheduleField]?.string ?? ""
                 ),
                 isLabelled: isLabelled
             )
@@ -68,7 +68,7 @@ package struct EarlierImport {
     /// A line without one keeps the name that it was given, unless a job of another line has it.
     ///
     /// - Complexity: O(lines + jobs).
-    package func fit(_ lines: [CrontabPlan.Job]) -> Fit {
+    package func match(_ lines: [CrontabPlan.Job]) -> Match {
         var found: [Int: Int] = [:]
         var used: Set<Int> = []
         let keys: [(CommandNaming.Line) -> CommandNaming.Line] = [
@@ -90,19 +90,19 @@ package struct EarlierImport {
         let names = lines.enumerated().map { index, line in
             if let job = found[index] { return jobs[job].name }
             return taken.contains(line.name)
-                ? CommandNaming.name(line.name, toldApartBy: line.naming) : line.name
+                ? CommandNaming.name(line.name, distinguishedBy: line.naming) : line.name
         }
         let kept = Set(names)
-        return Fit(names: names, gone: jobs.filter { $0.isLabelled && !kept.contains($0.name) })
+        return Match(names: names, gone: jobs.filter { $0.isLabelled && !kept.contains($0.name) })
     }
 
     /// Whether `job` may be matched to `line`.
     ///
     /// An unlabelled job may have been created manually, so it also needs an import-style name.
     private func isSame(_ job: Job, _ line: CrontabPlan.Job) -> Bool {
-        let program = CommandReading(of: line.entry.command).program
+        let program = ParsedCommand(of: line.entry.command).program
         return job.isLabelled
-            || job.name.hasPrefix(CommandNaming.valid(prefix + CommandNaming.valid(program)))
+            || job.name.hasPrefix(CommandNaming.sanitized(prefix + CommandNaming.sanitized(program)))
     }
 
     /// The line's command, and the `runuser` form that older releases generated for a line with a
@@ -122,8 +122,8 @@ package struct EarlierImport {
         }
     }
 
-    private static func identity(of answer: Value) -> String? {
-        guard let shell = answer[.spec]?[TaskKind.shell.rawValue],
+    private static func identity(of listing: Value) -> String? {
+        guard let shell = listing[.spec]?[TaskKind.shell.rawValue],
             let command = shell.string ?? shell[commandField]?.string
         else { return nil }
         return identity(command, shell[inputField]?.string)

@@ -25,7 +25,7 @@ enum CrontabImport {
         if !plan.jobs.isEmpty {
             let query = JobsQuery(containing: options.prefix)
             let present = try await session.api.list(Endpoints.jobs(query: query))
-            let fit = EarlierImport(present.map(\.value), options).fit(plan.jobs)
+            let fit = EarlierImport(present.map(\.value), options).match(plan.jobs)
             plan.rename(fit.names)
             gone = fit.gone
             overwritten = try await CrontabSending.tryOut(&plan, session)

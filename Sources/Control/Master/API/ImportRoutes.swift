@@ -28,7 +28,7 @@ struct ImportRoutes: Sendable {
         let call = request.call
         var plan = try plan(request.body)
         plan.rename(
-            EarlierImport(try await jobs(like: plan, call), plan.options).fit(plan.jobs).names
+            EarlierImport(try await jobs(like: plan, call), plan.options).match(plan.jobs).names
         )
         let applied = try await master.operations.apply(
             plan.manifests,

@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-enum CrontabWords {
+enum CrontabTokens {
     private static let names: Set = [
         "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec",
         "sun", "mon", "tue", "wed", "thu", "fri", "sat",
@@ -28,13 +28,13 @@ enum CrontabWords {
 
     /// The first character of `text` that looks like a blank but is not a separator, and its column
     /// in the whole line.
-    static func falseBlank(in text: Substring) -> (code: String, column: Int)? {
+    static func lookalikeSpace(in text: Substring) -> (code: String, column: Int)? {
         let scalars = text.unicodeScalars
-        guard let place = scalars.firstIndex(where: \.isFalseBlank) else { return nil }
+        guard let index = scalars.firstIndex(where: \.isLookalikeSpace) else { return nil }
         let line = text.base.unicodeScalars
         return (
-            String(scalars[place]).showingTheInvisible,
-            line.distance(from: line.startIndex, to: place) + 1
+            String(scalars[index]).showingTheInvisible,
+            line.distance(from: line.startIndex, to: index) + 1
         )
     }
 }
@@ -51,7 +51,7 @@ extension Substring {
 
 extension Unicode.Scalar {
     /// Whether the scalar looks blank or is invisible, but is not whitespace to cron and shells.
-    fileprivate var isFalseBlank: Bool {
+    fileprivate var isLookalikeSpace: Bool {
         switch properties.generalCategory {
         case .spaceSeparator: self != " "
         case .format: [0xFEFF, 0x200B, 0x2060].contains(value)

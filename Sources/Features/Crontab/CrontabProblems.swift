@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let crontabs = CrontabRefusals()
+    package static let crontabs = CrontabProblems()
 }
 
 /// The errors for an import that exceeds its size limits.
-package final class CrontabRefusals: Catalogue {
+package final class CrontabProblems: Catalogue {
     package let crontabTooLong = Refusal<Int>(
         "crontab-too-long",
         .tooLarge,
