@@ -21,7 +21,7 @@ enum DocumentChecks {
 
     /// A refusal is short, can be printed, and points into the text.
     static func refusal(_ error: DocumentError, of bytes: [UInt8]) {
-        check(!error.message.isEmpty, "a refusal without words: \(error.problem)")
+        check(!error.message.isEmpty, "a refusal without words: \(error.kind)")
         check(error.message.utf8.count < 800, "a long refusal: \(error)")
         check(error.message == error.message.plain, "a refusal with control characters: \(error)")
         // libyaml puts the end of a text on a line of its own.

@@ -129,12 +129,12 @@ import Vocabulary
         #expect(try JSON.parse(JSON.bytes(list)) == list)
     }
 
-    private func problem(in text: String) -> DocumentError.Problem? {
+    private func problem(in text: String) -> DocumentError.Kind? {
         do throws(DocumentError) {
             _ = try JSON.parse(Array(text.utf8))
             return nil
         } catch {
-            return error.problem
+            return error.kind
         }
     }
 }

@@ -135,12 +135,12 @@ import Vocabulary
         #expect(problem(in: text) == .alias("&a"))
     }
 
-    private func problem(in text: String) -> DocumentError.Problem? {
+    private func problem(in text: String) -> DocumentError.Kind? {
         do throws(DocumentError) {
             _ = try YAML.parse(Array(text.utf8))
             return nil
         } catch {
-            return error.problem
+            return error.kind
         }
     }
 

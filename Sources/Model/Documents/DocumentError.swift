@@ -4,22 +4,22 @@ internal import Vocabulary
 
 /// A JSON or YAML text that cannot be read.
 package struct DocumentError: Error, Equatable, Sendable {
-    package enum Problem: Equatable, Sendable {
+    package enum Kind: Equatable, Sendable {
         case empty
         case tooLarge(bytes: Int, limit: Int)
         case tooDeep(limit: Int)
         case tooManyValues(limit: Int)
         case notUTF8
-        case unexpected(String, wanted: String)
-        case endsEarly(wanted: String)
-        case unknownWord(String)
+        case unexpected(String, expected: String)
+        case unexpectedEnd(expected: String)
+        case unknownLiteral(String)
         case trailingComma
         case leadingZero(String)
         case numberOutOfRange(String)
         case controlCharacter(UInt32)
         case invalidEscape(String)
         case duplicateKey(String, firstLine: Int?)
-        case keyIsNoText
+        case nonStringKey
         case alias(String)
         case tag(String)
         case tab
@@ -29,21 +29,21 @@ package struct DocumentError: Error, Equatable, Sendable {
         case syntax(String, advice: String)
     }
 
-    package let problem: Problem
+    package let kind: Kind
     /// The line, counted from 1; 0 if the error concerns the whole document.
     package let line: Int
     /// The column, in characters from 1; 0 if the error concerns the whole document.
     package let column: Int
 
-    package init(_ problem: Problem, line: Int = 0, column: Int = 0) {
-        self.problem = problem
+    package init(_ kind: Kind, line: Int = 0, column: Int = 0) {
+        self.kind = kind
         self.line = line
         self.column = column
     }
 
     /// The error and its suggested fix, without the position.
     package var message: String {
-        switch problem {
+        switch kind {
         case .empty: "there is nothing here; write a value"
         case .tooLarge(let bytes, let limit):
             "the document has \(bytes) bytes; at most \(limit) are read. Split it"
@@ -58,16 +58,16 @@ package struct DocumentError: Error, Equatable, Sendable {
             "the key \(quoted(key)) is already "
                 + (firstLine.map { "on line \($0)" } ?? "in this object")
                 + "; remove one of the two"
-        case .keyIsNoText: "a key must be plain text, not a list or mapping"
+        case .nonStringKey: "a key must be plain text, not a list or mapping"
         default: syntaxMessage
         }
     }
 
     private var syntaxMessage: String {
-        switch problem {
-        case .unexpected(let found, let wanted): "expected \(wanted), found \(found)"
-        case .endsEarly(let wanted): "the document ends here; expected \(wanted)"
-        case .unknownWord(let word):
+        switch kind {
+        case .unexpected(let found, let expected): "expected \(expected), found \(found)"
+        case .unexpectedEnd(let expected): "the document ends here; expected \(expected)"
+        case .unknownLiteral(let word):
             "\(quoted(word)) is no JSON value; write true, false, null, a number, or text in"
                 + " double quotes"
         case .trailingComma: "nothing follows this comma; remove it"
@@ -90,7 +90,7 @@ package struct DocumentError: Error, Equatable, Sendable {
         case .notFinite(let number):
             "\(quoted(number)) is no number that can be stored; write a finite one, or put it in"
                 + " quotes"
-        case .syntax(let words, let advice): advice.isEmpty ? words : "\(words); \(advice)"
+        case .syntax(let detail, let advice): advice.isEmpty ? detail : "\(detail); \(advice)"
         case _: ""
         }
     }

@@ -15,7 +15,7 @@ package enum JSON {
     ///   - bytes: The text.
     ///   - limit: The maximum size in bytes.
     ///   - texts: The fields in which numbers and Booleans are read as strings, as written.
-    ///   - place: The root value's position in `texts`, if it is the value of a single field.
+    ///   - context: The root value's position in `texts`, if it is the value of a single field.
     ///   - verbatim: The members that are validated and kept as raw JSON, unless they are null.
     ///     Each is given as a path of names, which ignores any lists on the way.
     /// - Returns: The value.
@@ -26,15 +26,15 @@ package enum JSON {
         _ bytes: [UInt8],
         limit: Int = 4 << 20,
         texts: TextFields = .none,
-        as place: TextFields.Place = .other,
+        as context: TextFields.Place = .other,
         verbatim: [[String]] = []
     ) throws(DocumentError) -> Value {
         guard bytes.count <= limit else {
             throw DocumentError(.tooLarge(bytes: bytes.count, limit: limit))
         }
-        var reader = JSONReader(bytes, texts: texts)
+        var reader = JSONReader(bytes, textFields: texts)
         reader.verbatimPaths = verbatim
-        return try reader.document(as: place)
+        return try reader.document(as: context)
     }
 
     /// Like ``parse(_:limit:texts:as:verbatim:)``, but returns `nil` for invalid or oversized
@@ -53,7 +53,7 @@ package enum JSON {
     /// Parses third-party JSON leniently, for extracting values; returns `nil` if it is invalid.
     ///
     /// Numbers become strings, as written, and an unpaired surrogate becomes U+FFFD.
-    package static func skim(_ bytes: [UInt8]) -> Value? {
+    package static func parseLeniently(_ bytes: [UInt8]) -> Value? {
         var reader = JSONReader(bytes)
         reader.isLenient = true
         reader.readsNumbersAsText = true

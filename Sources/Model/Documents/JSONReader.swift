@@ -11,40 +11,40 @@ struct JSONReader {
     /// The key paths of the members that are validated and kept as raw JSON.
     var verbatimPaths: [[String]] = []
     var roundsNumbers = false
-    private let texts: TextFields
+    private let textFields: TextFields
     private var path: [String] = []
     private var position = 0
     private var depth = 0
     private var count = 0
 
-    init(_ bytes: [UInt8], texts: TextFields = .none) {
+    init(_ bytes: [UInt8], textFields: TextFields = .none) {
         self.bytes = bytes
-        self.texts = texts
+        self.textFields = textFields
     }
 
-    mutating func document(as place: TextFields.Place = .other) throws(DocumentError) -> Value {
+    mutating func document(as context: TextFields.Place = .other) throws(DocumentError) -> Value {
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
         skipSpace()
         guard position < bytes.count else { throw DocumentError(.empty) }
-        let value = try value(place)
+        let value = try value(context)
         skipSpace()
-        guard position == bytes.count else { throw unexpected(wanted: "nothing after the value") }
+        guard position == bytes.count else { throw unexpected(expected: "nothing after the value") }
         return value
     }
 
-    private mutating func value(_ place: TextFields.Place) throws(DocumentError) -> Value {
+    private mutating func value(_ context: TextFields.Place) throws(DocumentError) -> Value {
         count += 1
         guard count <= DocumentLimits.values else {
-            throw failure(.tooManyValues(limit: DocumentLimits.values))
+            throw makeError(.tooManyValues(limit: DocumentLimits.values))
         }
         switch current ?? 0 {
         case UInt8(ascii: "\""): return .string(try text())
-        case UInt8(ascii: "{"): return try object(place)
-        case UInt8(ascii: "["): return try array(place)
-        case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return try number(place)
+        case UInt8(ascii: "{"): return try object(context)
+        case UInt8(ascii: "["): return try array(context)
+        case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return try number(context)
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"):
-            return try word(place)
-        case _: throw unexpected(wanted: "a value")
+            return try literal(context)
+        case _: throw unexpected(expected: "a value")
         }
     }
 
@@ -52,13 +52,13 @@ struct JSONReader {
     private mutating func enter() throws(DocumentError) {
         depth += 1
         guard depth <= DocumentLimits.depth else {
-            throw failure(.tooDeep(limit: DocumentLimits.depth))
+            throw makeError(.tooDeep(limit: DocumentLimits.depth))
         }
         position += 1
         skipSpace()
     }
 
-    private mutating func object(_ place: TextFields.Place) throws(DocumentError) -> Value {
+    private mutating func object(_ context: TextFields.Place) throws(DocumentError) -> Value {
         try enter()
         defer { depth -= 1 }
         var fields: [String: Value] = [:]
@@ -66,76 +66,76 @@ struct JSONReader {
         while true {
             let start = position
             guard current == UInt8(ascii: "\"") else {
-                throw unexpected(wanted: "a name in double quotes")
+                throw unexpected(expected: "a name in double quotes")
             }
             let name = try text()
             skipSpace()
-            guard accept(":") else { throw unexpected(wanted: "`:` after a name") }
+            guard accept(":") else { throw unexpected(expected: "`:` after a name") }
             skipSpace()
-            let value = try member(name, texts.place(of: name, in: place))
+            let value = try member(name, textFields.place(of: name, in: context))
             guard fields.updateValue(value, forKey: name) == nil else {
-                throw failure(.duplicateKey(name, firstLine: nil), at: start)
+                throw makeError(.duplicateKey(name, firstLine: nil), at: start)
             }
             skipSpace()
             if accept("}") { return .object(fields) }
-            try takeComma(before: "}")
+            try expectComma(before: "}")
         }
     }
 
     private mutating func member(
         _ name: String,
-        _ place: TextFields.Place
+        _ context: TextFields.Place
     ) throws(DocumentError) -> Value {
-        guard !verbatimPaths.isEmpty else { return try value(place) }
+        guard !verbatimPaths.isEmpty else { return try value(context) }
         path.append(name)
         defer { path.removeLast() }
-        guard verbatimPaths.contains(path) else { return try value(place) }
+        guard verbatimPaths.contains(path) else { return try value(context) }
         let start = position
         let wasLenient = exchange(&isLenient, with: true)
         defer { isLenient = wasLenient }
-        guard try value(place) != .null else { return .null }
+        guard try value(context) != .null else { return .null }
         return .verbatim(String(decoding: bytes[start..<position], as: UTF8.self))
     }
 
-    private mutating func array(_ place: TextFields.Place) throws(DocumentError) -> Value {
+    private mutating func array(_ context: TextFields.Place) throws(DocumentError) -> Value {
         try enter()
         defer { depth -= 1 }
         var items: [Value] = []
         if accept("]") { return .array(items) }
         while true {
-            items.append(try value(texts.place(ofElementsIn: place)))
+            items.append(try value(textFields.place(ofElementsIn: context)))
             skipSpace()
             if accept("]") { return .array(items) }
-            try takeComma(before: "]")
+            try expectComma(before: "]")
         }
     }
 
-    private mutating func takeComma(before close: Unicode.Scalar) throws(DocumentError) {
+    private mutating func expectComma(before close: Unicode.Scalar) throws(DocumentError) {
         let comma = position
-        guard accept(",") else { throw unexpected(wanted: "`,` or `\(close)`") }
+        guard accept(",") else { throw unexpected(expected: "`,` or `\(close)`") }
         skipSpace()
-        guard current != UInt8(ascii: close) else { throw failure(.trailingComma, at: comma) }
+        guard current != UInt8(ascii: close) else { throw makeError(.trailingComma, at: comma) }
     }
 
-    private mutating func word(_ place: TextFields.Place) throws(DocumentError) -> Value {
+    private mutating func literal(_ context: TextFields.Place) throws(DocumentError) -> Value {
         let start = position
-        while let byte = current, Self.isWord(byte) { position += 1 }
-        let word = String(decoding: bytes[start..<position], as: UTF8.self)
-        switch word {
-        case "true", "false": return place.isText ? .string(word) : .bool(word == "true")
+        while let byte = current, Self.isLiteralByte(byte) { position += 1 }
+        let literal = String(decoding: bytes[start..<position], as: UTF8.self)
+        switch literal {
+        case "true", "false": return context.isText ? .string(literal) : .bool(literal == "true")
         case "null": return .null
-        case _: throw failure(.unknownWord(word), at: start)
+        case _: throw makeError(.unknownLiteral(literal), at: start)
         }
     }
 
     // MARK: Numbers
 
-    private mutating func number(_ place: TextFields.Place) throws(DocumentError) -> Value {
+    private mutating func number(_ context: TextFields.Place) throws(DocumentError) -> Value {
         let start = position
         _ = accept("-")
         let digits = position
         skipDigits()
-        guard position > digits else { throw unexpected(wanted: "a digit") }
+        guard position > digits else { throw unexpected(expected: "a digit") }
         let hasLeadingZero = bytes[digits] == UInt8(ascii: "0") && position > digits + 1
         var isWhole = true
         if accept(".") {
@@ -148,12 +148,12 @@ struct JSONReader {
             try requireDigits()
         }
         let text = String(decoding: bytes[start..<position], as: UTF8.self)
-        guard !hasLeadingZero else { throw failure(.leadingZero(text), at: start) }
-        if place.isText || readsNumbersAsText { return .string(text) }
+        guard !hasLeadingZero else { throw makeError(.leadingZero(text), at: start) }
+        if context.isText || readsNumbersAsText { return .string(text) }
         if isWhole, let number = Int64(text) { return .integer(number) }
         guard !isWhole || roundsNumbers, let number = Double(text), number.isFinite else {
             if isLenient { return .string(text) }
-            throw failure(.numberOutOfRange(text), at: start)
+            throw makeError(.numberOutOfRange(text), at: start)
         }
         return roundsNumbers ? .number(number) : Value(decimal: text, nearest: number)
     }
@@ -167,7 +167,7 @@ struct JSONReader {
     private mutating func requireDigits() throws(DocumentError) {
         let start = position
         skipDigits()
-        guard position > start else { throw unexpected(wanted: "a digit") }
+        guard position > start else { throw unexpected(expected: "a digit") }
     }
 
     // MARK: Text
@@ -195,17 +195,17 @@ struct JSONReader {
                 UTF8.encode(try escape()) { unescaped.append($0) }
                 start = position
             } else {
-                guard byte >= 0x20 else { throw failure(.controlCharacter(UInt32(byte))) }
+                guard byte >= 0x20 else { throw makeError(.controlCharacter(UInt32(byte))) }
                 if byte >= 0x80 { isASCII = false }
                 position += 1
             }
         }
-        throw failure(.endsEarly(wanted: "the closing quote of this text"), at: open)
+        throw makeError(.unexpectedEnd(expected: "the closing quote of this text"), at: open)
     }
 
     private func string(_ slice: ArraySlice<UInt8>, at open: Int) throws(DocumentError) -> String {
         guard let text = String(validating: slice, as: UTF8.self) else {
-            throw failure(.notUTF8, at: open)
+            throw makeError(.notUTF8, at: open)
         }
         return text
     }
@@ -229,7 +229,7 @@ struct JSONReader {
         }
         let isUnicode = bytes[start...].starts(with: "\\u".utf8)
         let escape = String(decoding: bytes[start...].prefix(isUnicode ? 6 : 2), as: UTF8.self)
-        throw failure(.invalidEscape(escape), at: start)
+        throw makeError(.invalidEscape(escape), at: start)
     }
 
     /// Parses the four digits after `\u`, or a surrogate pair for a character beyond U+FFFF.
@@ -273,7 +273,7 @@ struct JSONReader {
         byte == 0x20 || byte == 0x0A || byte == 0x0D || byte == 0x09
     }
 
-    private static func isWord(_ byte: UInt8) -> Bool {
+    private static func isLiteralByte(_ byte: UInt8) -> Bool {
         switch byte {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
             UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"):
@@ -282,25 +282,25 @@ struct JSONReader {
         }
     }
 
-    private func unexpected(wanted: String) -> DocumentError {
-        guard let byte = current else { return failure(.endsEarly(wanted: wanted)) }
+    private func unexpected(expected: String) -> DocumentError {
+        guard let byte = current else { return makeError(.unexpectedEnd(expected: expected)) }
         let rest = String(decoding: bytes[position...].prefix(4), as: UTF8.self)
         let first = String(rest.unicodeScalars.first ?? "?").showingTheInvisible
         let found = byte < 0x20 ? "byte \(byte)" : "`\(first)`"
         let advice =
             switch byte {
-            case UInt8(ascii: "'"): "\(wanted) (JSON quotes with \")"
-            case UInt8(ascii: "/"), UInt8(ascii: "#"): "\(wanted) (JSON has no comments)"
-            case _: wanted
+            case UInt8(ascii: "'"): "\(expected) (JSON quotes with \")"
+            case UInt8(ascii: "/"), UInt8(ascii: "#"): "\(expected) (JSON has no comments)"
+            case _: expected
             }
-        return failure(.unexpected(found, wanted: advice))
+        return makeError(.unexpected(found, expected: advice))
     }
 
-    private func failure(_ problem: DocumentError.Problem, at offset: Int? = nil) -> DocumentError {
+    private func makeError(_ kind: DocumentError.Kind, at offset: Int? = nil) -> DocumentError {
         let before = bytes[..<min(offset ?? position, bytes.count)]
         let line = before.count { $0 == UInt8(ascii: "\n") } + 1
         let lineStart = before.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
         let column = String(decoding: before[lineStart...], as: UTF8.self).unicodeScalars.count + 1
-        return DocumentError(problem, line: line, column: column)
+        return DocumentError(kind, line: line, column: column)
     }
 }

@@ -47,8 +47,8 @@ struct JSONWriter {
     ) {
         self.write(opening)
         depth += 1
-        for (place, item) in items.enumerated() {
-            if place > 0 { self.write(",") }
+        for (index, item) in items.enumerated() {
+            if index > 0 { self.write(",") }
             startLine()
             write(&self, item)
         }
@@ -82,10 +82,10 @@ struct JSONWriter {
         text.withUTF8 { plain in
             var start = 0
             // Copies the bytes between escapes in bulk; most strings need no escape at all.
-            for place in 0..<plain.count where Self.needsEscape(unsafe plain[place]) {
-                unsafe bytes.append(contentsOf: plain.extracting(start..<place))
-                escape(unsafe plain[place])
-                start = place + 1
+            for index in 0..<plain.count where Self.needsEscape(unsafe plain[index]) {
+                unsafe bytes.append(contentsOf: plain.extracting(start..<index))
+                escape(unsafe plain[index])
+                start = index + 1
             }
             unsafe bytes.append(contentsOf: plain.extracting(start...))
         }

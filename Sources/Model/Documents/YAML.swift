@@ -21,7 +21,7 @@ package enum YAML {
         guard bytes.count <= limit else {
             throw DocumentError(.tooLarge(bytes: bytes.count, limit: limit))
         }
-        var reader = YAMLReader(withoutMarks(bytes), texts: texts)
+        var reader = YAMLReader(removingByteOrderMarks(bytes), textFields: texts)
         return try reader.documents()
     }
 
@@ -33,7 +33,7 @@ package enum YAML {
         guard bytes.count <= limit else {
             throw DocumentError(.tooLarge(bytes: bytes.count, limit: limit))
         }
-        var reader = YAMLReader(withoutMarks(bytes))
+        var reader = YAMLReader(removingByteOrderMarks(bytes))
         reader.aliasLimit = limit
         return try reader.documents()
     }
@@ -42,16 +42,16 @@ package enum YAML {
     ///
     /// libyaml treats one as content unless it starts the input, which breaks files joined by
     /// `cat`.
-    private static func withoutMarks(_ bytes: [UInt8]) -> [UInt8] {
-        let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
-        guard bytes.contains(mark[0]) else { return bytes }
+    private static func removingByteOrderMarks(_ bytes: [UInt8]) -> [UInt8] {
+        let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
+        guard bytes.contains(byteOrderMark[0]) else { return bytes }
         var clean: [UInt8] = []
         clean.reserveCapacity(bytes.count)
         var mayBegin = true
         for line in bytes.split(separator: 0x0A, omittingEmptySubsequences: false) {
             var rest = line
-            let isMarked = line.starts(with: mark)
-            if isMarked, mayBegin || line.dropFirst(3).starts(with: "---".utf8) {
+            let hasByteOrderMark = line.starts(with: byteOrderMark)
+            if hasByteOrderMark, mayBegin || line.dropFirst(3).starts(with: "---".utf8) {
                 rest = line.dropFirst(3)
             }
             mayBegin = rest.starts(with: "---".utf8) || rest.starts(with: "...".utf8)

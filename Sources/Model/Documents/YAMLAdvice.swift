@@ -10,38 +10,38 @@ struct YAMLAdvice {
         self.bytes = bytes
     }
 
-    func error(for fault: YAMLFault) -> DocumentError {
-        DocumentError(problem(of: fault), line: fault.line, column: fault.column)
+    func error(for failure: YAMLParseFailure) -> DocumentError {
+        DocumentError(kind(of: failure), line: failure.line, column: failure.column)
     }
 
-    private func problem(of fault: YAMLFault) -> DocumentError.Problem {
-        if fault.isEncoding {
-            guard fault.words.contains("control characters") else { return .notUTF8 }
+    private func kind(of failure: YAMLParseFailure) -> DocumentError.Kind {
+        if failure.isEncoding {
+            guard failure.message.contains("control characters") else { return .notUTF8 }
             return .syntax(
                 "there is a control character on this line",
                 advice: "remove it, or write it as an escape in double quotes"
             )
         }
-        if let (code, line) = falseBlank(nearLine: fault.line) {
+        if let (code, line) = invisibleCharacter(nearLine: failure.line) {
             return .syntax(
                 "line \(line) has \(code), which looks like a blank and is none",
                 advice: "write a space instead"
             )
         }
-        let rest = line(fault.line).unicodeScalars.dropFirst(fault.column - 1)
+        let rest = line(failure.line).unicodeScalars.dropFirst(failure.column - 1)
         let value = String(rest.prefix { $0 != "\r" })
-        switch (rest.first, fault.words) {
+        switch (rest.first, failure.message) {
         case ("\t", _): return .tab
         case (_?, "found character that cannot start any token"),
             (_?, "did not find expected alphabetic or numeric character"):
             return .reservedStart(value)
-        case (_, let words) where indentHasTab(line: fault.line) && !words.isEmpty: return .tab
-        case _: return .syntax(sentence(for: fault), advice: advice(for: fault))
+        case (_, let message) where indentHasTab(line: failure.line) && !message.isEmpty: return .tab
+        case _: return .syntax(sentence(for: failure), advice: advice(for: failure))
         }
     }
 
-    private func sentence(for fault: YAMLFault) -> String {
-        switch fault.words {
+    private func sentence(for failure: YAMLParseFailure) -> String {
+        switch failure.message {
         case "mapping values are not allowed in this context":
             "a second `: ` stands where a value was expected"
         case "could not find expected ':'": "a key without `:` ends here"
@@ -60,12 +60,12 @@ struct YAMLAdvice {
         case "did not find expected node content": "a value should stand here"
         case "did not find expected comment or line break":
             "text stands on the line of its `|` or `>`"
-        case let words: words
+        case let message: message
         }
     }
 
-    private func advice(for fault: YAMLFault) -> String {
-        switch fault.words {
+    private func advice(for failure: YAMLParseFailure) -> String {
+        switch failure.message {
         case "mapping values are not allowed in this context":
             "put the value in quotes, or align this line with the keys above"
         case "could not find expected ':'":
@@ -90,10 +90,10 @@ struct YAMLAdvice {
     }
 
     /// Finds an invisible character on the error's line or the one before, its most likely cause.
-    private func falseBlank(nearLine number: Int) -> (code: String, line: Int)? {
-        for place in [number - 1, number] where place > 0 {
-            let odd = line(place).unicodeScalars.first { $0.value > 0x7F && $0.isInvisible }
-            if let odd { return (String(odd).showingTheInvisible, place) }
+    private func invisibleCharacter(nearLine number: Int) -> (code: String, line: Int)? {
+        for lineNumber in [number - 1, number] where lineNumber > 0 {
+            let invisible = line(lineNumber).unicodeScalars.first { $0.value > 0x7F && $0.isInvisible }
+            if let invisible { return (String(invisible).showingTheInvisible, lineNumber) }
         }
         return nil
     }

@@ -26,8 +26,8 @@ struct YAMLEvent {
 }
 
 /// An error as libyaml reports it.
-struct YAMLFault {
-    let words: String
+struct YAMLParseFailure {
+    let message: String
     /// The line, counted from 1; for an unterminated construct, the line where it starts.
     let line: Int
     let column: Int
@@ -57,7 +57,7 @@ struct YAMLEvents: ~Copyable {
         unsafe input.deallocate()
     }
 
-    /// The next event; `nil` if libyaml cannot go on, and ``fault`` says why.
+    /// The next event; `nil` if libyaml cannot go on, and ``failure`` says why.
     mutating func next() -> YAMLEvent? {
         while true {
             var event = unsafe yaml_event_t()
@@ -69,15 +69,15 @@ struct YAMLEvents: ~Copyable {
         }
     }
 
-    var fault: YAMLFault {
+    var failure: YAMLParseFailure {
         let state = unsafe parser.pointee
         let isReader = unsafe state.error == YAML_READER_ERROR
         let context = unsafe Self.text(state.context) ?? ""
-        let words = unsafe Self.text(state.problem) ?? "libyaml cannot go on"
+        let message = unsafe Self.text(state.problem) ?? "libyaml cannot go on"
         let mark =
-            unsafe Self.blamesContext(words, context) ? state.context_mark : state.problem_mark
-        return unsafe YAMLFault(
-            words: words,
+            unsafe Self.blamesContext(message, context) ? state.context_mark : state.problem_mark
+        return unsafe YAMLParseFailure(
+            message: message,
             line: isReader ? lines(before: state.problem_offset) : Int(mark.line) + 1,
             column: isReader ? 1 : Int(mark.column) + 1,
             context: context,
@@ -87,8 +87,8 @@ struct YAMLEvents: ~Copyable {
 
     /// Whether to report the error at the start of an unterminated construct, not where parsing
     /// ended.
-    private static func blamesContext(_ words: String, _ context: String) -> Bool {
-        words == "found unexpected end of stream" || context == "while scanning a simple key"
+    private static func blamesContext(_ message: String, _ context: String) -> Bool {
+        message == "found unexpected end of stream" || context == "while scanning a simple key"
             || context == "while scanning an alias" || context == "while scanning an anchor"
     }
 

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 struct YAMLReader: ~Copyable {
     private let bytes: [UInt8]
-    private let texts: TextFields
+    private let textFields: TextFields
     private var events: YAMLEvents
     private var depth = 0
     private var count = 0
@@ -16,9 +16,9 @@ struct YAMLReader: ~Copyable {
     /// Each anchor's value, with the size and depth that every alias of it adds to the document.
     private var anchors: [String: (value: Value, count: Int, textBytes: Int, height: Int)] = [:]
 
-    init(_ bytes: [UInt8], texts: TextFields = .none) {
+    init(_ bytes: [UInt8], textFields: TextFields = .none) {
         self.bytes = bytes
-        self.texts = texts
+        self.textFields = textFields
         events = YAMLEvents(bytes)
     }
 
@@ -44,25 +44,25 @@ struct YAMLReader: ~Copyable {
 
     private mutating func next() throws(DocumentError) -> YAMLEvent {
         guard let event = events.next() else {
-            throw YAMLAdvice(bytes).error(for: events.fault)
+            throw YAMLAdvice(bytes).error(for: events.failure)
         }
         if case .scalar(let text, _) = event.kind { textBytes += text.utf8.count }
         if let anchor = event.anchor, aliasLimit == nil {
-            throw failure(.alias("&" + anchor), at: event)
+            throw makeError(.alias("&" + anchor), at: event)
         }
         if let tag = event.tag, short(tag) != "!!str" || aliasLimit == nil {
-            throw failure(.tag(short(tag)), at: event)
+            throw makeError(.tag(short(tag)), at: event)
         }
         return event
     }
 
     private mutating func value(
         _ event: YAMLEvent,
-        _ place: TextFields.Place
+        _ context: TextFields.Place
     ) throws(DocumentError) -> Value {
-        guard let anchor = event.anchor else { return try unanchored(event, place) }
+        guard let anchor = event.anchor else { return try unanchored(event, context) }
         let before = (count: count, textBytes: textBytes, deepest: exchange(&deepest, with: depth))
-        let value = try unanchored(event, place)
+        let value = try unanchored(event, context)
         let size = value.string?.utf8.count ?? textBytes - before.textBytes
         anchors[anchor] = (value, count - before.count, size, deepest - depth)
         deepest = max(deepest, before.deepest)
@@ -71,42 +71,42 @@ struct YAMLReader: ~Copyable {
 
     private mutating func alias(_ name: String, at event: YAMLEvent) throws(DocumentError) -> Value
     {
-        guard let aliasLimit else { throw failure(.alias("*" + name), at: event) }
+        guard let aliasLimit else { throw makeError(.alias("*" + name), at: event) }
         guard let anchor = anchors[name] else {
             let advice = "write the anchor first, or put the value in quotes"
-            throw failure(.syntax("this alias has no anchor before it", advice: advice), at: event)
+            throw makeError(.syntax("this alias has no anchor before it", advice: advice), at: event)
         }
         count += anchor.count
         textBytes += anchor.textBytes
         deepest = max(deepest, depth + anchor.height)
         guard count <= DocumentLimits.values else {
-            throw failure(.tooManyValues(limit: DocumentLimits.values), at: event)
+            throw makeError(.tooManyValues(limit: DocumentLimits.values), at: event)
         }
         guard textBytes <= aliasLimit else {
-            throw failure(.tooLarge(bytes: textBytes, limit: aliasLimit), at: event)
+            throw makeError(.tooLarge(bytes: textBytes, limit: aliasLimit), at: event)
         }
         guard deepest <= DocumentLimits.depth else {
-            throw failure(.tooDeep(limit: DocumentLimits.depth), at: event)
+            throw makeError(.tooDeep(limit: DocumentLimits.depth), at: event)
         }
         return anchor.value
     }
 
     private mutating func unanchored(
         _ event: YAMLEvent,
-        _ place: TextFields.Place
+        _ context: TextFields.Place
     ) throws(DocumentError) -> Value {
         count += 1
         guard count <= DocumentLimits.values else {
-            throw failure(.tooManyValues(limit: DocumentLimits.values), at: event)
+            throw makeError(.tooManyValues(limit: DocumentLimits.values), at: event)
         }
         switch event.kind {
         case .scalar(let text, isPlain: false): return .string(text)
         case .scalar(let text, isPlain: true):
             if event.tag != nil { return .string(text) }
-            if place.isText, !PlainScalar.isNull(text) { return .string(text) }
+            if context.isText, !PlainScalar.isNull(text) { return .string(text) }
             return try plain(text, at: event)
-        case .sequenceStart: return try sequence(event, place)
-        case .mappingStart: return try mapping(event, place)
+        case .sequenceStart: return try sequence(event, context)
+        case .mappingStart: return try mapping(event, context)
         case .alias(let name): return try alias(name, at: event)
         case .documentStart, .documentEnd, .streamEnd, .sequenceEnd, .mappingEnd:
             preconditionFailure("libyaml sent \(event.kind) for a value")
@@ -117,13 +117,13 @@ struct YAMLReader: ~Copyable {
         depth += 1
         deepest = max(deepest, depth)
         guard depth <= DocumentLimits.depth else {
-            throw failure(.tooDeep(limit: DocumentLimits.depth), at: event)
+            throw makeError(.tooDeep(limit: DocumentLimits.depth), at: event)
         }
     }
 
     private mutating func sequence(
         _ start: YAMLEvent,
-        _ place: TextFields.Place
+        _ context: TextFields.Place
     ) throws(DocumentError) -> Value {
         try enter(start)
         defer { depth -= 1 }
@@ -131,13 +131,13 @@ struct YAMLReader: ~Copyable {
         while true {
             let event = try next()
             if case .sequenceEnd = event.kind { return .array(items) }
-            items.append(try value(event, texts.place(ofElementsIn: place)))
+            items.append(try value(event, textFields.place(ofElementsIn: context)))
         }
     }
 
     private mutating func mapping(
         _ start: YAMLEvent,
-        _ place: TextFields.Place
+        _ context: TextFields.Place
     ) throws(DocumentError) -> Value {
         try enter(start)
         defer { depth -= 1 }
@@ -148,14 +148,14 @@ struct YAMLReader: ~Copyable {
             if case .mappingEnd = event.kind { return .object(fields) }
             guard case .scalar(let key, let isPlain) = event.kind else {
                 if case .alias(let name) = event.kind {
-                    throw failure(.alias("*" + name), at: event)
+                    throw makeError(.alias("*" + name), at: event)
                 }
-                throw failure(.keyIsNoText, at: event)
+                throw makeError(.nonStringKey, at: event)
             }
             if let first = lines.updateValue(event.line, forKey: key), aliasLimit == nil {
-                throw failure(.duplicateKey(key, firstLine: first), at: event)
+                throw makeError(.duplicateKey(key, firstLine: first), at: event)
             }
-            let member = try value(try next(), texts.place(of: key, in: place))
+            let member = try value(try next(), textFields.place(of: key, in: context))
             if key == "<<", isPlain, aliasLimit != nil {
                 for merged in member.array ?? [member] {
                     fields.merge(merged.object ?? [:]) { own, _ in own }
@@ -169,8 +169,8 @@ struct YAMLReader: ~Copyable {
     private func plain(_ text: String, at event: YAMLEvent) throws(DocumentError) -> Value {
         switch PlainScalar(text) {
         case .value(let value): return value
-        case .tooBig: throw failure(.numberOutOfRange(text), at: event)
-        case .notFinite: throw failure(.notFinite(text), at: event)
+        case .tooBig: throw makeError(.numberOutOfRange(text), at: event)
+        case .notFinite: throw makeError(.notFinite(text), at: event)
         }
     }
 
@@ -180,10 +180,10 @@ struct YAMLReader: ~Copyable {
         return tag.hasPrefix(prefix) ? "!!" + tag.dropFirst(prefix.count) : tag
     }
 
-    private func failure(
-        _ problem: DocumentError.Problem,
+    private func makeError(
+        _ kind: DocumentError.Kind,
         at event: YAMLEvent
     ) -> DocumentError {
-        DocumentError(problem, line: event.line, column: event.column)
+        DocumentError(kind, line: event.line, column: event.column)
     }
 }

@@ -33,7 +33,7 @@ extension DocumentError {
             near.first?.contains("\(name):") == true || above.hasSuffix("\(name):")
         }
         guard isSecret else { return self }
-        let problem = Problem.syntax(
+        let problem = Kind.syntax(
             "this cannot be read, and may be a secret",
             advice: "put it in quotes"
         )
@@ -41,12 +41,12 @@ extension DocumentError {
     }
 
     private var quotesAValue: Bool {
-        switch problem {
-        case .unknownWord, .leadingZero, .numberOutOfRange, .alias, .tag, .reservedStart,
+        switch kind {
+        case .unknownLiteral, .leadingZero, .numberOutOfRange, .alias, .tag, .reservedStart,
             .notFinite:
             true
-        case .empty, .tooLarge, .tooDeep, .tooManyValues, .notUTF8, .unexpected, .endsEarly,
-            .trailingComma, .controlCharacter, .invalidEscape, .duplicateKey, .keyIsNoText, .tab,
+        case .empty, .tooLarge, .tooDeep, .tooManyValues, .notUTF8, .unexpected, .unexpectedEnd,
+            .trailingComma, .controlCharacter, .invalidEscape, .duplicateKey, .nonStringKey, .tab,
             .syntax:
             false
         }

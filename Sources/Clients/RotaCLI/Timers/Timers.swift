@@ -51,7 +51,7 @@ enum Timers {
         if let text = given.text(payload) {
             guard JSON.portable(text) != nil else {
                 do throws(DocumentError) { _ = try JSON.parse(rounding: Array(text.utf8)) } catch {
-                    if case .duplicateKey(let name, _) = error.problem {
+                    if case .duplicateKey(let name, _) = error.kind {
                         throw .usage("--payload has the member \(name.quoted) twice. Remove one")
                     }
                 }

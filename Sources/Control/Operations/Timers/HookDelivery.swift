@@ -79,7 +79,7 @@ package struct HookDelivery: Sendable {
             Array(hook.only.keys) + hook.parameters.values + [hook.keyPart].compactMap(\.self)
         var document = Value.null
         if parts.contains(where: { $0.path != nil }) {
-            guard let parsed = JSON.skim(json) else {
+            guard let parsed = JSON.parseLeniently(json) else {
                 throw Refusals.timers.hookBodyNotJSON()
             }
             document = parsed
@@ -131,7 +131,7 @@ package struct HookDelivery: Sendable {
         guard let path = part.path else { return headers[part.text.lowercased()] }
         guard let value = self.value(at: path, in: document), value != .null else { return nil }
         if let text = value.string { return text }
-        // Parse again, because `JSON.skim` has turned the nested numbers into strings.
+        // Parse again, because `JSON.parseLeniently` has turned the nested numbers into strings.
         let exact = ifValid { try JSON.parse(json) }.flatMap { self.value(at: path, in: $0) }
         return String(decoding: JSON.bytes(exact ?? value), as: UTF8.self)
     }

@@ -160,7 +160,7 @@ struct HTTPPlan {
 
 /// Guesses the media type of a timer's payload, since a webhook's headers are not stored.
 private func mediaType(of payload: String) -> String {
-    guard JSON.skim(Array(payload.utf8)) == nil, !payload.isEmpty else { return "application/json" }
+    guard JSON.parseLeniently(Array(payload.utf8)) == nil, !payload.isEmpty else { return "application/json" }
     let isForm =
         payload.contains("=")
         && payload.allSatisfy { $0.isASCII && !$0.isWhitespace && !"<>{}\"".contains($0) }
