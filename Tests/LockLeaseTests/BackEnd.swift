@@ -58,9 +58,9 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
             )
         case .etcd:
             var settings = try EtcdServer.share().settings()
-            settings.callLimit = .deadline
+            settings.callTimeout = .deadline
             settings.clock = { clock.now }
-            settings.requestMemory = requestMemory
+            settings.requestRetention = requestMemory
             return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))
         }
     }

@@ -21,13 +21,13 @@ import Vocabulary
     }
 
     private func call(_ settings: EtcdSettings, _ path: String, _ body: String) async throws {
-        try await EtcdGateway(settings, callLimit: .seconds(5)).call(
+        try await EtcdGateway(settings, callTimeout: .seconds(5)).call(
             path,
             Array(body.utf8),
             .writes
-        ) { scanner throws(GatewayFault) in
-            var header = AnswerHeader()
-            try scanner.object { scanner, name throws(GatewayFault) in
+        ) { scanner throws(GatewayParseError) in
+            var header = EtcdResponseHeader()
+            try scanner.object { scanner, name throws(GatewayParseError) in
                 if name == "header" { header = try scanner.header() }
             }
             return (header, ())
@@ -108,7 +108,7 @@ import Vocabulary
 
     @Test func `is refused to a store of a newer release, and to what is no store`() async throws {
         let settings = try EtcdServer.share().settings()
-        let gateway = EtcdGateway(settings, callLimit: .seconds(5))
+        let gateway = EtcdGateway(settings, callTimeout: .seconds(5))
         let key = StoreKeys(prefix: settings.prefix).identity
         func write(_ value: [UInt8]) async throws {
             _ = try await gateway.transact(EtcdTransaction(success: [.put(key, value)]))
@@ -131,7 +131,7 @@ import Vocabulary
             change: .put(body: [], gate: Bench.gate())
         )
         _ = try await store.commit([edit], id: RequestID("1"), author: "ann")
-        let gateway = EtcdGateway(settings, callLimit: .seconds(5))
+        let gateway = EtcdGateway(settings, callTimeout: .seconds(5))
         let keys = StoreKeys(prefix: settings.prefix)
         _ = try await gateway.transact(
             EtcdTransaction(success: [.put(keys.cursor(UID("uid")), [0xFF])])

@@ -27,7 +27,7 @@ import Vocabulary
         var settings = server.settings()
         let clock = clock
         settings.clock = { clock.now }
-        settings.callLimit = .forever
+        settings.callTimeout = .forever
         direct = EtcdLeaseStore(settings)
         settings.endpoints = [proxy.endpoint]
         store = EtcdLeaseStore(settings)
@@ -60,7 +60,7 @@ import Vocabulary
     /// Two in a row: curl sends once more by itself when a kept connection breaks.
     private func unknown(_ call: () async throws -> some Sendable) async throws {
         // Or the answer that is lost would be the one that gives out ids.
-        try await store.renewTriggerNumbers(for: 1)
+        try await store.reserveTriggerIDs(for: 1)
         proxy.cut("request_put", times: 2)
         do {
             _ = try await call()
@@ -227,7 +227,7 @@ import Vocabulary
         proxy.cut("mod_revision", to: .silence)
         let impatient: EtcdLeaseStore = try await withGrowingTimeout(from: .seconds(2)) { timeout in
             var settings = settings
-            settings.callLimit = timeout
+            settings.callTimeout = timeout
             let impatient = EtcdLeaseStore(settings)
             let error = await #expect(throws: StoreError.self) {
                 try await impatient.claim(session, id: id, items: items)

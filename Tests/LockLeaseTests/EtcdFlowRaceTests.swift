@@ -22,7 +22,7 @@ import Vocabulary
         server = try EtcdServer.share()
         proxy = try CuttingProxy(to: server.endpoint)
         var settings = server.settings()
-        settings.reservationPatience = .seconds(100)
+        settings.reservationTimeout = .seconds(100)
         self.settings = settings
     }
 
@@ -37,7 +37,7 @@ import Vocabulary
             return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))
         }
         settings.endpoints = [proxy.endpoint]
-        settings.callLimit = .seconds(60)
+        settings.callTimeout = .seconds(60)
         settings.attemptLimit = rounds
         let slow = EtcdLeaseStore(settings)
         _ = try await slow.identify()
@@ -61,7 +61,7 @@ import Vocabulary
     }
 
     private func reservations(in store: EtcdLeaseStore) async throws -> Int {
-        try await store.read([store.reservationRange]).answers[0].entries.count
+        try await store.read([store.reservationRange]).responses[0].entries.count
     }
 
     @Test func `an end is not decided anew for other chains, retries and edits`() async throws {
@@ -224,13 +224,13 @@ import Vocabulary
         let (flows, _) = try await open(Self.pairs)
         let ours = try await flows.tick("a")
         var impatient = settings
-        impatient.reservationPatience = .milliseconds(20)
+        impatient.reservationTimeout = .milliseconds(20)
         let store = EtcdLeaseStore(impatient)
         let reservation = Reservation.bytes(for: JobGroup(jobs: [UID("uid-b")]))
-        _ = try await store.sendAside([.put(store.keys.reservation(1), reservation)])
+        _ = try await store.sendPreparation([.put(store.keys.reservation(1), reservation)])
         try await flows.end(ours, by: store)
         #expect(try await reservations(in: store) == 0)
-        _ = try await store.sendAside([.put(store.keys.reservation(2), reservation)])
+        _ = try await store.sendPreparation([.put(store.keys.reservation(2), reservation)])
         _ = try await store.prune(StoreRetention())
         #expect(try await reservations(in: store) == 0)
     }
@@ -239,7 +239,7 @@ import Vocabulary
         let (flows, slow) = try await open(Self.pairs, rounds: 1)
         let fast = try #require(flows.bench.other as? EtcdLeaseStore)
         func counters() async throws -> KeyEntry {
-            try #require(try await fast.read([.one(fast.keys.counters)]).answers[0].entries.first)
+            try #require(try await fast.read([.one(fast.keys.counters)]).responses[0].entries.first)
         }
         let ours = try await flows.tick("a")
         var before = KeyEntry()

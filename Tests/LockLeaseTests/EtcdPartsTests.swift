@@ -11,40 +11,40 @@ import Vocabulary
     }
 
     @Test func `stays with the one that answers`() {
-        var choice = EndpointChoice(["a", "b", "c"], first: 1)
+        var choice = EndpointSelector(["a", "b", "c"], first: 1)
         for _ in 0..<3 { #expect(choice.next(at: at(0)).name == "b") }
         #expect(choice.next(at: at(0)).isKnown == false)
-        _ = choice.succeed("b", cluster: 7)
+        _ = choice.recordSuccess("b", cluster: 7)
         #expect(choice.next(at: at(0)) == ("b", true))
     }
 
     @Test func `goes on when one fails, and asks it again only after a rest`() {
-        var choice = EndpointChoice(["a", "b"], first: 0)
-        _ = choice.succeed("a", cluster: 7)
-        choice.fail("a", at: at(0), share: 1)
+        var choice = EndpointSelector(["a", "b"], first: 0)
+        _ = choice.recordSuccess("a", cluster: 7)
+        choice.recordFailure("a", at: at(0), jitter: 1)
         #expect(choice.next(at: at(0)).name == "b")
-        choice.fail("b", at: at(0), share: 0.5)
+        choice.recordFailure("b", at: at(0), jitter: 0.5)
         // All rest: the one that is done first.
         #expect(choice.next(at: at(0)).name == "b")
         #expect(choice.next(at: at(1)) == ("b", false))
     }
 
     @Test func `rests longer with each failure in a row, up to a bound`() {
-        var choice = EndpointChoice(["a", "b"], first: 0)
-        for _ in 0..<30 { choice.fail("a", at: at(100), share: 1) }
-        choice.fail("b", at: at(100), share: 1)
+        var choice = EndpointSelector(["a", "b"], first: 0)
+        for _ in 0..<30 { choice.recordFailure("a", at: at(100), jitter: 1) }
+        choice.recordFailure("b", at: at(100), jitter: 1)
         #expect(choice.next(at: at(101)).name == "b")
-        choice.fail("b", at: at(101), share: 1)
+        choice.recordFailure("b", at: at(101), jitter: 1)
         #expect(choice.next(at: at(101)).name == "b")
-        choice.fail("b", at: at(104), share: 1)
-        choice.fail("b", at: at(104), share: 1)
-        choice.fail("b", at: at(104.9), share: 1)
+        choice.recordFailure("b", at: at(104), jitter: 1)
+        choice.recordFailure("b", at: at(104), jitter: 1)
+        choice.recordFailure("b", at: at(104.9), jitter: 1)
         #expect(choice.next(at: at(105.1)).name == "a")
     }
 
     @Test func `takes no answer of another cluster`() {
-        var choice = EndpointChoice(["a", "b"], first: 0)
-        let answers = [choice.succeed("a", cluster: 7), choice.succeed("b", cluster: 8)]
+        var choice = EndpointSelector(["a", "b"], first: 0)
+        let answers = [choice.recordSuccess("a", cluster: 7), choice.recordSuccess("b", cluster: 8)]
         #expect(answers == [true, false])
         #expect(choice.cluster == 7)
     }
@@ -55,12 +55,12 @@ import Vocabulary
     let sent = MonotonicInstant(sinceBoot: .seconds(50))
 
     @Test func `lets a clock be that is behind or barely ahead`() {
-        var witness = ClockWitness()
+        var witness = ServerClockBound()
         #expect(
             witness.bounded(date.advanced(by: .seconds(99)), at: sent)
                 == date.advanced(by: .seconds(99))
         )
-        witness.hear(date, ofRequestSentAt: sent)
+        witness.record(date, ofRequestSentAt: sent)
         for ahead in [-3_600_000, 0, 999, 1_000] {
             let wall = date.advanced(by: .milliseconds(ahead))
             #expect(witness.bounded(wall, at: sent) == wall)
@@ -68,8 +68,8 @@ import Vocabulary
     }
 
     @Test func `holds back a clock that is further ahead than the answer allows`() {
-        var witness = ClockWitness()
-        witness.hear(date, ofRequestSentAt: sent)
+        var witness = ServerClockBound()
+        witness.record(date, ofRequestSentAt: sent)
         let later = sent.advanced(by: .seconds(10))
         let wall = date.advanced(by: .seconds(86_400))
         #expect(witness.bounded(wall, at: later) == date.advanced(by: .seconds(11)))
@@ -100,7 +100,7 @@ import Vocabulary
         #expect(settings.user == "ann" && settings.password == "p@ss:w")
         #expect(settings.isEncrypted && settings.quotaBytes == 1_000_000)
         #expect(settings.url(of: "[::1]:7", "/v3") == "https://[::1]:7/v3")
-        #expect(settings.authorityFile == "/etc/ca.pem" && settings.keyFile == "/etc/k.pem")
+        #expect(settings.caFile == "/etc/ca.pem" && settings.keyFile == "/etc/k.pem")
     }
 
     @Test func `has defaults, and etcds for encryption`() throws {
@@ -108,8 +108,8 @@ import Vocabulary
         #expect(plain.endpoints == ["localhost:2379"])
         #expect(!plain.isEncrypted && plain.user == nil)
         #expect(try EtcdSettings(url: "etcds://h:1/rota").isEncrypted)
-        #expect(plain.historyKept == .seconds(300))
-        #expect(try EtcdSettings(url: "etcd://h:1/rota?compact=false").historyKept == nil)
+        #expect(plain.historyRetention == .seconds(300))
+        #expect(try EtcdSettings(url: "etcd://h:1/rota?compact=false").historyRetention == nil)
     }
 
     @Test(arguments: [
@@ -162,7 +162,7 @@ import Vocabulary
         )
         #expect(uid == UID("u"))
         #expect(try keys.runID(rest) == RunID("x"))
-        #expect(try keys.lastNumber(keys.living(SessionID(77))) == 77)
+        #expect(try keys.lastNumber(keys.liveSession(SessionID(77))) == 77)
         #expect(throws: UnreadableValue.self) { try keys.lastNumber(EtcdKey("p/s/xyz")) }
         #expect(throws: UnreadableValue.self) {
             try keys.jobAndRest(EtcdKey("p/j/u"), under: keys.jobs)
@@ -223,7 +223,7 @@ import Vocabulary
             _ = try? GateValue(bytes)
             _ = try? CursorValue(bytes)
             _ = try? ChangeBatch(bytes)
-            _ = try? RememberedValue(bytes)
+            _ = try? RequestOutcomeValue(bytes)
         }
     }
 
@@ -242,17 +242,17 @@ import Vocabulary
                 )
             )
         }
-        #expect(ClaimParts([]).ranges == [0..<0])
+        #expect(ClaimBatches([]).ranges == [0..<0])
         #expect(
-            ClaimParts((0..<250).map { item($0, runs: 1) }).ranges == [
+            ClaimBatches((0..<250).map { item($0, runs: 1) }).ranges == [
                 0..<84, 84..<168, 168..<250,
             ]
         )
         // Many items of one job stay together as long as their runs fit.
-        #expect(ClaimParts((0..<250).map { _ in item(1, runs: 1) }).ranges == [0..<250])
+        #expect(ClaimBatches((0..<250).map { _ in item(1, runs: 1) }).ranges == [0..<250])
         let apart = (0..<250).map { item($0, runs: 1) }
-        #expect(!ClaimParts(apart).shareJobs)
-        #expect(ClaimParts(apart + [item(0, runs: 1)]).shareJobs)
-        #expect(ClaimParts([item(1, runs: 5_000), item(2, runs: 1)]).ranges == [0..<1, 1..<2])
+        #expect(!ClaimBatches(apart).shareJobs)
+        #expect(ClaimBatches(apart + [item(0, runs: 1)]).shareJobs)
+        #expect(ClaimBatches([item(1, runs: 5_000), item(2, runs: 1)]).ranges == [0..<1, 1..<2])
     }
 }

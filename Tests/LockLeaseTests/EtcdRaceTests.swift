@@ -27,7 +27,7 @@ import Vocabulary
         settings.clock = { clock.now }
         fast = EtcdLeaseStore(settings)
         settings.endpoints = [proxy.endpoint]
-        settings.callLimit = .seconds(20)
+        settings.callTimeout = .seconds(20)
         slow = EtcdLeaseStore(settings)
     }
 
@@ -256,7 +256,7 @@ import Vocabulary
             change: .put(body: [], gate: Bench.gate())
         )
         _ = try await fast.commit([edit], id: RequestID("2"), author: "ann")
-        try await slow.renewTriggerNumbers(for: 1)
+        try await slow.reserveTriggerIDs(for: 1)
         var first: Trigger?
         let second = try await race({
             try await $0.trigger(job.key, id: RequestID("slow"), author: "ann")

@@ -74,7 +74,7 @@ import Vocabulary
         let keys = await store.keys
         func countAfterUpdate() async throws -> Int64 {
             try await store.updateRunIndex()
-            return try await store.read([.all(under: keys.runIndex, .countOnly)]).answers[0].count
+            return try await store.read([.all(under: keys.runIndex, .countOnly)]).responses[0].count
         }
         #expect(try await countAfterUpdate() == 5)
         var removed = [keys.run(id), keys.closed(id, of: job.uid)]

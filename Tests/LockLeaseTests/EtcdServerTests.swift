@@ -90,7 +90,7 @@ import Vocabulary
         let clock = ManualClock(at: Bench.start)
         var settings = server.settings()
         settings.clock = { clock.now }
-        settings.callLimit = .deadline
+        settings.callTimeout = .deadline
         let stores = (0..<2).map { [settings] _ in EtcdLeaseStore(settings) }
         let job = try await put(stores[0])
         clock.advance(by: .seconds(100_000))

@@ -20,7 +20,7 @@ import Vocabulary
                 let relay = try ServerProxy(to: settings.endpoints[0], roundTrip: .milliseconds(5))
                 settings.endpoints = [relay.place]
                 settings.clock = { clock.now }
-                settings.callLimit = .seconds(60)
+                settings.callTimeout = .seconds(60)
                 return StorePair(
                     store: EtcdLeaseStore(settings),
                     other: EtcdLeaseStore(settings),

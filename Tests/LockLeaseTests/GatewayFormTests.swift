@@ -19,7 +19,7 @@ import Vocabulary
             ],
             failure: [
                 .read(.all(under: a, limit: 3, .keysOnly)),
-                .read(KeyRange(start: b, what: .countOnly, revision: 5)),
+                .read(KeyRange(start: b, content: .countOnly, revision: 5)),
             ]
         )
         var writer = GatewayWriter()
@@ -84,9 +84,9 @@ import Vocabulary
 
 /// Answers as Debian 12's etcd 3.4.23 has given them, byte for byte.
 @Suite struct `An answer of the gateway` {
-    private func transaction(_ text: String) throws -> TransactionAnswer {
+    private func transaction(_ text: String) throws -> TransactionResponse {
         var scanner = GatewayScanner(Array(text.utf8))
-        return try scanner.transactionAnswer()
+        return try scanner.transactionResponse()
     }
 
     @Test func `is read whole, numbers in quotes and nested answers with empty headers`() throws {
@@ -108,11 +108,11 @@ import Vocabulary
             modified: 3,
             version: 2
         )
-        #expect(answer.header == AnswerHeader(cluster: 17_762_489_045_243_239_274, revision: 3))
+        #expect(answer.header == EtcdResponseHeader(cluster: 17_762_489_045_243_239_274, revision: 3))
         #expect(answer.isSuccess)
         #expect(
-            answer.answers == [
-                .put, .range(RangeAnswer(entries: [entry], hasMore: true, count: 2)),
+            answer.responses == [
+                .put, .range(RangeResponse(entries: [entry], hasMore: true, count: 2)),
                 .nested(isSuccess: true, [.put]), .deleted(1),
             ]
         )
@@ -125,7 +125,7 @@ import Vocabulary
         )
         #expect(!answer.isSuccess)
         #expect(
-            answer.answers == [.range(RangeAnswer()), .nested(isSuccess: false, []), .deleted(0)]
+            answer.responses == [.range(RangeResponse()), .nested(isSuccess: false, []), .deleted(0)]
         )
     }
 
@@ -134,7 +134,7 @@ import Vocabulary
             #"{ "x" : [1, {"y": [null, "a\"b", {}]}, true], "header" : {"revision": 12, "#
                 + #""cluster_id": "7"} , "succeeded" :true}"#
         )
-        #expect(answer.header == AnswerHeader(cluster: 7, revision: 12))
+        #expect(answer.header == EtcdResponseHeader(cluster: 7, revision: 12))
         #expect(answer.isSuccess)
     }
 
@@ -146,7 +146,7 @@ import Vocabulary
         #"{"header":{"revision":"-"}}"#, "{\"a\":}", "{\"a\":,}",
     ])
     func `that is none of etcd's is refused and never traps`(text: String) {
-        #expect(throws: GatewayFault.self) { try transaction(text) }
+        #expect(throws: GatewayParseError.self) { try transaction(text) }
     }
 
     @Test func `ends with its last brace, whatever follows`() throws {
@@ -155,7 +155,7 @@ import Vocabulary
 
     @Test func `may not nest without end`() {
         let deep = String(repeating: #"{"a":["#, count: 100_000)
-        #expect(throws: GatewayFault.self) { try transaction(deep) }
+        #expect(throws: GatewayParseError.self) { try transaction(deep) }
     }
 
     @Test(.tags(.randomized))
@@ -170,7 +170,7 @@ import Vocabulary
         var random = SeededGenerator(seed: 4)
         for length in whole.indices {
             var scanner = GatewayScanner(Array(whole[..<length]))
-            #expect((try? scanner.transactionAnswer()) == nil, "cut after \(length) bytes")
+            #expect((try? scanner.transactionResponse()) == nil, "cut after \(length) bytes")
         }
         var refused = 0
         for _ in 0..<5_000 {
@@ -178,7 +178,7 @@ import Vocabulary
             let place = Int.random(in: 0..<bytes.count, using: &random)
             bytes[place] = UInt8.random(in: 0...255, using: &random)
             var scanner = GatewayScanner(bytes)
-            if (try? scanner.transactionAnswer()) == nil { refused += 1 }
+            if (try? scanner.transactionResponse()) == nil { refused += 1 }
         }
         #expect((1..<5_000).contains(refused), "some damage is seen, and some is harmless")
     }

@@ -26,9 +26,9 @@ import Vocabulary
         defer { withExtendedLifetime(server) {} }
         let bench = try Bench { clock in
             var settings = server.settings()
-            settings.callLimit = .deadline
+            settings.callTimeout = .deadline
             settings.clock = { clock.now }
-            settings.historyKept = .zero
+            settings.historyRetention = .zero
             return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))
         }
         func readAll() async throws {
@@ -63,7 +63,7 @@ import Vocabulary
             nil, GatewayStatus(sizeInUse: 24), GatewayStatus(sizeInUse: 25),
             GatewayStatus(sizeInUse: 25, quota: 200),
         ]
-        let spared = statuses.map { EtcdLeaseStore.sparesEvents(at: $0, quota: 100) }
+        let spared = statuses.map { EtcdLeaseStore.keepsUnreadEvents(at: $0, quota: 100) }
         #expect(spared == [true, true, false, true])
     }
 }

@@ -4,7 +4,7 @@ internal import HTTPClient
 package import LockLease
 
 extension EtcdSettings {
-    private static let advice = "Write it as in etcd://10.0.0.1:2379,10.0.0.2:2379/rota"
+    private static let hint = "Write it as in etcd://10.0.0.1:2379,10.0.0.2:2379/rota"
 
     /// Settings from a `store:` setting; `etcds` stands for `etcd` with `tls=true`.
     ///
@@ -21,46 +21,46 @@ extension EtcdSettings {
                 let isTrue = try Self.flag(value, name)
                 isEncrypted = isEncrypted || isTrue
             case "compact":
-                if try !Self.flag(value, name) { historyKept = nil }
-            case "ca": authorityFile = try Self.file(value, name)
+                if try !Self.flag(value, name) { historyRetention = nil }
+            case "ca": caFile = try Self.file(value, name)
             case "cert": certificateFile = try Self.file(value, name)
             case "key": keyFile = try Self.file(value, name)
             case "quota":
                 guard let bytes = Int64(value), bytes > 0 else {
-                    throw Self.fault("quota is \"\(value)\"; write etcd's quota in bytes")
+                    throw Self.invalid("quota is \"\(value)\"; write etcd's quota in bytes")
                 }
                 quotaBytes = bytes
             case _:
                 let known = "tls, ca, cert, key, quota, compact"
-                throw Self.fault("no option is called \(name); there are \(known)")
+                throw Self.invalid("no option is called \(name); there are \(known)")
             }
         }
         guard isEncrypted || identity == HTTPIdentity() else {
-            throw Self.fault("ca, cert and key need encryption; write etcds:// or tls=true")
+            throw Self.invalid("ca, cert and key need encryption; write etcds:// or tls=true")
         }
         guard keyFile == nil || certificateFile != nil else {
-            throw Self.fault("there is a key and no cert it belongs to")
+            throw Self.invalid("there is a key and no cert it belongs to")
         }
     }
 
-    private static func fault(_ what: String) -> StoreError {
-        .incompatible("store: \(what). \(advice)")
+    private static func invalid(_ what: String) -> StoreError {
+        .incompatible("store: \(what). \(hint)")
     }
 
     private static func flag(_ value: String, _ name: String) throws(StoreError) -> Bool {
         switch value {
         case "true": return true
         case "false": return false
-        case _: throw fault("\(name) is \"\(value)\"; write true or false")
+        case _: throw invalid("\(name) is \"\(value)\"; write true or false")
         }
     }
 
     private mutating func readUser(_ text: Substring?) throws(StoreError) {
         guard let text else { return }
         let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-        guard let user = parts[0].removingPercents, !user.isEmpty,
-            let password = parts.count == 2 ? parts[1].removingPercents : ""
-        else { throw Self.fault("user or password cannot be read; write odd characters as %XX") }
+        guard let user = parts[0].percentDecoded, !user.isEmpty,
+            let password = parts.count == 2 ? parts[1].percentDecoded : ""
+        else { throw Self.invalid("user or password cannot be read; write odd characters as %XX") }
         self.user = user
         self.password = password
     }
@@ -82,11 +82,11 @@ extension EtcdSettings {
                 }
             }
             guard !host.isEmpty, letters, port.isEmpty || port.hasPrefix(":") else {
-                throw fault("\"\(part)\" is no host:port")
+                throw invalid("\"\(part)\" is no host:port")
             }
             let number = port.isEmpty ? 2_379 : UInt16(port.dropFirst())
             guard let number, number > 0 else {
-                throw fault("\"\(part)\" has no port from 1 to 65535")
+                throw invalid("\"\(part)\" has no port from 1 to 65535")
             }
             endpoints.append("\(host):\(number)")
         }
@@ -96,10 +96,10 @@ extension EtcdSettings {
     /// Validates a key prefix: one word or a path of words; two stores must not be nested in each
     /// other.
     private static func prefix(_ text: Substring) throws(StoreError) -> String {
-        let words = text.split(separator: "/", omittingEmptySubsequences: false)
-        let isSound = words.allSatisfy { word in
-            !word.isEmpty
-                && word.utf8.allSatisfy { byte in
+        let segments = text.split(separator: "/", omittingEmptySubsequences: false)
+        let isValid = segments.allSatisfy { segment in
+            !segment.isEmpty
+                && segment.utf8.allSatisfy { byte in
                     switch byte {
                     case UInt8(ascii: "a")...UInt8(ascii: "z"),
                         UInt8(ascii: "A")...UInt8(ascii: "Z"),
@@ -110,15 +110,15 @@ extension EtcdSettings {
                     }
                 }
         }
-        guard isSound, text.utf8.count <= 200 else {
-            throw fault("there is no prefix of letters, digits, '.', '-', '_' behind the hosts")
+        guard isValid, text.utf8.count <= 200 else {
+            throw invalid("there is no prefix of letters, digits, '.', '-', '_' behind the hosts")
         }
         return String(text)
     }
 
     private static func file(_ value: String, _ name: String) throws(StoreError) -> String {
         guard value.hasPrefix("/") else {
-            throw fault("\(name) is \"\(value)\"; write the absolute path of a PEM file")
+            throw invalid("\(name) is \"\(value)\"; write the absolute path of a PEM file")
         }
         return value
     }
@@ -133,20 +133,20 @@ extension EtcdSettings {
 
         init(_ text: String) throws(StoreError) {
             guard let colon = text.firstIndex(of: ":"), text[colon...].hasPrefix("://") else {
-                throw fault("this is no etcd:// setting")
+                throw invalid("this is no etcd:// setting")
             }
             scheme = text[..<colon]
             guard scheme == "etcd" || scheme == "etcds" else {
-                throw fault("this is no etcd:// setting")
+                throw invalid("this is no etcd:// setting")
             }
             let rest = text[colon...].dropFirst(3)
-            let behind = rest.firstIndex(of: "?")
-            query = behind.map { rest[rest.index(after: $0)...] } ?? ""
-            let place = rest[..<(behind ?? rest.endIndex)]
+            let queryStart = rest.firstIndex(of: "?")
+            query = queryStart.map { rest[rest.index(after: $0)...] } ?? ""
+            let location = rest[..<(queryStart ?? rest.endIndex)]
             // A password may hold an `@`, but no host does.
-            let at = place.lastIndex(of: "@")
-            user = at.map { place[..<$0] }
-            let address = at.map { place[place.index(after: $0)...] } ?? place
+            let at = location.lastIndex(of: "@")
+            user = at.map { location[..<$0] }
+            let address = at.map { location[location.index(after: $0)...] } ?? location
             let slash = address.firstIndex(of: "/") ?? address.endIndex
             hosts = address[..<slash]
             path = address[slash...].dropFirst()
@@ -160,8 +160,8 @@ extension EtcdSettings {
                     maxSplits: 1,
                     omittingEmptySubsequences: false
                 )
-                guard sides.count == 2, let value = sides[1].removingPercents else {
-                    throw fault("an option behind the ? is not of the form name=value")
+                guard sides.count == 2, let value = sides[1].percentDecoded else {
+                    throw invalid("an option behind the ? is not of the form name=value")
                 }
                 options.append((String(sides[0]), value))
             }
@@ -172,7 +172,7 @@ extension EtcdSettings {
 
 extension Substring {
     /// The string with `%XX` escapes decoded; `nil` if one is malformed or the result is not UTF-8.
-    fileprivate var removingPercents: String? {
+    fileprivate var percentDecoded: String? {
         var bytes: [UInt8] = []
         var rest = utf8[...]
         while let byte = rest.popFirst() {

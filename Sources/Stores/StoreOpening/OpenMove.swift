@@ -23,7 +23,7 @@ package func openMoveTarget(_ url: String) throws(StoreError) -> any MoveTarget 
         return try PostgresLeaseStore(url: url, settings: settings)
     case .etcd(let url):
         var settings = try EtcdSettings(url: url)
-        settings.callLimit = callLimit
+        settings.callTimeout = callLimit
         return EtcdLeaseStore(settings)
     }
 }

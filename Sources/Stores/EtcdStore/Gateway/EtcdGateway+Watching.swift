@@ -23,14 +23,14 @@ extension EtcdGateway {
         after revision: Int64,
         within limit: Duration
     ) async -> Bool {
-        guard let call = await watching(prefix, from: revision + 1, within: limit) else {
+        guard let call = await watchRequest(prefix, from: revision + 1, within: limit) else {
             return false
         }
         return await wait(for: call)
     }
 
     /// Builds the request to watch all keys under `prefix`; returns `nil` if authentication fails.
-    private func watching(
+    private func watchRequest(
         _ prefix: EtcdKey,
         from revision: Int64,
         within limit: Duration
@@ -56,7 +56,7 @@ extension EtcdGateway {
             headers: [("Content-Type", "application/json")],
             body: writer.bytes,
             timeout: limit,
-            connectTimeout: settings.connectLimit,
+            connectTimeout: settings.connectTimeout,
             identity: settings.identity,
             proxy: .none
         )
@@ -80,18 +80,18 @@ extension EtcdGateway {
                 }
                 continuation.yield(false)
             }
-            var isTold = false
-            for await told in signal {
-                isTold = told
+            var hasChanged = false
+            for await changed in signal {
+                hasChanged = changed
                 break
             }
             group.cancelAll()
-            return isTold
+            return hasChanged
         }
     }
 
     /// The timeout for reading one portion of the history.
-    private static let historyLimit = Duration.seconds(10)
+    private static let historyTimeout = Duration.seconds(10)
 
     /// Returns the history of the keys under `prefix` within `revisions`.
     ///
@@ -102,22 +102,22 @@ extension EtcdGateway {
         revisions: ClosedRange<Int64>,
         limit: Int
     ) async -> KeyHistory {
-        let call = await watching(prefix, from: revisions.lowerBound, within: Self.historyLimit)
+        let call = await watchRequest(prefix, from: revisions.lowerBound, within: Self.historyTimeout)
         guard let call else { return .broken("nobody is signed in") }
-        let (answers, continuation) = AsyncStream<WatchAnswer>.makeStream()
+        let (responses, continuation) = AsyncStream<WatchResponse>.makeStream()
         return await withTaskGroup(of: Void.self) { group in
             group.addTask { [client] in
-                let lines = Mutex(AnswerLines())
+                let lines = Mutex(ResponseLines())
                 await bestEffort {
                     try await client.stream(call) { event in
                         guard case .chunk(let bytes) = event else { return }
                         for line in lines.withLock({ $0.add(bytes) }) {
                             var scanner = GatewayScanner(line)
                             // To skip a line would be to skip its events.
-                            guard let answer = ifValid({ try scanner.watchAnswer() }) else {
+                            guard let response = ifValid({ try scanner.watchResponse() }) else {
                                 return continuation.finish()
                             }
-                            continuation.yield(answer)
+                            continuation.yield(response)
                         }
                     }
                 }
@@ -125,10 +125,10 @@ extension EtcdGateway {
             }
             defer { group.cancelAll() }
             var states: [KeyEntry] = []
-            for await answer in answers {
-                if answer.compactedAt > 0 { return .compacted(answer.compactedAt) }
-                states += answer.entries.filter { $0.modified <= revisions.upperBound }
-                let last = answer.entries.last?.modified ?? 0
+            for await response in responses {
+                if response.compactedAt > 0 { return .compacted(response.compactedAt) }
+                states += response.entries.filter { $0.modified <= revisions.upperBound }
+                let last = response.entries.last?.modified ?? 0
                 if last >= revisions.upperBound || states.count >= limit { return .states(states) }
             }
             return .broken("the connection was closed after \(states.count) states")
@@ -137,7 +137,7 @@ extension EtcdGateway {
 }
 
 /// Splits a stream into lines, each of which is one etcd response.
-private struct AnswerLines {
+private struct ResponseLines {
     private var rest: [UInt8] = []
 
     mutating func add(_ bytes: [UInt8]) -> [[UInt8]] {

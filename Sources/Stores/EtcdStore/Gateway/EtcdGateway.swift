@@ -14,8 +14,8 @@ internal import Vocabulary
 final class EtcdGateway: Sendable {
     /// The state derived from earlier responses.
     private struct State {
-        var endpoints: EndpointChoice
-        var witness = ClockWitness()
+        var endpoints: EndpointSelector
+        var clockBound = ServerClockBound()
         var token: String?
         /// The last refused sign-in, cached because each repetition costs etcd a slow hash.
         var refusal: (request: [UInt8], error: GatewayError, until: ContinuousClock.Instant)?
@@ -32,53 +32,53 @@ final class EtcdGateway: Sendable {
 
     let settings: EtcdSettings
     let client: HTTPClient
-    private let callLimit: Duration
+    private let callTimeout: Duration
     private let state: Mutex<State>
 
     /// Creates a gateway whose requests time out if the full response takes longer than
-    /// `callLimit`.
-    init(_ settings: EtcdSettings, callLimit: Duration) {
+    /// `callTimeout`.
+    init(_ settings: EtcdSettings, callTimeout: Duration) {
         self.settings = settings
-        self.callLimit = callLimit
+        self.callTimeout = callTimeout
         client = HTTPClient()
         let seed = Int(SecureRandom.seed() % UInt64(max(1, settings.endpoints.count)))
-        state = Mutex(State(endpoints: EndpointChoice(settings.endpoints, first: seed)))
+        state = Mutex(State(endpoints: EndpointSelector(settings.endpoints, first: seed)))
     }
 
     /// This machine's clock, capped at the bound that the gateway's responses imply.
     var clock: Instant {
         if let clock = settings.clock { return clock() }
         let (wall, now) = (SystemClock.wall, SystemClock.monotonic)
-        return state.withLock { $0.witness.bounded(wall, at: now) }
+        return state.withLock { $0.clockBound.bounded(wall, at: now) }
     }
 
     /// Resets the highest revision seen, for callers that check the store's history themselves.
-    func forgetHistory() {
+    func resetRevision() {
         state.withLock { $0.revision = 0 }
     }
 
     // MARK: Calls
 
     /// Executes `transaction`, and returns its result.
-    func transact(_ transaction: EtcdTransaction) async throws(GatewayError) -> TransactionAnswer {
+    func transact(_ transaction: EtcdTransaction) async throws(GatewayError) -> TransactionResponse {
         var writer = GatewayWriter(capacity: 4_096)
         writer.write(transaction)
         let effect: Effect = transaction.writes ? .writes : .none
         return try await call("/v3/kv/txn", writer.bytes, effect) {
-            scanner throws(GatewayFault) in
-            let answer = try scanner.transactionAnswer()
-            return (answer.header, answer)
+            scanner throws(GatewayParseError) in
+            let response = try scanner.transactionResponse()
+            return (response.header, response)
         }
     }
 
     /// Reads one range.
-    func read(_ range: KeyRange) async throws(GatewayError) -> (RangeAnswer, revision: Int64) {
+    func read(_ range: KeyRange) async throws(GatewayError) -> (RangeResponse, revision: Int64) {
         var writer = GatewayWriter()
         writer.write(range)
         return try await call("/v3/kv/range", writer.bytes, .none) {
-            scanner throws(GatewayFault) in
-            let (header, answer) = try scanner.rangeAnswer()
-            return (header, (answer, header.revision ?? 0))
+            scanner throws(GatewayParseError) in
+            let (header, response) = try scanner.rangeResponse()
+            return (header, (response, header.revision ?? 0))
         }
     }
 
@@ -88,18 +88,18 @@ final class EtcdGateway: Sendable {
         _ path: String,
         _ body: [UInt8],
         _ effect: Effect,
-        read: (inout GatewayScanner) throws(GatewayFault) -> (AnswerHeader, Answer)
+        read: (inout GatewayScanner) throws(GatewayParseError) -> (EtcdResponseHeader, Answer)
     ) async throws(GatewayError) -> Answer {
         var failure = GatewayError.notDone("no member of etcd was asked")
         var hasToken = false
         var attempt = 0
         while attempt < settings.endpoints.count {
-            let (endpoint, isKnown) = nextEndpoint()
+            let (endpoint, isVerified) = nextEndpoint()
             do throws(GatewayError) {
-                if !isKnown { try await meet(endpoint) }
-                return try await ask(endpoint, path, body, read)
+                if !isVerified { try await verify(endpoint) }
+                return try await request(endpoint, path, body, read)
             } catch {
-                failure = effect == .none ? error.ofRead : error
+                failure = effect == .none ? error.asReadError : error
                 // A restart invalidates all tokens, and some etcd builds then drop the connection
                 // instead of reporting an invalid token.
                 if case .lost(let why) = error, settings.user != nil {
@@ -112,11 +112,11 @@ final class EtcdGateway: Sendable {
             }
             switch failure {
             case .notDone:
-                fail(endpoint)
+                recordFailure(endpoint)
                 attempt += 1
             case .lost:
                 // Send any retry to another member, but let the caller decide whether to retry.
-                fail(endpoint)
+                recordFailure(endpoint)
                 throw failure
             case .unauthenticated where !hasToken && settings.user != nil:
                 hasToken = true
@@ -132,11 +132,11 @@ final class EtcdGateway: Sendable {
         return state.withLock { $0.endpoints.next(at: now) }
     }
 
-    private func fail(_ endpoint: String) {
+    private func recordFailure(_ endpoint: String) {
         let now = SystemClock.monotonic
         state.withLock { state in
-            let share = Double.random(in: 0...1, using: &state.random)
-            state.endpoints.fail(endpoint, at: now, share: share)
+            let jitter = Double.random(in: 0...1, using: &state.random)
+            state.endpoints.recordFailure(endpoint, at: now, jitter: jitter)
         }
     }
 
@@ -144,55 +144,55 @@ final class EtcdGateway: Sendable {
     /// to it.
     ///
     /// It uses a linearizable read, whose revision is the newest acknowledged to any client.
-    private func meet(_ endpoint: String) async throws(GatewayError) {
+    private func verify(_ endpoint: String) async throws(GatewayError) {
         var writer = GatewayWriter()
         let key = EtcdKey(settings.prefix + "/m/store")
-        writer.write(KeyRange(start: key, what: .countOnly))
+        writer.write(KeyRange(start: key, content: .countOnly))
         do throws(GatewayError) {
-            try await ask(endpoint, "/v3/kv/range", writer.bytes) { scanner throws(GatewayFault) in
-                (try scanner.rangeAnswer().header, ())
+            try await request(endpoint, "/v3/kv/range", writer.bytes) { scanner throws(GatewayParseError) in
+                (try scanner.rangeResponse().header, ())
             }
         } catch {
-            throw error.ofRead
+            throw error.asReadError
         }
     }
 
-    private func ask<Answer>(
+    private func request<Answer>(
         _ endpoint: String,
         _ path: String,
         _ body: [UInt8],
-        _ read: (inout GatewayScanner) throws(GatewayFault) -> (AnswerHeader, Answer)
+        _ read: (inout GatewayScanner) throws(GatewayParseError) -> (EtcdResponseHeader, Answer)
     ) async throws(GatewayError) -> Answer {
         let sentAt = SystemClock.monotonic
         let before = state.withLock { $0.revision }
         let token = try await token(from: endpoint)
-        let answer = try await post(endpoint, path, body, token)
-        guard answer.status == 200 else {
-            throw GatewayError(status: answer.status, body: answer.body, from: endpoint)
+        let response = try await post(endpoint, path, body, token)
+        guard response.status == 200 else {
+            throw GatewayError(status: response.status, body: response.body, from: endpoint)
         }
-        var scanner = GatewayScanner(answer.body)
-        let header: AnswerHeader
+        var scanner = GatewayScanner(response.body)
+        let header: EtcdResponseHeader
         let result: Answer
-        do throws(GatewayFault) {
+        do throws(GatewayParseError) {
             (header, result) = try read(&scanner)
         } catch {
-            throw .lost("\(endpoint) answered what is none of etcd's: \(error.wanted) is missing")
+            throw .lost("\(endpoint) answered what is none of etcd's: \(error.expected) is missing")
         }
-        try admit(header, from: endpoint, since: before)
-        if let date = answer.header("date").flatMap(Instant.init(httpDate:)) {
-            state.withLock { $0.witness.hear(date, ofRequestSentAt: sentAt) }
+        try validate(header, from: endpoint, since: before)
+        if let date = response.header("date").flatMap(Instant.init(httpDate:)) {
+            state.withLock { $0.clockBound.record(date, ofRequestSentAt: sentAt) }
         }
         return result
     }
 
     /// Records a response's header, and throws if it is from another cluster or an older revision.
-    private func admit(
-        _ header: AnswerHeader,
+    private func validate(
+        _ header: EtcdResponseHeader,
         from endpoint: String,
         since before: Int64
     ) throws(GatewayError) {
         let (isOurs, cluster) = state.withLock { state in
-            (state.endpoints.succeed(endpoint, cluster: header.cluster), state.endpoints.cluster)
+            (state.endpoints.recordSuccess(endpoint, cluster: header.cluster), state.endpoints.cluster)
         }
         guard isOurs else {
             throw .refused(
@@ -226,8 +226,8 @@ final class EtcdGateway: Sendable {
             url: settings.url(of: endpoint, path),
             headers: [("Content-Type", "application/json")],
             body: body,
-            timeout: callLimit,
-            connectTimeout: settings.connectLimit,
+            timeout: callTimeout,
+            connectTimeout: settings.connectTimeout,
             maximumResponse: 64 << 20,
             identity: settings.identity,
             proxy: .none
@@ -258,23 +258,23 @@ final class EtcdGateway: Sendable {
         {
             throw refusal.error
         }
-        let answer: HTTPAnswer
+        let response: HTTPAnswer
         do throws(GatewayError) {
-            answer = try await post(endpoint, "/v3/auth/authenticate", writer.bytes, nil)
+            response = try await post(endpoint, "/v3/auth/authenticate", writer.bytes, nil)
         } catch {
-            throw error.ofRead
+            throw error.asReadError
         }
-        guard answer.status == 200 else {
-            let error = GatewayError(status: answer.status, body: answer.body, from: endpoint)
+        guard response.status == 200 else {
+            let error = GatewayError(status: response.status, body: response.body, from: endpoint)
             if case .refused = error {
                 state.withLock { $0.refusal = (writer.bytes, error, .now + .seconds(3)) }
             }
-            throw error.ofRead
+            throw error.asReadError
         }
-        var scanner = GatewayScanner(answer.body)
+        var scanner = GatewayScanner(response.body)
         var token = ""
         bestEffort {
-            try scanner.object { scanner, name throws(GatewayFault) in
+            try scanner.object { scanner, name throws(GatewayParseError) in
                 if name == "token" { token = try scanner.text() }
             }
         }

@@ -14,7 +14,7 @@ package struct EtcdSettings: Sendable {
     package var isEncrypted = false
     /// The authorities that the members' certificates must be signed by, a PEM file; `nil`: the
     /// system's.
-    package var authorityFile: String?
+    package var caFile: String?
     /// The PEM files of the client certificate and its key, if etcd requires one.
     package var certificateFile: String?
     package var keyFile: String?
@@ -28,17 +28,17 @@ package struct EtcdSettings: Sendable {
     /// How far ahead of the store's clock a claimed scheduled time may be.
     package var tolerance = Duration.milliseconds(500)
     /// How long a request's outcome is kept to deduplicate retries.
-    package var requestMemory = Duration.seconds(900)
+    package var requestRetention = Duration.seconds(900)
     /// The timeout from sending a request to its full response; renewals use half of it.
     ///
     /// It must be less than the 0.6 of a term for which a node trusts its session, or a hung etcd
     /// member would cost sessions.
-    package var callLimit = Duration.seconds(4)
-    package var connectLimit = Duration.seconds(2)
+    package var callTimeout = Duration.seconds(4)
+    package var connectTimeout = Duration.seconds(2)
     /// The maximum number of attempts of a call under contention, before it fails as `unavailable`.
     package var attemptLimit = 40
     /// How long a call may stay first in a reservation queue before its process is presumed dead.
-    package var reservationPatience = Duration.seconds(1)
+    package var reservationTimeout = Duration.seconds(1)
     /// The maximum number of rows that a single call returns.
     package var rowLimit = 10_000
     /// How many entries are read at a time.
@@ -48,7 +48,7 @@ package struct EtcdSettings: Sendable {
     /// How long etcd keeps old states of keys; older ones are compacted.
     ///
     /// `nil` leaves compaction to etcd's operators, since it affects every user of the cluster.
-    package var historyKept: Duration? = .seconds(300)
+    package var historyRetention: Duration? = .seconds(300)
 
     package init(endpoints: [String], prefix: String) {
         self.endpoints = endpoints
@@ -68,7 +68,7 @@ extension EtcdSettings {
     }
 
     var identity: HTTPIdentity {
-        HTTPIdentity(authorities: authorityFile, certificate: certificateFile, key: keyFile)
+        HTTPIdentity(authorities: caFile, certificate: certificateFile, key: keyFile)
     }
 
     func url(of endpoint: String, _ path: String) -> String {

@@ -3,7 +3,7 @@
 internal import LockLease
 
 /// The header of every etcd response.
-struct AnswerHeader: Equatable, Sendable {
+struct EtcdResponseHeader: Equatable, Sendable {
     var cluster: UInt64 = 0
     /// The newest revision of the whole key space; `nil` if it would be only one member's local
     /// view.
@@ -22,7 +22,7 @@ struct KeyEntry: Equatable, Sendable {
 }
 
 /// The result of a range read.
-struct RangeAnswer: Equatable, Sendable {
+struct RangeResponse: Equatable, Sendable {
     var entries: [KeyEntry] = []
     /// Whether `limit` cut something off.
     var hasMore = false
@@ -31,31 +31,31 @@ struct RangeAnswer: Equatable, Sendable {
 }
 
 /// The result of one operation in a transaction.
-enum OperationAnswer: Equatable, Sendable {
+enum OperationResponse: Equatable, Sendable {
     case put
     case deleted(Int64)
-    case range(RangeAnswer)
-    case nested(isSuccess: Bool, [OperationAnswer])
+    case range(RangeResponse)
+    case nested(isSuccess: Bool, [OperationResponse])
 }
 
 /// The result of a transaction.
-struct TransactionAnswer: Equatable, Sendable {
-    var header = AnswerHeader()
+struct TransactionResponse: Equatable, Sendable {
+    var header = EtcdResponseHeader()
     var isSuccess = false
     /// One result per operation of the branch taken, in order.
-    var answers: [OperationAnswer] = []
+    var responses: [OperationResponse] = []
 
     /// The results of the reads in the branch taken, in order.
-    var ranges: [RangeAnswer] {
-        answers.compactMap { answer in
-            guard case .range(let range) = answer else { return nil }
+    var ranges: [RangeResponse] {
+        responses.compactMap { response in
+            guard case .range(let range) = response else { return nil }
             return range
         }
     }
 }
 
 /// One response in a watch stream.
-struct WatchAnswer: Equatable, Sendable {
+struct WatchResponse: Equatable, Sendable {
     var entries: [KeyEntry] = []
     /// The compaction revision if the requested history is gone; otherwise 0.
     var compactedAt: Int64 = 0
@@ -64,9 +64,9 @@ struct WatchAnswer: Equatable, Sendable {
 // Protobuf's JSON leaves out what is zero, false or empty: every member has that as its default.
 
 extension GatewayScanner {
-    mutating func header() throws(GatewayFault) -> AnswerHeader {
-        var header = AnswerHeader()
-        try object { scanner, name throws(GatewayFault) in
+    mutating func header() throws(GatewayParseError) -> EtcdResponseHeader {
+        var header = EtcdResponseHeader()
+        try object { scanner, name throws(GatewayParseError) in
             switch name {
             case "cluster_id": header.cluster = try scanner.unsigned()
             case "revision": header.revision = try scanner.integer()
@@ -76,89 +76,89 @@ extension GatewayScanner {
         return header
     }
 
-    mutating func transactionAnswer() throws(GatewayFault) -> TransactionAnswer {
-        var answer = TransactionAnswer()
-        try object { scanner, name throws(GatewayFault) in
+    mutating func transactionResponse() throws(GatewayParseError) -> TransactionResponse {
+        var response = TransactionResponse()
+        try object { scanner, name throws(GatewayParseError) in
             switch name {
             // The headers of nested responses are empty; only the outer one counts.
-            case "header": answer.header = try scanner.header()
-            case "succeeded": answer.isSuccess = try scanner.flag()
+            case "header": response.header = try scanner.header()
+            case "succeeded": response.isSuccess = try scanner.flag()
             case "responses":
-                try scanner.list { scanner throws(GatewayFault) in
-                    if let step = try scanner.operationAnswer() { answer.answers.append(step) }
+                try scanner.list { scanner throws(GatewayParseError) in
+                    if let step = try scanner.operationResponse() { response.responses.append(step) }
                 }
             case _: break
             }
         }
-        return answer
+        return response
     }
 
-    private mutating func operationAnswer() throws(GatewayFault) -> OperationAnswer? {
-        var answer: OperationAnswer?
-        try object { scanner, name throws(GatewayFault) in
+    private mutating func operationResponse() throws(GatewayParseError) -> OperationResponse? {
+        var response: OperationResponse?
+        try object { scanner, name throws(GatewayParseError) in
             switch name {
-            case "response_put": answer = .put
-            case "response_delete_range": answer = .deleted(try scanner.deletedCount())
-            case "response_range": answer = .range(try scanner.rangeAnswer().answer)
+            case "response_put": response = .put
+            case "response_delete_range": response = .deleted(try scanner.deletedCount())
+            case "response_range": response = .range(try scanner.rangeResponse().answer)
             case "response_txn":
-                let nested = try scanner.transactionAnswer()
-                answer = .nested(isSuccess: nested.isSuccess, nested.answers)
+                let nested = try scanner.transactionResponse()
+                response = .nested(isSuccess: nested.isSuccess, nested.responses)
             case _: break
             }
         }
-        return answer
+        return response
     }
 
-    private mutating func deletedCount() throws(GatewayFault) -> Int64 {
+    private mutating func deletedCount() throws(GatewayParseError) -> Int64 {
         var count: Int64 = 0
-        try object { scanner, name throws(GatewayFault) in
+        try object { scanner, name throws(GatewayParseError) in
             if name == "deleted" { count = try scanner.integer() }
         }
         return count
     }
 
-    mutating func rangeAnswer() throws(GatewayFault) -> (header: AnswerHeader, answer: RangeAnswer)
+    mutating func rangeResponse() throws(GatewayParseError) -> (header: EtcdResponseHeader, answer: RangeResponse)
     {
-        var header = AnswerHeader()
-        var answer = RangeAnswer()
-        try object { scanner, name throws(GatewayFault) in
+        var header = EtcdResponseHeader()
+        var response = RangeResponse()
+        try object { scanner, name throws(GatewayParseError) in
             switch name {
             case "header": header = try scanner.header()
             case "kvs":
-                try scanner.list { scanner throws(GatewayFault) in
-                    answer.entries.append(try scanner.entry())
+                try scanner.list { scanner throws(GatewayParseError) in
+                    response.entries.append(try scanner.entry())
                 }
-            case "more": answer.hasMore = try scanner.flag()
-            case "count": answer.count = try scanner.integer()
+            case "more": response.hasMore = try scanner.flag()
+            case "count": response.count = try scanner.integer()
             case _: break
             }
         }
-        return (header, answer)
+        return (header, response)
     }
 
-    mutating func watchAnswer() throws(GatewayFault) -> WatchAnswer {
-        var answer = WatchAnswer()
-        try object { scanner, name throws(GatewayFault) in
+    mutating func watchResponse() throws(GatewayParseError) -> WatchResponse {
+        var response = WatchResponse()
+        try object { scanner, name throws(GatewayParseError) in
             guard name == "result" else { return }
-            try scanner.object { scanner, name throws(GatewayFault) in
+            try scanner.object { scanner, name throws(GatewayParseError) in
                 switch name {
-                case "compact_revision": answer.compactedAt = try scanner.integer()
+                case "compact_revision": response.compactedAt = try scanner.integer()
                 case "events":
-                    try scanner.list { scanner throws(GatewayFault) in
-                        try scanner.object { scanner, name throws(GatewayFault) in
-                            if name == "kv" { answer.entries.append(try scanner.entry()) }
+                    try scanner.list { scanner throws(GatewayParseError) in
+                        try scanner.object { scanner, name throws(GatewayParseError) in
+                            if name == "kv" { response.entries.append(try scanner.entry()) }
                         }
                     }
                 case _: break
                 }
             }
         }
-        return answer
+        return response
     }
 
-    private mutating func entry() throws(GatewayFault) -> KeyEntry {
+    private mutating func entry() throws(GatewayParseError) -> KeyEntry {
         var entry = KeyEntry()
-        try object { scanner, name throws(GatewayFault) in
+        try object { scanner, name throws(GatewayParseError) in
             switch name {
             case "key": entry.key = EtcdKey(try scanner.data())
             case "value": entry.value = try scanner.data()

@@ -15,7 +15,7 @@ enum GatewayError: Error, Equatable {
     /// The request exceeds etcd's size limit.
     case tooLarge(String)
     /// The response exceeds this client's size limit; a smaller page will succeed.
-    case answerTooLarge(String)
+    case responseTooLarge(String)
     /// A configuration error, such as another cluster, a wrong password or a missing file.
     case refused(String)
     /// The revision to read at is gone.
@@ -28,7 +28,7 @@ enum GatewayError: Error, Equatable {
     case unauthenticated(String)
 
     /// This error for a read-only request, where a lost response counts as not applied.
-    var ofRead: Self {
+    var asReadError: Self {
         guard case .lost(let why) = self else { return self }
         return .notDone(why)
     }
@@ -47,7 +47,7 @@ extension GatewayError {
         case .notTrusted: self = .refused("\(why). Name etcd's certificate authority by ?ca=FILE")
         case .unusableCertificate:
             self = .refused("\(why). Check that the files in the URL exist and belong together")
-        case .tooLarge: self = .answerTooLarge(why)
+        case .tooLarge: self = .responseTooLarge(why)
         // With TLS 1.3, etcd refuses a certificate after the handshake, and its alert may be lost.
         case .broken where isEncrypted:
             self = .lost(
@@ -68,14 +68,14 @@ extension GatewayError {
         var scanner = GatewayScanner(body)
         var message = ""
         bestEffort {
-            try scanner.object { scanner, name throws(GatewayFault) in
+            try scanner.object { scanner, name throws(GatewayParseError) in
                 if name == "error" || name == "message" { message = try scanner.text() }
             }
         }
         self =
             message.isEmpty
             ? Self.plain(status: status, body: body, from: endpoint)
-            : Self.said(message, by: endpoint)
+            : Self.classify(message, by: endpoint)
     }
 
     /// Classifies a response without JSON, from etcd's HTTP server, a proxy or another program.
@@ -101,42 +101,42 @@ extension GatewayError {
         )
     }
 
-    private static func said(_ message: String, by endpoint: String) -> Self {
-        let said = "\(endpoint): \(message)"
-        func says(_ words: String...) -> Bool { words.contains { message.contains($0) } }
-        if says("database space exceeded") { return .full(said) }
-        if says("corrupt cluster") { return .corrupt(said) }
-        if says("required revision has been compacted") { return .compacted }
-        if says("etcdserver: key not found") { return .noSuchKey }
-        if says("requested lease not found") { return .noSuchLease }
-        if says("lease already exists") { return .leaseExists }
-        if says("request is too large", "message larger than max") {
-            return .tooLarge("\(said). Do it in parts, or raise etcd's --max-request-bytes")
+    private static func classify(_ message: String, by endpoint: String) -> Self {
+        let detail = "\(endpoint): \(message)"
+        func mentions(_ phrases: String...) -> Bool { phrases.contains { message.contains($0) } }
+        if mentions("database space exceeded") { return .full(detail) }
+        if mentions("corrupt cluster") { return .corrupt(detail) }
+        if mentions("required revision has been compacted") { return .compacted }
+        if mentions("etcdserver: key not found") { return .noSuchKey }
+        if mentions("requested lease not found") { return .noSuchLease }
+        if mentions("lease already exists") { return .leaseExists }
+        if mentions("request is too large", "message larger than max") {
+            return .tooLarge("\(detail). Do it in parts, or raise etcd's --max-request-bytes")
         }
-        if says("invalid auth token", "revision of auth store is old") {
-            return .unauthenticated(said)
+        if mentions("invalid auth token", "revision of auth store is old") {
+            return .unauthenticated(detail)
         }
-        if says("permission denied") {
-            return .refused("\(said). Grant the user readwrite on the store's prefix")
+        if mentions("permission denied") {
+            return .refused("\(detail). Grant the user readwrite on the store's prefix")
         }
-        if says("authentication failed", "user name is empty", "authentication is not enabled") {
-            return .refused("\(said). Check user and password in the store's URL")
+        if mentions("authentication failed", "user name is empty", "authentication is not enabled") {
+            return .refused("\(detail). Check user and password in the store's URL")
         }
-        if says("use of closed network connection", "connection closed") {
+        if mentions("use of closed network connection", "connection closed") {
             return .notDone(
                 """
-                \(said). If it wants certificates of its clients, its own must be good for that \
+                \(detail). If it wants certificates of its clients, its own must be good for that \
                 too (clientAuth beside serverAuth): its gateway calls it with that one
                 """
             )
         }
         // etcd rejects these requests before proposing anything.
-        if says("too many requests") { return .notDone(said) }
-        if says("duplicate key", "too many operations", "key is not provided", "invalid range") {
-            return .refused("\(said). This is a fault of Rota's; please report it")
+        if mentions("too many requests") { return .notDone(detail) }
+        if mentions("duplicate key", "too many operations", "key is not provided", "invalid range") {
+            return .refused("\(detail). This is a fault of Rota's; please report it")
         }
         // "request timed out", "leader changed", "server stopped", and whatever else may come.
-        return .lost(said)
+        return .lost(detail)
     }
 }
 
@@ -150,7 +150,7 @@ extension StoreError {
         case .corrupt(let why): self = .corrupt(why)
         case .refused(let why): self = .incompatible("store: \(why)")
         case .tooLarge(let why): self = .tooLarge(why)
-        case .answerTooLarge(let why), .unauthenticated(let why): self = .unavailable(why)
+        case .responseTooLarge(let why), .unauthenticated(let why): self = .unavailable(why)
         case .compacted: self = .unavailable("etcd was compacted during a read")
         case .noSuchKey, .noSuchLease, .leaseExists: self = .unavailable("\(error)")
         }

@@ -5,9 +5,9 @@ internal import LockLease
 internal import Vocabulary
 
 /// A parse error in a response that does not have etcd's format.
-struct GatewayFault: Error, Equatable {
+struct GatewayParseError: Error, Equatable {
     let offset: Int
-    let wanted: String
+    let expected: String
 }
 
 /// A single-pass JSON parser.
@@ -28,11 +28,11 @@ struct GatewayScanner {
 
     /// Reads one object; `member` must read each value, or leave it to be skipped.
     mutating func object(
-        _ member: (inout Self, String) throws(GatewayFault) -> Void
-    ) throws(GatewayFault) {
+        _ member: (inout Self, String) throws(GatewayParseError) -> Void
+    ) throws(GatewayParseError) {
         try enter(UInt8(ascii: "{"), "an object")
         defer { depth -= 1 }
-        if pass(UInt8(ascii: "}")) { return }
+        if accept(UInt8(ascii: "}")) { return }
         while true {
             let name = String(decoding: try rawText(), as: UTF8.self)
             try require(UInt8(ascii: ":"))
@@ -40,71 +40,71 @@ struct GatewayScanner {
             let before = position
             try member(&self, name)
             if position == before { try skipValue() }
-            if pass(UInt8(ascii: "}")) { return }
+            if accept(UInt8(ascii: "}")) { return }
             try require(UInt8(ascii: ","))
         }
     }
 
     /// Reads one list; `item` must read each item.
     mutating func list(
-        _ item: (inout Self) throws(GatewayFault) -> Void
-    ) throws(GatewayFault) {
+        _ item: (inout Self) throws(GatewayParseError) -> Void
+    ) throws(GatewayParseError) {
         try enter(UInt8(ascii: "["), "a list")
         defer { depth -= 1 }
-        if pass(UInt8(ascii: "]")) { return }
+        if accept(UInt8(ascii: "]")) { return }
         while true {
             try item(&self)
-            if pass(UInt8(ascii: "]")) { return }
+            if accept(UInt8(ascii: "]")) { return }
             try require(UInt8(ascii: ","))
         }
     }
 
     /// Parses a signed 64-bit integer, quoted or not.
-    mutating func integer() throws(GatewayFault) -> Int64 {
+    mutating func integer() throws(GatewayParseError) -> Int64 {
         Int64(bitPattern: try number())
     }
 
     /// Parses an unsigned 64-bit integer, quoted or not, as used for IDs.
-    mutating func unsigned() throws(GatewayFault) -> UInt64 {
+    mutating func unsigned() throws(GatewayParseError) -> UInt64 {
         try number()
     }
 
-    private mutating func number() throws(GatewayFault) -> UInt64 {
+    private mutating func number() throws(GatewayParseError) -> UInt64 {
         skipSpace()
-        let isQuoted = pass(UInt8(ascii: "\""))
-        let isNegative = pass(UInt8(ascii: "-"))
+        let isQuoted = accept(UInt8(ascii: "\""))
+        let isNegative = accept(UInt8(ascii: "-"))
         let start = position
         var value: UInt64 = 0
         while position < bytes.count, bytes[position] &- UInt8(ascii: "0") < 10 {
             let (product, isLarge) = value.multipliedReportingOverflow(by: 10)
             let digit = UInt64(bytes[position] - UInt8(ascii: "0"))
             let (sum, isLarger) = product.addingReportingOverflow(digit)
-            guard !isLarge, !isLarger else { throw fault("a number of 64 bits") }
+            guard !isLarge, !isLarger else { throw parseError("a number of 64 bits") }
             value = sum
             position += 1
         }
-        guard position > start else { throw fault("a number") }
-        guard !isQuoted || pass(UInt8(ascii: "\"")) else { throw fault("the end of a number") }
+        guard position > start else { throw parseError("a number") }
+        guard !isQuoted || accept(UInt8(ascii: "\"")) else { throw parseError("the end of a number") }
         guard isNegative else { return value }
-        guard value <= UInt64(Int64.max) else { throw fault("a number of 64 bits") }
+        guard value <= UInt64(Int64.max) else { throw parseError("a number of 64 bits") }
         return UInt64(bitPattern: -Int64(value))
     }
 
-    mutating func flag() throws(GatewayFault) -> Bool {
+    mutating func flag() throws(GatewayParseError) -> Bool {
         skipSpace()
-        if pass(word: "true") { return true }
-        if pass(word: "false") { return false }
-        throw fault("true or false")
+        if accept(word: "true") { return true }
+        if accept(word: "false") { return false }
+        throw parseError("true or false")
     }
 
     /// Parses a quoted Base64 string.
-    mutating func data() throws(GatewayFault) -> [UInt8] {
-        guard let data = Base64Codec.bytes(try rawText()) else { throw fault("base64") }
+    mutating func data() throws(GatewayParseError) -> [UInt8] {
+        guard let data = Base64Codec.bytes(try rawText()) else { throw parseError("base64") }
         return data
     }
 
     /// Parses a string for display; escapes are not decoded, but just lose their backslash.
-    mutating func text() throws(GatewayFault) -> String {
+    mutating func text() throws(GatewayParseError) -> String {
         // Go writes the arrow between two addresses with this escape.
         String(decoding: try rawText(), as: UTF8.self).replacing("\\u003e", with: ">").filter {
             $0 != "\\"
@@ -112,7 +112,7 @@ struct GatewayScanner {
     }
 
     /// Returns the bytes between the quotes, without decoding escapes.
-    private mutating func rawText() throws(GatewayFault) -> ArraySlice<UInt8> {
+    private mutating func rawText() throws(GatewayParseError) -> ArraySlice<UInt8> {
         try require(UInt8(ascii: "\""))
         let start = position
         while position < bytes.count {
@@ -125,22 +125,22 @@ struct GatewayScanner {
             }
         }
         position = bytes.count
-        throw fault("the end of a text")
+        throw parseError("the end of a text")
     }
 
     // MARK: Skipping
 
-    private mutating func skipValue() throws(GatewayFault) {
+    private mutating func skipValue() throws(GatewayParseError) {
         skipSpace()
-        guard position < bytes.count else { throw fault("a value") }
+        guard position < bytes.count else { throw parseError("a value") }
         switch bytes[position] {
         case UInt8(ascii: "{"): try object { _, _ in }
-        case UInt8(ascii: "["): try list { scanner throws(GatewayFault) in try scanner.skipValue() }
+        case UInt8(ascii: "["): try list { scanner throws(GatewayParseError) in try scanner.skipValue() }
         case UInt8(ascii: "\""): _ = try rawText()
         case _:
             let start = position
             while position < bytes.count, !Self.endsWord(bytes[position]) { position += 1 }
-            guard position > start else { throw fault("a value") }
+            guard position > start else { throw parseError("a value") }
         }
     }
 
@@ -155,25 +155,25 @@ struct GatewayScanner {
 
     // MARK: Places
 
-    private mutating func enter(_ byte: UInt8, _ what: String) throws(GatewayFault) {
+    private mutating func enter(_ byte: UInt8, _ what: String) throws(GatewayParseError) {
         skipSpace()
-        guard pass(byte) else { throw fault(what) }
+        guard accept(byte) else { throw parseError(what) }
         depth += 1
-        guard depth <= Self.depthLimit else { throw fault("less than \(Self.depthLimit) levels") }
+        guard depth <= Self.depthLimit else { throw parseError("less than \(Self.depthLimit) levels") }
     }
 
-    private mutating func require(_ byte: UInt8) throws(GatewayFault) {
-        guard pass(byte) else { throw fault("`\(Character(Unicode.Scalar(byte)))`") }
+    private mutating func require(_ byte: UInt8) throws(GatewayParseError) {
+        guard accept(byte) else { throw parseError("`\(Character(Unicode.Scalar(byte)))`") }
     }
 
-    private mutating func pass(_ byte: UInt8) -> Bool {
+    private mutating func accept(_ byte: UInt8) -> Bool {
         skipSpace()
         guard position < bytes.count, bytes[position] == byte else { return false }
         position += 1
         return true
     }
 
-    private mutating func pass(word: String) -> Bool {
+    private mutating func accept(word: String) -> Bool {
         guard bytes[position...].starts(with: word.utf8) else { return false }
         position += word.utf8.count
         return true
@@ -188,7 +188,7 @@ struct GatewayScanner {
         }
     }
 
-    private func fault(_ wanted: String) -> GatewayFault {
-        GatewayFault(offset: min(position, bytes.count), wanted: wanted)
+    private func parseError(_ expected: String) -> GatewayParseError {
+        GatewayParseError(offset: min(position, bytes.count), expected: expected)
     }
 }

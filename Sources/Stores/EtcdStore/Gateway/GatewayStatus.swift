@@ -17,9 +17,9 @@ struct GatewayStatus: Equatable, Sendable {
 extension EtcdGateway {
     func status() async throws(GatewayError) -> GatewayStatus {
         try await call("/v3/maintenance/status", Array("{}".utf8), .none) {
-            scanner throws(GatewayFault) in
-            var (header, status) = (AnswerHeader(), GatewayStatus())
-            try scanner.object { scanner, name throws(GatewayFault) in
+            scanner throws(GatewayParseError) in
+            var (header, status) = (EtcdResponseHeader(), GatewayStatus())
+            try scanner.object { scanner, name throws(GatewayParseError) in
                 switch name {
                 case "header": header = try scanner.header()
                 case "version": status.version = try scanner.text()
@@ -43,9 +43,9 @@ extension EtcdGateway {
         writer.write("}")
         do throws(GatewayError) {
             try await call("/v3/kv/compaction", writer.bytes, .none) {
-                scanner throws(GatewayFault) in
-                var header = AnswerHeader()
-                try scanner.object { scanner, name throws(GatewayFault) in
+                scanner throws(GatewayParseError) in
+                var header = EtcdResponseHeader()
+                try scanner.object { scanner, name throws(GatewayParseError) in
                     if name == "header" { header = try scanner.header() }
                 }
                 header.revision = nil

@@ -40,7 +40,7 @@ struct KeyRange: Equatable, Sendable {
     var end: [UInt8]?
     /// The maximum number of entries to return; 0 means no limit.
     var limit = 0
-    var what = Content.values
+    var content = Content.values
     /// The revision to read at; 0: the newest.
     var revision: Int64 = 0
     /// Leaves out the entries that were last written before this revision, but counts them.
@@ -60,9 +60,9 @@ struct KeyRange: Equatable, Sendable {
         under prefix: EtcdKey,
         from first: EtcdKey? = nil,
         limit: Int = 0,
-        _ what: Content = .values
+        _ content: Content = .values
     ) -> Self {
-        Self(start: first ?? prefix, end: prefix.prefixEnd, limit: limit, what: what)
+        Self(start: first ?? prefix, end: prefix.prefixEnd, limit: limit, content: content)
     }
 }
 

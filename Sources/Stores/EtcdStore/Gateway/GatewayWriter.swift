@@ -171,7 +171,7 @@ extension GatewayWriter {
             write(",\"min_mod_revision\":")
             write(range.writtenSince)
         }
-        switch range.what {
+        switch range.content {
         case .values: break
         case .keysOnly: write(",\"keys_only\":true")
         case .countOnly: write(",\"count_only\":true")

@@ -23,9 +23,9 @@ extension EtcdLeaseStore {
         while true {
             let page = try await read([range], at: found.revision)
             if found.revision == 0 { found.revision = page.revision }
-            let starts = try page.answers[0].entries.map(decode(waiting:))
+            let starts = try page.responses[0].entries.map(decode(waiting:))
             for start in starts { found.starts[start.trigger.key.job, default: []].append(start) }
-            guard page.answers[0].hasMore, var last = starts.last?.trigger else { break }
+            guard page.responses[0].hasMore, var last = starts.last?.trigger else { break }
             let job = last.key.job
             if compared.insert(job).inserted {
                 let rest = try await rest(of: known, after: last, at: found.revision)
@@ -54,8 +54,8 @@ extension EtcdLeaseStore {
         guard let last = rest.last?.trigger, known.revision <= revision else { return [] }
         var changes = KeyRange(start: key(after: trigger), end: key(after: last).bytes, limit: 1)
         changes.writtenSince = known.revision + 1
-        let answer = try await read([changes], at: revision).answers[0]
-        return answer.entries.isEmpty && answer.count == rest.count ? Array(rest) : []
+        let response = try await read([changes], at: revision).responses[0]
+        return response.entries.isEmpty && response.count == rest.count ? Array(rest) : []
     }
 
     private func key(after trigger: Trigger) -> EtcdKey {
@@ -63,7 +63,7 @@ extension EtcdLeaseStore {
     }
 
     private func decode(waiting entry: KeyEntry) throws(StoreError) -> PendingTrigger {
-        try reading("a trigger") { () throws(UnreadableValue) in
+        try decoding("a trigger") { () throws(UnreadableValue) in
             try PendingTrigger(TriggerID(try keys.lastNumber(entry.key)), entry.value)
         }
     }

@@ -7,7 +7,7 @@ internal import Vocabulary
 ///
 /// It depends only on the numbers of jobs and runs, so that a retry is split the same way. The
 /// parts have similar sizes, since they are sent concurrently.
-struct ClaimParts {
+struct ClaimBatches {
     /// The job limit per transaction, which has a nested one for each job besides its own writes.
     static let jobs = 100
     /// The run limit per transaction; each takes about 800 bytes of etcd's 1.5 MiB request limit.
@@ -25,8 +25,8 @@ struct ClaimParts {
         let total = Set(items.map(\.job)).count
         // Jobs with a flow need room for more conditions, and may share a pool.
         let most = items.contains { $0.snapshot != nil } ? Self.jobs * 2 / 3 : Self.jobs
-        let parts = max(1, (total + most - 1) / most)
-        let share = (total + parts - 1) / parts
+        let batches = max(1, (total + most - 1) / most)
+        let share = (total + batches - 1) / batches
         for (index, item) in items.enumerated() {
             let more = item.runIDs.count + 1
             let isNew = !jobs.contains(item.job)
@@ -52,7 +52,7 @@ struct ClaimAttempt {
     let items: [ClaimItem]
     private(set) var outcomes: [ClaimOutcome?]
     /// The key and revision of this claim's deduplication record, once it has written anything.
-    var place: (key: EtcdKey, revision: Int64)?
+    var dedupKey: (key: EtcdKey, revision: Int64)?
 
     init(session: SessionID, id: RequestID, items: [ClaimItem]) {
         self.session = session
@@ -74,7 +74,7 @@ struct ClaimAttempt {
     }
 
     /// Returns the record for retries: the known outcomes, plus those that are being written.
-    func memory(with decided: [ClaimOutcome]) -> RememberedValue {
+    func dedupRecord(with decided: [ClaimOutcome]) -> RequestOutcomeValue {
         var all = outcomes
         for (index, outcome) in zip(open, decided) { all[index] = outcome }
         return .claim(
@@ -86,9 +86,9 @@ struct ClaimAttempt {
 
     /// Adopts the wins that are evident from an earlier attempt's runs; other items are decided
     /// again.
-    mutating func recall(_ told: [ClaimOutcome]?) {
-        guard let told else { return }
-        for (index, outcome) in zip(open, told) {
+    mutating func recover(_ recovered: [ClaimOutcome]?) {
+        guard let recovered else { return }
+        for (index, outcome) in zip(open, recovered) {
             if case .won(let grants) = outcome, !grants.isEmpty { outcomes[index] = outcome }
         }
     }
@@ -98,7 +98,7 @@ struct ClaimAttempt {
     /// That attempt may have won less than it planned. A win is confirmed by its runs or, if it
     /// started none, by the cursor. An unconfirmed item is decided again: either it was never won,
     /// or its runs have ended and been pruned, and need no second start.
-    mutating func recall(_ kept: RememberedValue, _ slice: EtcdSlice) throws(StoreError) {
+    mutating func recover(_ kept: RequestOutcomeValue, _ slice: EtcdSlice) throws(StoreError) {
         guard case .claim(let remembered) = kept, remembered.count == items.count else {
             throw .incompatible("request \(id) was used for something else before")
         }
@@ -119,7 +119,7 @@ struct ClaimAttempt {
     ) -> ClaimOutcome? {
         guard !granted.isEmpty else {
             guard case .instants(from: _, let to, runs: _, skips: _) = item.subject,
-                let cursor = slice.rooms[item.job]?.cursor, cursor.at >= to
+                let cursor = slice.storedJobs[item.job]?.cursor, cursor.at >= to
             else { return nil }
             return .won([])
         }

@@ -14,13 +14,13 @@ extension EtcdLeaseStore {
         try await ready()
         return try await withTurn("backfill of \(order.job.name)") { turn throws(StoreError) in
             while true {
-                let places = requestKeys(id)
+                let dedupKeys = requestKeys(id)
                 let object = keys.object(order.job)
                 let first = try await read(
-                    [.one(object), .one(keys.counters)] + places.map(KeyRange.one)
+                    [.one(object), .one(keys.counters)] + dedupKeys.map(KeyRange.one)
                 )
                 var slice = slice()
-                switch try remembered(places, first.answers[2..<4], in: &slice) {
+                switch try recordedResult(dedupKeys, first.responses[2..<4], in: &slice) {
                 case .backfill(let kept): return kept
                 case .moved(let packed):
                     var reader = PackedReader(packed)
@@ -30,10 +30,10 @@ extension EtcdLeaseStore {
                     throw .incompatible("request \(id) was used for something else before")
                 case nil: break
                 }
-                try add(counters: first.answers[1], in: &slice)
+                try add(counters: first.responses[1], in: &slice)
                 slice.revision = first.revision
-                try reading("\(order.job)") { () throws(UnreadableValue) in
-                    try slice.add(object: order.job, at: object, first.answers[0])
+                try decoding("\(order.job)") { () throws(UnreadableValue) in
+                    try slice.add(object: order.job, at: object, first.responses[0])
                 }
                 if let record = slice.model.objects[order.job], !record.isDeleted {
                     try await load(order, of: record.uid, at: first.revision, into: &slice)
@@ -49,8 +49,8 @@ extension EtcdLeaseStore {
                     slice,
                     model,
                     .whole,
-                    if: places.map(slice.unchanged),
-                    with: [.put(places[0], RememberedValue.backfill(verdicts).bytes)],
+                    if: dedupKeys.map(slice.unchanged),
+                    with: [.put(dedupKeys[0], RequestOutcomeValue.backfill(verdicts).bytes)],
                     in: &turn
                 )
                 if failed == [] { return verdicts }
@@ -67,14 +67,14 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let reading = try await read([.all(under: keys.job(uid))], at: revision)
-        try add([uid], reading.answers, in: &slice)
+        try add([uid], reading.responses, in: &slice)
         guard let first = order.instants.first, let last = order.instants.last else { return }
         var wanted = try await openRuns(of: uid, in: slice, at: revision)
         try await pages(under: keys.closed(of: uid), at: revision, size: 1_000) {
             entries throws(StoreError) in
             for entry in entries {
-                let (id, mark) = try closedRun(entry)
-                if first <= mark.instant, mark.instant <= last { wanted.append(id) }
+                let (id, summary) = try closedRun(entry)
+                if first <= summary.scheduledTime, summary.scheduledTime <= last { wanted.append(id) }
             }
             return true
         }

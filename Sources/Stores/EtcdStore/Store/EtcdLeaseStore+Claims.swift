@@ -14,27 +14,27 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [ClaimOutcome] {
         for item in items { item.checkPlan() }
         try await ready()
-        let parts = ClaimParts(items)
+        let batches = ClaimBatches(items)
         var attempts: [ClaimAttempt] = []
-        for (number, part) in parts.ranges.enumerated() {
+        for (number, batch) in batches.ranges.enumerated() {
             // A retry has the same items, so it is split into the same parts.
             let name = number == 0 ? id : RequestID("\(id.text)+\(number)")
-            attempts.append(ClaimAttempt(session: session, id: name, items: Array(items[part])))
+            attempts.append(ClaimAttempt(session: session, id: name, items: Array(items[batch])))
         }
         guard attempts.count > 1 else { return try await outcomes(of: attempts[0]) }
-        return try await all(attempts, atOnce: parts.shareJobs ? 1 : attempts.count)
+        return try await execute(attempts, atOnce: batches.shareJobs ? 1 : attempts.count)
     }
 
     /// Executes the parts of one claim, up to `width` of them concurrently.
-    private func all(
+    private func execute(
         _ attempts: [ClaimAttempt],
         atOnce width: Int
     ) async throws(StoreError) -> [ClaimOutcome] {
         typealias Part = (number: Int, result: Result<[ClaimOutcome], StoreError>)
-        let parts = await withTaskGroup(of: Part.self) { group in
-            var parts: [Part] = []
+        let batches = await withTaskGroup(of: Part.self) { group in
+            var batches: [Part] = []
             for (number, attempt) in attempts.enumerated() {
-                if number >= width, let part = await group.next() { parts.append(part) }
+                if number >= width, let batch = await group.next() { batches.append(batch) }
                 group.addTask {
                     do throws(StoreError) {
                         return (number, .success(try await self.outcomes(of: attempt)))
@@ -43,13 +43,13 @@ extension EtcdLeaseStore {
                     }
                 }
             }
-            for await part in group { parts.append(part) }
-            return parts
+            for await batch in group { batches.append(batch) }
+            return batches
         }.sorted { $0.number < $1.number }
         var outcomes: [ClaimOutcome] = []
         var failure: StoreError?
-        for part in parts {
-            switch part.result {
+        for batch in batches {
+            switch batch.result {
             case .success(let some): outcomes += some
             case .failure(let error): failure = failure?.worse(error) ?? error
             }
@@ -63,7 +63,7 @@ extension EtcdLeaseStore {
         do throws(StoreError) {
             try await decide(&attempt)
         } catch {
-            throw attempt.place == nil ? error : error.partlyApplied
+            throw attempt.dedupKey == nil ? error : error.partlyApplied
         }
         return attempt.outcomes.compactMap { $0 }
     }
@@ -74,8 +74,8 @@ extension EtcdLeaseStore {
         var isCached = true
         return try await withTurn("claim \(id)") { turn throws(StoreError) in
             while true {
-                let places = requestKeys(attempt.id)
-                guard var slice = try await slice(for: &attempt, places, cached: isCached) else {
+                let dedupKeys = requestKeys(attempt.id)
+                guard var slice = try await slice(for: &attempt, dedupKeys, cached: isCached) else {
                     isCached = false
                     continue
                 }
@@ -92,7 +92,7 @@ extension EtcdLeaseStore {
                     attempt.settle(decided) { _ in true }
                     return
                 }
-                try await write(&attempt, slice, model, decided, places, in: &turn)
+                try await write(&attempt, slice, model, decided, dedupKeys, in: &turn)
                 if attempt.open.isEmpty { return }
                 isCached = false
                 try await wait(for: &turn)
@@ -113,7 +113,7 @@ extension EtcdLeaseStore {
         // Reread the quotas: one read long before the write would always conflict with the tenant's
         // plain jobs.
         let quotas = try await read([quotaRange])
-        try await loadQuotas(quotas.answers[0], at: quotas.revision, into: &slice)
+        try await loadQuotas(quotas.responses[0], at: quotas.revision, into: &slice)
         return try await decide(on: &slice, claim)
     }
 
@@ -125,25 +125,25 @@ extension EtcdLeaseStore {
         _ slice: EtcdSlice,
         _ model: StoreModel,
         _ decided: [ClaimOutcome],
-        _ places: [EtcdKey],
+        _ dedupKeys: [EtcdKey],
         in turn: inout Turn
     ) async throws(StoreError) {
         let delta = StoreDelta(from: slice.model, to: model)
         var jobs = slice.jobWrites(delta, to: model, keys)
         let calendars = slice.calendars(of: jobs.map(\.job), in: attempt, keys)
-        let form = ClaimForm(jobs.count)
+        let form = ClaimLayout(jobs.count)
         // An all-or-nothing claim with runs needs no deduplication record, since the runs show its
         // outcome. But an earlier attempt's record must be replaced: it may hold fencing tokens
         // that were never granted.
-        let isTold =
-            form == .flat && attempt.place == nil
-            && places.allSatisfy { slice.revisions[$0, default: 0] == 0 }
+        let isRecoverable =
+            form == .flat && attempt.dedupKey == nil
+            && dedupKeys.allSatisfy { slice.revisions[$0, default: 0] == 0 }
             && StoreModel.Remembered.claim(decided).isRecoverableFromRuns
-        var transaction = EtcdTransaction(conditions: [.exists(keys.living(attempt.session))])
-        if !isTold { transaction.conditions += places.map(slice.unchanged) }
+        var transaction = EtcdTransaction(conditions: [.exists(keys.liveSession(attempt.session))])
+        if !isRecoverable { transaction.conditions += dedupKeys.map(slice.unchanged) }
         transaction.conditions += slice.quotaConditions(keys)
         if !slice.isInFlow,
-            calendars.all.count + slice.rooms.count + Self.jobWidth + 8 <= EtcdTransaction.width
+            calendars.all.count + slice.storedJobs.count + Self.jobWidth + 8 <= EtcdTransaction.width
         {
             // Jobs usually share a calendar, so check it once; an edit then retries all of them.
             transaction.conditions += calendars.all.sorted().map(slice.unchanged)
@@ -154,9 +154,9 @@ extension EtcdLeaseStore {
             }
         }
         var beat: [KeyOperation] =
-            isTold ? [] : [.put(places[0], attempt.memory(with: decided).bytes)]
+            isRecoverable ? [] : [.put(dedupKeys[0], attempt.dedupRecord(with: decided).bytes)]
         // However many rounds it takes, a claim is one renewal.
-        if attempt.place == nil { beat.append(.touch(keys.living(attempt.session))) }
+        if attempt.dedupKey == nil { beat.append(.touch(keys.liveSession(attempt.session))) }
         if let pulses = slice.pulseWrite(to: model, keys) { beat.append(pulses) }
         if slice.isInFlow {
             transaction.success = beat
@@ -170,7 +170,7 @@ extension EtcdLeaseStore {
                 in: &turn
             )
             guard let sent else { return }
-            attempt.place = (places[0], sent.revision)
+            attempt.dedupKey = (dedupKeys[0], sent.revision)
             return attempt.settle(decided) { !sent.lost.contains($0.job) }
         }
         beat += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 8)
@@ -179,14 +179,14 @@ extension EtcdLeaseStore {
             beat.append(.put(keys.claimEvents, claims.bytes))
         }
         form.fill(&transaction, with: jobs, beat) { slice.isLost($0, keys) }
-        let answer = try await send(transaction, movingPulsesOf: slice, to: model)
-        guard answer.isSuccess else {
+        let response = try await send(transaction, movingPulsesOf: slice, to: model)
+        guard response.isSuccess else {
             cache.forget(jobs.map(\.job), session: attempt.session)
             return
         }
-        let revision = answer.header.revision ?? 0
-        let lost = cache.remember(jobs, form.steps(of: answer, after: beat.count), at: revision)
-        if lost.count < jobs.count || form.alwaysBeats { attempt.place = (places[0], revision) }
+        let revision = response.header.revision ?? 0
+        let lost = cache.remember(jobs, form.steps(of: response, after: beat.count), at: revision)
+        if lost.count < jobs.count || form.alwaysBeats { attempt.dedupKey = (dedupKeys[0], revision) }
         attempt.settle(decided) { !lost.contains($0.job) }
     }
 
@@ -195,10 +195,10 @@ extension EtcdLeaseStore {
     /// Returns the state needed to decide the open items; `nil` if the cache lacks some of it.
     private func slice(
         for attempt: inout ClaimAttempt,
-        _ places: [EtcdKey],
+        _ dedupKeys: [EtcdKey],
         cached isCached: Bool
     ) async throws(StoreError) -> EtcdSlice? {
-        isCached ? cachedSlice(for: attempt) : try await load(for: &attempt, places)
+        isCached ? cachedSlice(for: attempt) : try await load(for: &attempt, dedupKeys)
     }
 
     private func cachedSlice(for attempt: ClaimAttempt) -> EtcdSlice? {
@@ -206,13 +206,13 @@ extension EtcdLeaseStore {
         var slice = slice()
         slice.add(session: attempt.session, session)
         for item in attempt.openItems {
-            guard let room = cache[item.job], let gate = room.gate,
-                let cursor = room.cursor, item.needsNothingMore(of: cursor, gate),
+            guard let stored = cache[item.job], let gate = stored.gate,
+                let cursor = stored.cursor, item.isDecidable(of: cursor, gate),
                 cache.quotas.isEmpty || !cache.quotas.contains(RunQuota.key(gate.name.tenant))
             else { return nil }
-            slice.add(room, of: item.job)
-            for mark in item.calendars {
-                let name = ObjectKey(tenant: gate.name.tenant, kind: .calendar, name: mark.name)
+            slice.add(stored, of: item.job)
+            for version in item.calendars {
+                let name = ObjectKey(tenant: gate.name.tenant, kind: .calendar, name: version.name)
                 let key = keys.object(name)
                 guard let calendar = cache.calendars[key] else { return nil }
                 slice.model.objects[name] = calendar.record
@@ -224,42 +224,42 @@ extension EtcdLeaseStore {
 
     private func load(
         for attempt: inout ClaimAttempt,
-        _ places: [EtcdKey]
+        _ dedupKeys: [EtcdKey]
     ) async throws(StoreError) -> EtcdSlice {
         let items = attempt.openItems
         let jobs = Array(Set(items.map(\.job))).sorted()
-        let fixed: [KeyRange] = [.one(keys.living(attempt.session)), .one(keys.counters)]
-        let rooms = jobs.map { KeyRange.all(under: keys.job($0)) }
+        let fixed: [KeyRange] = [.one(keys.liveSession(attempt.session)), .one(keys.counters)]
+        let jobRanges = jobs.map { KeyRange.all(under: keys.job($0)) }
         let reading = try await read(
-            fixed + places.map(KeyRange.one) + [quotaRange] + rooms
+            fixed + dedupKeys.map(KeyRange.one) + [quotaRange] + jobRanges
         )
         var slice = slice()
-        try self.reading("session \(attempt.session)") { () throws(UnreadableValue) in
-            try slice.add(session: attempt.session, reading.answers[0].entries.first)
+        try self.decoding("session \(attempt.session)") { () throws(UnreadableValue) in
+            try slice.add(session: attempt.session, reading.responses[0].entries.first)
         }
         cache.sessions[attempt.session] = slice.sessions[attempt.session]
-        try add(counters: reading.answers[1], in: &slice)
+        try add(counters: reading.responses[1], in: &slice)
         slice.revision = reading.revision
-        let kept = try remembered(places, reading.answers[2..<4], in: &slice)
-        try add(jobs, Array(reading.answers[5...]), in: &slice)
-        try await loadQuotas(reading.answers[4], at: reading.revision, into: &slice)
+        let kept = try recordedResult(dedupKeys, reading.responses[2..<4], in: &slice)
+        try add(jobs, Array(reading.responses[5...]), in: &slice)
+        try await loadQuotas(reading.responses[4], at: reading.revision, into: &slice)
         let runs = kept == nil ? [] : attempt.openItems.flatMap(\.runIDs)
         try await load(restOf: items, runs, at: reading.revision, into: &slice)
         // Recall only before the first write; afterwards the record is this call's own.
-        if attempt.place == nil { try await recall(kept, &attempt, reading.revision, &slice) }
+        if attempt.dedupKey == nil { try await recover(kept, &attempt, reading.revision, &slice) }
         return slice
     }
 
     /// Recovers the claim's outcomes from an earlier attempt, if there was one.
-    private func recall(
-        _ kept: RememberedValue?,
+    private func recover(
+        _ kept: RequestOutcomeValue?,
         _ attempt: inout ClaimAttempt,
         _ revision: Int64,
         _ slice: inout EtcdSlice
     ) async throws(StoreError) {
         if let kept {
             guard slice.sessions[attempt.session] != nil else { throw .sessionLost }
-            return try attempt.recall(kept, slice)
+            return try attempt.recover(kept, slice)
         }
         // Only a single-job claim can be recovered from its runs alone.
         let model = slice.model
@@ -273,7 +273,7 @@ extension EtcdLeaseStore {
             digests[run.id] = try await digest(of: run, slice.model)
         }
         let runs = slice.model.runs.mapValues(\.record).filter { digests[$0.key] != nil }
-        attempt.recall(attempt.openItems.outcomes(of: runs, by: attempt.session, digests))
+        attempt.recover(attempt.openItems.outcomes(of: runs, by: attempt.session, digests))
     }
 
     /// Returns the digest of the job definition that `run` was granted; `nil` if it is no longer
@@ -284,8 +284,8 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> Digest? {
         if let known = model.digest(of: run) { return known }
         let reading = try await read([.one(keys.batch(run.revision.sequence))])
-        guard let entry = reading.answers[0].entries.first else { return nil }
-        let batch = try self.reading("commit \(run.revision)") { () throws(UnreadableValue) in
+        guard let entry = reading.responses[0].entries.first else { return nil }
+        let batch = try self.decoding("commit \(run.revision)") { () throws(UnreadableValue) in
             try ChangeBatch(entry.value)
         }
         return batch.records.last { $0.uid == run.key.job }?.digest
@@ -303,19 +303,19 @@ extension EtcdLeaseStore {
         var wanted = runs
         var calendars: [ObjectKey] = []
         for item in items {
-            guard let room = slice.rooms[item.job], let gate = room.gate, let cursor = room.cursor
+            guard let stored = slice.storedJobs[item.job], let gate = stored.gate, let cursor = stored.cursor
             else { continue }
             switch item.subject {
             case .trigger(let id, run: _): triggers.append(keys.waiting(id, of: item.job))
             case .instants:
-                triggers += cursor.special.map { keys.waiting($0, of: item.job) }
+                triggers += cursor.overlapTriggers.map { keys.waiting($0, of: item.job) }
                 if gate.gate.overlap == .replace {
                     wanted += try await openRuns(of: item.job, in: slice, at: revision)
                 }
             }
-            for mark in item.calendars {
+            for version in item.calendars {
                 calendars.append(
-                    ObjectKey(tenant: gate.name.tenant, kind: .calendar, name: mark.name)
+                    ObjectKey(tenant: gate.name.tenant, kind: .calendar, name: version.name)
                 )
             }
         }
@@ -323,16 +323,16 @@ extension EtcdLeaseStore {
         let ranges = triggers.map(KeyRange.one) + calendars.map { .one(keys.object($0)) }
         if !ranges.isEmpty {
             let reading = try await read(ranges, at: revision)
-            for entry in reading.answers[..<triggers.count].compactMap(\.entries.first) {
+            for entry in reading.responses[..<triggers.count].compactMap(\.entries.first) {
                 try add(waiting: entry, in: &slice)
             }
-            for (name, answer) in zip(calendars, reading.answers[triggers.count...]) {
-                let place = keys.object(name)
-                try self.reading("\(name)") { () throws(UnreadableValue) in
-                    try slice.add(object: name, at: place, answer)
+            for (name, response) in zip(calendars, reading.responses[triggers.count...]) {
+                let key = keys.object(name)
+                try self.decoding("\(name)") { () throws(UnreadableValue) in
+                    try slice.add(object: name, at: key, response)
                 }
                 guard let record = slice.model.objects[name] else { continue }
-                cache.remember(record, at: place, revision: slice.revisions[place] ?? 0)
+                cache.remember(record, at: key, revision: slice.revisions[key] ?? 0)
             }
         }
         try await load(runs: wanted, at: revision, into: &slice)
@@ -342,7 +342,7 @@ extension EtcdLeaseStore {
         try await ready()
         var slice = slice()
         let reading = try await read(jobs.map { .all(under: keys.job($0)) })
-        try add(jobs, reading.answers, in: &slice)
+        try add(jobs, reading.responses, in: &slice)
         return slice.model.jobs.filter { !$1.cursor.isDeleted }.mapValues(\.cursor.at)
     }
 }
@@ -358,9 +358,9 @@ extension EtcdSlice {
         var byJob: [UID: Set<EtcdKey>] = [:]
         let jobs = Set(jobs)
         for item in attempt.openItems where jobs.contains(item.job) {
-            guard let tenant = rooms[item.job]?.gate?.name.tenant else { continue }
-            for mark in item.calendars {
-                let name = ObjectKey(tenant: tenant, kind: .calendar, name: mark.name)
+            guard let tenant = storedJobs[item.job]?.gate?.name.tenant else { continue }
+            for version in item.calendars {
+                let name = ObjectKey(tenant: tenant, kind: .calendar, name: version.name)
                 all.insert(keys.object(name))
                 byJob[item.job, default: []].insert(keys.object(name))
             }
@@ -370,17 +370,17 @@ extension EtcdSlice {
 
     /// The condition that a job's cursor has changed since it was read.
     fileprivate func isLost(_ uid: UID, _ keys: StoreKeys) -> KeyCondition {
-        .changed(keys.cursor(uid), since: rooms[uid]?.cursorRevision ?? 0)
+        .changed(keys.cursor(uid), since: storedJobs[uid]?.cursorRevision ?? 0)
     }
 }
 
 extension ClaimItem {
     /// Whether this item can be decided from its job's cursor and gate keys alone.
-    fileprivate func needsNothingMore(of cursor: CursorValue, _ gate: GateValue) -> Bool {
+    fileprivate func isDecidable(of cursor: CursorValue, _ gate: GateValue) -> Bool {
         switch subject {
         case .trigger: false
         case .instants:
-            gate.gate.flow == nil && catchUp == nil && cursor.special.isEmpty
+            gate.gate.flow == nil && catchUp == nil && cursor.overlapTriggers.isEmpty
                 && (gate.gate.overlap != .replace || cursor.open.count == 0)
         }
     }

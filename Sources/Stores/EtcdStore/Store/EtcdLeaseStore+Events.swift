@@ -68,10 +68,10 @@ extension EtcdLeaseStore {
     package func eventHead() async throws(StoreError) -> EventPosition {
         try await ready()
         let reading = try await read([.one(keys.head)])
-        return EventPosition(epoch: try epoch(reading.answers[0]), commit: reading.revision)
+        return EventPosition(epoch: try epoch(reading.responses[0]), commit: reading.revision)
     }
 
-    /// Returns the events after `position`, within ``EtcdSettings/historyKept`` or etcd's own
+    /// Returns the events after `position`, within ``EtcdSettings/historyRetention`` or etcd's own
     /// compaction.
     package func events(
         after position: EventPosition,
@@ -79,8 +79,8 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunEventBatch]? {
         try await ready()
         let reading = try await read([.one(keys.head), .all(under: keys.events, .keysOnly)])
-        guard try epoch(reading.answers[0]) == position.epoch else { return nil }
-        let last = reading.answers[1].entries.map(\.modified).max() ?? 0
+        guard try epoch(reading.responses[0]) == position.epoch else { return nil }
+        let last = reading.responses[1].entries.map(\.modified).max() ?? 0
         guard last > position.commit, limit > 0 else { return [] }
         let history = await gateway.history(
             under: keys.events,
@@ -90,43 +90,43 @@ extension EtcdLeaseStore {
         switch history {
         case .states(let states):
             return Array(try await batches(states, in: position.epoch).prefix(limit))
-        case .compacted(let floor):
+        case .compacted(let compactedAt):
             // After an idle period, the compacted history may have held no events.
-            let then = try await read([.all(under: keys.events, .keysOnly)], at: floor)
-            guard floor > position.commit,
-                then.answers[0].entries.allSatisfy({ $0.modified <= position.commit })
+            let then = try await read([.all(under: keys.events, .keysOnly)], at: compactedAt)
+            guard compactedAt > position.commit,
+                then.responses[0].entries.allSatisfy({ $0.modified <= position.commit })
             else { return nil }
-            let next = EventPosition(epoch: position.epoch, commit: floor)
+            let next = EventPosition(epoch: position.epoch, commit: compactedAt)
             return try await events(after: next, limit: limit)
         case .broken(let why): throw .unavailable("etcd did not tell its history: \(why)")
         }
     }
 
     /// Extracts the epoch from a read of the job list's head.
-    func epoch(_ answer: RangeAnswer) throws(StoreError) -> UInt32 {
+    func epoch(_ response: RangeResponse) throws(StoreError) -> UInt32 {
         var slice = slice()
-        try reading("the list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, answer)
+        try decoding("the list's head") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, response)
         }
         return slice.head.epoch
     }
 
     private func events(in state: KeyEntry) async throws(StoreError) -> EventsValue {
         guard state.key == keys.claimEvents else {
-            return try reading("an event") { () throws(UnreadableValue) in
+            return try decoding("an event") { () throws(UnreadableValue) in
                 try EventsValue(state.value)
             }
         }
-        let claims = try reading("a claim") { () throws(UnreadableValue) in
+        let claims = try decoding("a claim") { () throws(UnreadableValue) in
             try ClaimsValue(state.value)
         }
         let found = try await read(claims.runs.map { .one(keys.run($0)) }, at: state.modified)
         var events: [RunEvent] = []
-        for (id, answer) in zip(claims.runs, found.answers) {
-            guard let entry = answer.entries.first, entry.created == state.modified else {
+        for (id, response) in zip(claims.runs, found.responses) {
+            guard let entry = response.entries.first, entry.created == state.modified else {
                 continue
             }
-            let run = try reading("run \(id)") { () throws(UnreadableValue) in
+            let run = try decoding("run \(id)") { () throws(UnreadableValue) in
                 try StoredRun(id, entry.value)
             }
             events.append(.claimed(run.record))

@@ -9,16 +9,16 @@ extension EtcdLeaseStore {
         let failures = try await lastFailures(of: possiblyFailingJobs(in: tenant))
         var slice = slice()
         try await load(failures.map(\.key.job), everythingOf: false, into: &slice)
-        return failures.filter { slice.rooms[$0.key.job]?.isLiving(in: tenant) == true }
+        return failures.filter { slice.storedJobs[$0.key.job]?.isLive(in: tenant) == true }
             .sorted { $0.id > $1.id }
     }
 
     private func possiblyFailingJobs(in tenant: String) async throws(StoreError) -> Set<UID> {
         // Reading a few jobs is faster than querying etcd's history.
         let probe = KeyRange.all(under: keys.jobs, limit: min(50, settings.pageSize), .keysOnly)
-        guard try await read([probe]).answers[0].hasMore, let changes = try await unindexedChanges()
+        guard try await read([probe]).responses[0].hasMore, let changes = try await unindexedChanges()
         else {
-            return Set(try await allJobs().filter { $0.value.isLiving(in: tenant) }.keys)
+            return Set(try await allJobs().filter { $0.value.isLive(in: tenant) }.keys)
         }
         let recent = changes.written.values.filter {
             $0.name.tenant == tenant && RunState.troubles.contains($0.state)
@@ -39,7 +39,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunRecord] {
         let ranges = jobs.map { KeyRange.all(under: keys.closed(of: $0), limit: 1, .keysOnly) }
         let newest = try await read(ranges, at: revision)
-        let ids = try newest.answers.flatMap(\.entries).map(closedID)
+        let ids = try newest.responses.flatMap(\.entries).map(closedID)
         var filter = RunFilter()
         filter.states = RunState.troubles
         return try await records(ids, filter, at: newest.revision)
@@ -47,7 +47,7 @@ extension EtcdLeaseStore {
 }
 
 extension EtcdSlice.StoredJob {
-    fileprivate func isLiving(in tenant: String) -> Bool {
+    fileprivate func isLive(in tenant: String) -> Bool {
         gate.map { $0.name.tenant == tenant && $0.deletedAt == nil } ?? false
     }
 }

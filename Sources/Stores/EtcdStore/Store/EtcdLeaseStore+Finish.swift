@@ -16,14 +16,14 @@ extension EtcdLeaseStore {
         for start in stride(from: 0, to: completions.count, by: Self.completionsPerWrite) {
             let end = min(start + Self.completionsPerWrite, completions.count)
             do throws(StoreError) {
-                outcomes += try await finish(session, part: Array(completions[start..<end]))
+                outcomes += try await finish(session, batch: Array(completions[start..<end]))
             } catch {
                 guard case .tooLarge = error, completions.count > 1 else {
                     throw start == 0 ? error : error.partlyApplied
                 }
                 // The writes for one completion are bounded, but those for ninety may be too large.
                 for completion in completions[start..<end] {
-                    outcomes += try await finish(session, part: [completion])
+                    outcomes += try await finish(session, batch: [completion])
                 }
             }
         }
@@ -32,7 +32,7 @@ extension EtcdLeaseStore {
 
     private func finish(
         _ session: SessionID,
-        part completions: [Completion]
+        batch completions: [Completion]
     ) async throws(StoreError) -> [FinishOutcome] {
         var outcomes = [FinishOutcome?](repeating: nil, count: completions.count)
         var isCached = true
@@ -102,25 +102,25 @@ extension EtcdLeaseStore {
         let width = EtcdTransaction.width - max(transaction.conditions.count, first + jobs.count)
         transaction.success += jobs.map { $0.nested(width: width) }
         guard !transaction.success.isEmpty else { return [] }
-        let answer = try await send(transaction, movingPulsesOf: slice, to: model)
-        guard answer.isSuccess else {
+        let response = try await send(transaction, movingPulsesOf: slice, to: model)
+        guard response.isSuccess else {
             cache.forget(jobs.map(\.job), session: nil)
             return nil
         }
-        let revision = answer.header.revision ?? 0
-        return cache.remember(jobs, answer.answers[first...], at: revision)
+        let revision = response.header.revision ?? 0
+        return cache.remember(jobs, response.responses[first...], at: revision)
     }
 
     private func cachedSlice(for reports: [Completion]) -> EtcdSlice? {
         var slice = slice()
         for report in reports {
-            guard let (run, room) = cache[report.run], room.cursor?.waiting == 0,
-                room.gate?.gate.flow == nil, !run.record.cause.isPart
+            guard let (run, stored) = cache[report.run], stored.cursor?.waiting == 0,
+                stored.gate?.gate.flow == nil, !run.record.cause.isPart
             else {
                 return nil
             }
             let uid = run.record.key.job
-            if slice.rooms[uid] == nil { slice.add(room, of: uid) }
+            if slice.storedJobs[uid] == nil { slice.add(stored, of: uid) }
             slice.model.add(run)
         }
         return slice
@@ -130,20 +130,20 @@ extension EtcdLeaseStore {
         let fixed: [KeyRange] = [.one(keys.counters)]
         let first = try await read(fixed + reports.map { .one(keys.run($0.run)) })
         var slice = slice()
-        try add(counters: first.answers[0], in: &slice)
+        try add(counters: first.responses[0], in: &slice)
         slice.revision = first.revision
-        try await load(runs: zip(reports, first.answers[1...]), at: first.revision, into: &slice)
+        try await load(runs: zip(reports, first.responses[1...]), at: first.revision, into: &slice)
         return slice
     }
 
     private func load(
-        runs found: some Sequence<(Completion, RangeAnswer)>,
+        runs found: some Sequence<(Completion, RangeResponse)>,
         at revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         var entries: [(RunID, KeyEntry)] = []
-        for (report, answer) in found {
-            if let entry = answer.entries.first { entries.append((report.run, entry)) }
+        for (report, response) in found {
+            if let entry = response.entries.first { entries.append((report.run, entry)) }
         }
         try await loadJobs(ofRuns: entries, at: revision, into: &slice)
     }
@@ -156,20 +156,20 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) {
         var jobs: Set<UID> = []
         for (id, entry) in entries {
-            let run = try reading("run \(id)") { () throws(UnreadableValue) in
+            let run = try decoding("run \(id)") { () throws(UnreadableValue) in
                 try StoredRun(id, entry.value)
             }
             jobs.insert(run.record.key.job)
         }
         let order = jobs.sorted()
         let reading = try await read(order.map { .all(under: keys.job($0)) }, at: revision)
-        try add(order, reading.answers, in: &slice)
+        try add(order, reading.responses, in: &slice)
         for (id, entry) in entries {
-            try self.reading("run \(id)") { () throws(UnreadableValue) in
+            try self.decoding("run \(id)") { () throws(UnreadableValue) in
                 try slice.add(run: id, entry)
             }
         }
-        try await load(aWaitingOf: order, at: revision, into: &slice)
+        try await load(firstWaitingFor: order, at: revision, into: &slice)
     }
 
     // MARK: Runs of sessions that ended
@@ -187,11 +187,11 @@ extension EtcdLeaseStore {
             while true {
                 let wanted = min(batch, limit - lost.count)
                 var slice = try await load(openRunsOf: dead, limit: wanted + spared.count)
-                let living = try await read([.one(keys.living(session)), .one(keys.dead(dead))])
-                try reading("session \(session)") { () throws(UnreadableValue) in
-                    try slice.add(session: session, living.answers[0].entries.first)
+                let living = try await read([.one(keys.liveSession(session)), .one(keys.deadSession(dead))])
+                try decoding("session \(session)") { () throws(UnreadableValue) in
+                    try slice.add(session: session, living.responses[0].entries.first)
                     if session != dead || slice.sessions[dead] == nil {
-                        try slice.add(session: dead, living.answers[1].entries.first)
+                        try slice.add(session: dead, living.responses[1].entries.first)
                     }
                 }
                 let (model, taken) = try await decide(on: &slice) { model throws(StoreError) in
@@ -210,7 +210,7 @@ extension EtcdLeaseStore {
                         slice,
                         model,
                         .eachJob,
-                        if: [.exists(keys.living(session))],
+                        if: [.exists(keys.liveSession(session))],
                         in: &turn
                     )
                 } catch {
@@ -243,16 +243,16 @@ extension EtcdLeaseStore {
         limit: Int
     ) async throws(StoreError) -> EtcdSlice {
         var index = KeyRange.all(under: keys.open(by: session), limit: max(1, limit), .keysOnly)
-        if limit <= 0 { index.what = .countOnly }
+        if limit <= 0 { index.content = .countOnly }
         let first = try await read([.one(keys.counters), index])
         var slice = slice()
-        try add(counters: first.answers[0], in: &slice)
+        try add(counters: first.responses[0], in: &slice)
         slice.revision = first.revision
-        let ids = first.answers[1].entries.map { RunID(keys.lastPart($0.key)) }
+        let ids = first.responses[1].entries.map { RunID(keys.lastPart($0.key)) }
         guard !ids.isEmpty else { return slice }
         let runs = try await read(ids.map { .one(keys.run($0)) }, at: first.revision)
-        let entries = zip(ids, runs.answers).compactMap { id, answer in
-            answer.entries.first.map { (id, $0) }
+        let entries = zip(ids, runs.responses).compactMap { id, response in
+            response.entries.first.map { (id, $0) }
         }
         try await loadJobs(ofRuns: entries, at: first.revision, into: &slice)
         return slice
@@ -266,12 +266,12 @@ extension EtcdLeaseStore {
         return try await withTurn("end of \(session)") { turn throws(StoreError) in
             while true {
                 var slice = try await load(openRunsOf: session, limit: batch)
-                let states = try await read([.one(keys.living(session)), .one(keys.dead(session))])
-                guard let entry = (states.answers[0].entries + states.answers[1].entries).first
+                let states = try await read([.one(keys.liveSession(session)), .one(keys.deadSession(session))])
+                guard let entry = (states.responses[0].entries + states.responses[1].entries).first
                 else {
                     throw .sessionLost
                 }
-                let value = try reading("session \(session)") { () throws(UnreadableValue) in
+                let value = try decoding("session \(session)") { () throws(UnreadableValue) in
                     try SessionValue(entry.value)
                 }
                 if let end = value.end {
@@ -293,7 +293,7 @@ extension EtcdLeaseStore {
                         slice,
                         model,
                         .eachJob,
-                        if: value.end == nil ? [.exists(keys.living(session))] : [],
+                        if: value.end == nil ? [.exists(keys.liveSession(session))] : [],
                         with: value.end == nil
                             ? end(session, value, beat: beat, at: gateway.clock, nonce: nonce) : [],
                         in: &turn

@@ -13,7 +13,7 @@ extension EtcdLeaseStore {
             while true {
                 let first = try await read([.one(keys.counters)])
                 var slice = slice()
-                try add(counters: first.answers[0], in: &slice)
+                try add(counters: first.responses[0], in: &slice)
                 slice.revision = first.revision
                 var (model, outcome) = try await decide(on: &slice) {
                     $0.steer(order, at: gateway.clock)
@@ -31,16 +31,16 @@ extension EtcdLeaseStore {
         _ call: (inout StoreModel) throws(StoreError) -> Answer
     ) async throws(StoreError) -> (StoreModel, Answer) {
         while true {
-            slice.model.counters.triggers = triggerNumbers.last
+            slice.model.counters.triggers = triggerIDs.last
             var model = slice.model
-            let answer = try call(&model)
+            let response = try call(&model)
             let count = model.counters.triggers - slice.model.counters.triggers
             if let lacking = model.facts?.lacking, !lacking.isEmpty {
                 try await load(lacking, into: &slice)
-            } else if triggerNumbers.take(count) {
-                return (model, answer)
+            } else if triggerIDs.take(count) {
+                return (model, response)
             } else {
-                try await renewTriggerNumbers(for: count)
+                try await reserveTriggerIDs(for: count)
             }
         }
     }
@@ -57,14 +57,14 @@ extension EtcdLeaseStore {
         ranges += jobs.map { .all(under: keys.job($0)) }
         ranges += works.map { .all(under: keys.waiting(of: $0)) }
         ranges += pasts.map { .all(under: keys.closed(of: $0.key), limit: settings.pageSize) }
-        var answers = try await read(ranges, at: slice.revision).answers[...]
-        func next(_ count: Int) -> [RangeAnswer] {
-            defer { answers = answers.dropFirst(count) }
-            return Array(answers.prefix(count))
+        var responses = try await read(ranges, at: slice.revision).responses[...]
+        func next(_ count: Int) -> [RangeResponse] {
+            defer { responses = responses.dropFirst(count) }
+            return Array(responses.prefix(count))
         }
         if !slice.isInFlow { slice.reservations = next(1).flatMap(\.entries).map(Reservation.init) }
-        for (name, answer) in zip(names, next(names.count)) {
-            let entry = slice.add(keys.ledger(name), answer)
+        for (name, response) in zip(names, next(names.count)) {
+            let entry = slice.add(keys.ledger(name), response)
             slice.model.ledger[name] = entry?.value
         }
         try add(jobs, next(jobs.count), in: &slice)
@@ -72,19 +72,19 @@ extension EtcdLeaseStore {
         var runs: [RunID] = []
         for job in works { runs += try await openRuns(of: job, in: slice, at: slice.revision) }
         for ((job, wanted), page) in zip(pasts, next(pasts.count)) {
-            let instants = Set(wanted.map(\.instant))
-            runs += try await closedRuns(of: job, for: instants, from: page, at: slice.revision)
+            let times = Set(wanted.map(\.instant))
+            runs += try await closedRuns(of: job, for: times, from: page, at: slice.revision)
         }
         let unread = runs.filter { slice.model.runs[$0] == nil }
         try await load(runs: unread, at: slice.revision, into: &slice)
         slice.model.facts?.add(facts)
     }
 
-    /// Returns the closed runs for `instants`; `page` is the first page of the job's index.
+    /// Returns the closed runs for `times`; `page` is the first page of the job's index.
     private func closedRuns(
         of job: UID,
-        for instants: Set<Instant>,
-        from page: RangeAnswer,
+        for times: Set<Instant>,
+        from page: RangeResponse,
         at revision: Int64
     ) async throws(StoreError) -> [RunID] {
         var entries = page.entries
@@ -97,8 +97,8 @@ extension EtcdLeaseStore {
         }
         var runs: [RunID] = []
         for entry in entries {
-            let (run, mark) = try closedRun(entry)
-            if instants.contains(mark.instant) { runs.append(run) }
+            let (run, summary) = try closedRun(entry)
+            if times.contains(summary.scheduledTime) { runs.append(run) }
         }
         return runs
     }
@@ -141,17 +141,17 @@ extension EtcdLeaseStore {
         transaction.success += EtcdTransaction.grouped(others, width: 16)
         transaction.add(writes, keys)
         cache.forget(changed, session: nil)
-        let answer = try await send(transaction, movingPulsesOf: slice, to: model)
-        guard answer.isSuccess else {
-            for write in writes { turn.lose(write.group) }
+        let response = try await send(transaction, movingPulsesOf: slice, to: model)
+        guard response.isSuccess else {
+            for write in writes { turn.recordConflict(write.group) }
             return nil
         }
-        for (write, step) in zip(writes, answer.answers.suffix(writes.count)) {
+        for (write, step) in zip(writes, response.responses.suffix(writes.count)) {
             if case .nested(isSuccess: true, _) = step { continue }
-            turn.lose(write.group)
+            turn.recordConflict(write.group)
             lost.formUnion(write.group.jobs)
         }
-        return (lost, answer.header.revision ?? 0)
+        return (lost, response.header.revision ?? 0)
     }
 }
 

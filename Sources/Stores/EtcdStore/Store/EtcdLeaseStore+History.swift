@@ -7,65 +7,65 @@ extension EtcdLeaseStore {
     /// Reads the store's identity, even after an outage; it goes through consensus, so it is never
     /// stale.
     package func identify() async throws(StoreError) -> StoreIdentity {
-        if ifSuccessful({ try reach.check() }) == nil { lookAgain() }
+        if ifSuccessful({ try reachability.check() }) == nil { resetCaches() }
         let known = try await findIdentity()
-        let answer = try await send(
-            EtcdTransaction(success: [.read(.one(keys.head)), .delete(keys.nothing)])
+        let response = try await send(
+            EtcdTransaction(success: [.read(.one(keys.head)), .delete(keys.absent)])
         )
         var slice = slice()
-        let head = try reading("the list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, answer.ranges.first ?? RangeAnswer())
+        let head = try decoding("the list's head") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, response.ranges.first ?? RangeResponse())
             return slice.head.head
         }
-        reach.restore()
+        reachability.markReachable()
         return StoreIdentity(
             id: known.id,
             schema: Int(known.schema),
             head: head,
-            writes: answer.header.revision ?? 0,
+            writes: response.header.revision ?? 0,
             clock: gateway.clock
         )
     }
 
     /// Checks that the store is reachable and identified; called before any other request.
     func ready() async throws(StoreError) {
-        try reach.check()
+        try reachability.check()
         if identity == nil { _ = try await findIdentity() }
-        keepHouseIfDue()
+        maintainIfDue()
     }
 
     private func findIdentity() async throws(StoreError) -> IdentityValue {
         while true {
             let anything = KeyRange.all(under: keys.everything, limit: 1, .keysOnly)
-            let answer = try await send(
+            let response = try await send(
                 EtcdTransaction(
                     success: [
-                        .read(.one(keys.identity)), .read(anything), .delete(keys.nothing),
+                        .read(.one(keys.identity)), .read(anything), .delete(keys.absent),
                     ]
                 )
             )
-            if let entry = answer.ranges.first?.entries.first { return try own(entry.value) }
-            if let stranger = answer.ranges.last?.entries.first { throw strange(stranger.key) }
-            let made = IdentityValue(
+            if let entry = response.ranges.first?.entries.first { return try adoptIdentity(entry.value) }
+            if let foreign = response.ranges.last?.entries.first { throw foreignDataError(foreign.key) }
+            let created = IdentityValue(
                 id: RunID.make(at: gateway.clock, using: &random).text
             )
             let creation = EtcdTransaction(
                 conditions: [.isEmpty(.all(under: keys.everything))],
-                success: [.put(keys.identity, made.bytes)]
+                success: [.put(keys.identity, created.bytes)]
             )
             // If another member created the identity meanwhile, use that one.
             guard try await send(creation).isSuccess else { continue }
-            identity = made
-            return made
+            identity = created
+            return created
         }
     }
 
-    private func own(_ bytes: [UInt8]) throws(StoreError) -> IdentityValue {
+    private func adoptIdentity(_ bytes: [UInt8]) throws(StoreError) -> IdentityValue {
         let found: IdentityValue
         do throws(UnreadableValue) {
             found = try IdentityValue(bytes)
         } catch {
-            throw strange(keys.identity)
+            throw foreignDataError(keys.identity)
         }
         guard found.schema <= IdentityValue.schema else {
             throw .incompatible(
@@ -79,7 +79,7 @@ extension EtcdLeaseStore {
         return found
     }
 
-    private func strange(_ key: EtcdKey) -> StoreError {
+    private func foreignDataError(_ key: EtcdKey) -> StoreError {
         .incompatible(
             """
             store: the etcd prefix \(settings.prefix) holds keys of something else, such as \
@@ -102,8 +102,8 @@ extension EtcdLeaseStore {
         try await endAllSessions(at: now)
         let reading = try await read([.one(keys.head)])
         var slice = slice()
-        try self.reading("the list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.answers[0])
+        try self.decoding("the list's head") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, reading.responses[0])
         }
         let epoch = max(slice.model.epoch, slice.model.head.revision.epoch, past)
         var jobs: [UID] = []
@@ -116,12 +116,12 @@ extension EtcdLeaseStore {
         }
         for uid in jobs { try await accept(uid, of: epoch, at: now) }
         try await beginEpoch(beyond: past)
-        triggerNumbers = TriggerNumbers()
+        triggerIDs = TriggerIDBlock()
         return try await identify()
     }
 
     private func job(of key: EtcdKey) throws(StoreError) -> UID {
-        try reading("the key \(key)") { () throws(UnreadableValue) in
+        try decoding("the key \(key)") { () throws(UnreadableValue) in
             try keys.jobAndRest(key, under: keys.jobs).0
         }
     }
@@ -129,15 +129,15 @@ extension EtcdLeaseStore {
     private func endAllSessions(at now: Instant) async throws(StoreError) {
         while true {
             let reading = try await read([
-                .all(under: keys.living, limit: 30), .one(keys.accepting),
+                .all(under: keys.liveSession, limit: 30), .one(keys.accepting),
             ])
-            let living = reading.answers[0].entries
-            let isMarked = !reading.answers[1].entries.isEmpty
+            let living = reading.responses[0].entries
+            let isMarked = !reading.responses[1].entries.isEmpty
             if living.isEmpty, isMarked { return }
             var transaction = EtcdTransaction()
             if !isMarked { transaction.success.append(.put(keys.accepting, [])) }
             for entry in living {
-                let (id, value) = try self.reading("a session") { () throws(UnreadableValue) in
+                let (id, value) = try self.decoding("a session") { () throws(UnreadableValue) in
                     (SessionID(try keys.lastNumber(entry.key)), try SessionValue(entry.value))
                 }
                 transaction.conditions.append(.version(entry.key, entry.version))
@@ -172,7 +172,7 @@ extension EtcdLeaseStore {
             )
             if try await send(transaction).isSuccess { return }
             attempt += 1
-            try await rest(attempt, "job \(uid)")
+            try await backOff(attempt, "job \(uid)")
         }
     }
 
@@ -183,11 +183,11 @@ extension EtcdLeaseStore {
                 .one(keys.head), .one(keys.counters), .one(keys.sessionCount),
             ])
             var slice = slice()
-            slice.model.counters.sessions = try counted(reading.answers[2].entries.first)
-            slice.add(keys.sessionCount, reading.answers[2])
-            try self.reading("the list's head") { () throws(UnreadableValue) in
-                try slice.add(head: keys.head, reading.answers[0])
-                try slice.add(counters: keys.counters, reading.answers[1])
+            slice.model.counters.sessions = try decodeCount(reading.responses[2].entries.first)
+            slice.add(keys.sessionCount, reading.responses[2])
+            try self.decoding("the list's head") { () throws(UnreadableValue) in
+                try slice.add(head: keys.head, reading.responses[0])
+                try slice.add(counters: keys.counters, reading.responses[1])
             }
             var model = slice.model
             _ = model.acceptHistory(beyond: past, at: gateway.clock)
@@ -205,7 +205,7 @@ extension EtcdLeaseStore {
             )
             if try await send(transaction).isSuccess { return }
             attempt += 1
-            try await rest(attempt, "the list's head")
+            try await backOff(attempt, "the list's head")
         }
     }
 }
@@ -216,7 +216,7 @@ extension EtcdSlice {
         HeadValue(
             epoch: model.epoch,
             head: model.head,
-            floor: model.floor,
+            prunedThrough: model.floor,
             fenceFloor: model.counters.fenceFloor
         )
     }

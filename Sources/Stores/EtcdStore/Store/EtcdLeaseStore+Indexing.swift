@@ -16,12 +16,12 @@ extension EtcdLeaseStore {
 
     /// Applies the changes since the last update, and goes on building an incomplete index.
     func updateRunIndex() async throws(StoreError) {
-        let stored = try await read([.one(keys.runIndexState)]).answers[0]
+        let stored = try await read([.one(keys.runIndexState)]).responses[0]
         var update = IndexUpdate(
             state: RunIndexState(stored),
             written: stored.entries.first?.modified ?? 0
         )
-        if !update.state.isComplete, await !hasRoomForIndex() { return }
+        if !update.state.isComplete, await !hasSpaceForIndex() { return }
         try await write([], in: &update)
         let revision = update.written
         if let changes = try await runChanges(since: update.state, through: revision) {
@@ -47,7 +47,7 @@ extension EtcdLeaseStore {
             }
         }
         update.state.revision = revision
-        if !update.state.isComplete, await hasRoomForIndex() { try await build(&update) }
+        if !update.state.isComplete, await hasSpaceForIndex() { try await build(&update) }
         try await write([], in: &update)
     }
 
@@ -66,7 +66,7 @@ extension EtcdLeaseStore {
     }
 
     /// Whether less than half of the quota is in use; some etcd releases report that only to root.
-    private func hasRoomForIndex() async -> Bool {
+    private func hasSpaceForIndex() async -> Bool {
         guard let status = await ifAvailable({ try await gateway.status() }) else { return true }
         return status.sizeInUse < (status.quota > 0 ? status.quota : settings.quotaBytes) / 2
     }
@@ -98,14 +98,14 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) {
         let size = EtcdTransaction.width - 1
         for start in stride(from: 0, to: max(1, operations.count), by: size) {
-            let part = Array(operations[start...].prefix(size))
-            let answer = try await send(
+            let batch = Array(operations[start...].prefix(size))
+            let response = try await send(
                 EtcdTransaction(
                     conditions: [.modified(keys.runIndexState, at: update.written)],
-                    success: part + [.put(keys.runIndexState, update.state.bytes)]
+                    success: batch + [.put(keys.runIndexState, update.state.bytes)]
                 )
             )
-            guard answer.isSuccess, let revision = answer.header.revision else {
+            guard response.isSuccess, let revision = response.header.revision else {
                 throw .unavailable("another node has taken over the index of runs")
             }
             update.written = revision

@@ -17,7 +17,7 @@ extension EtcdLeaseStore {
         let (start, end) = (keys.ledger(range.after + "\0"), keys.ledger(range.before))
         guard limit > 0, start < end else { return [] }
         return try await read([KeyRange(start: start, end: end.bytes, limit: bounded(limit))])
-            .answers[0].entries.map {
+            .responses[0].entries.map {
                 LedgerEntry(key: keys.ledgerKey(of: $0.key), value: $0.value)
             }
     }
@@ -55,8 +55,8 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let reading = try await read(names.map { .one(keys.ledger($0)) }, at: revision)
-        for (name, answer) in zip(names, reading.answers) {
-            let entry = slice.add(keys.ledger(name), answer)
+        for (name, response) in zip(names, reading.responses) {
+            let entry = slice.add(keys.ledger(name), response)
             slice.model.ledger[name] = entry?.value
         }
     }
@@ -65,7 +65,7 @@ extension EtcdLeaseStore {
     ///
     /// - Complexity: O(open runs of the fleet) under a quota: etcd has no index of them by tenant.
     func loadQuotas(
-        _ known: RangeAnswer,
+        _ known: RangeResponse,
         at revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {

@@ -20,35 +20,35 @@ extension EtcdLeaseStore {
         try await ready()
         var rounds = 0
         while true {
-            let places = requestKeys(id)
+            let dedupKeys = requestKeys(id)
             var slice = slice()
-            let kept = try await load(edits, places, into: &slice)
-            if let kept { return try await committed(kept, id, floor: slice.head) }
+            let kept = try await load(edits, dedupKeys, into: &slice)
+            if let kept { return try await committed(kept, id, head: slice.head) }
             var model = slice.model
             let batch = try model.commit(edits, id: id, author: author, at: gateway.clock)
             guard !batch.records.isEmpty else { return batch }
             try await post(writes, &slice, &model)
-            if try await write(slice, model, batch, places) { return batch }
+            if try await write(slice, model, batch, dedupKeys) { return batch }
             rounds += 1
-            try await rest(rounds, "commit \(id)")
+            try await backOff(rounds, "commit \(id)")
         }
     }
 
     /// The batch that an earlier attempt has written.
     private func committed(
-        _ kept: RememberedValue,
+        _ kept: RequestOutcomeValue,
         _ id: RequestID,
-        floor: HeadValue
+        head: HeadValue
     ) async throws(StoreError) -> ChangeBatch {
-        let gone = StoreError.compacted(floor: Revision(epoch: floor.epoch, sequence: floor.floor))
+        let gone = StoreError.compacted(floor: Revision(epoch: head.epoch, sequence: head.prunedThrough))
         // A move to another store does not copy the change log.
         if case .moved = kept { throw gone }
         guard case .commit(let sequence) = kept else {
             throw .incompatible("request \(id) was used for something else before")
         }
-        let found = try await read([.one(keys.batch(sequence))]).answers[0].entries.first
+        let found = try await read([.one(keys.batch(sequence))]).responses[0].entries.first
         guard let found else { throw gone }
-        return try reading("commit \(sequence)") { () throws(UnreadableValue) in
+        return try decoding("commit \(sequence)") { () throws(UnreadableValue) in
             try ChangeBatch(found.value)
         }
     }
@@ -59,22 +59,22 @@ extension EtcdLeaseStore {
     /// one.
     private func load(
         _ edits: [ObjectEdit],
-        _ places: [EtcdKey],
+        _ dedupKeys: [EtcdKey],
         into slice: inout EtcdSlice
-    ) async throws(StoreError) -> RememberedValue? {
+    ) async throws(StoreError) -> RequestOutcomeValue? {
         let names = Array(Set(edits.flatMap(\.keys))).sorted()
         let fixed: [KeyRange] = [.one(keys.head), .one(keys.counters)]
         let first = try await read(
-            fixed + places.map(KeyRange.one) + names.map { .one(keys.object($0)) }
+            fixed + dedupKeys.map(KeyRange.one) + names.map { .one(keys.object($0)) }
         )
-        try reading("the list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, first.answers[0])
+        try decoding("the list's head") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, first.responses[0])
         }
-        try add(counters: first.answers[1], in: &slice)
-        if let kept = try remembered(places, first.answers[2..<4], in: &slice) { return kept }
-        for (name, answer) in zip(names, first.answers[4...]) {
-            try reading("\(name)") { () throws(UnreadableValue) in
-                try slice.add(object: name, at: keys.object(name), answer)
+        try add(counters: first.responses[1], in: &slice)
+        if let kept = try recordedResult(dedupKeys, first.responses[2..<4], in: &slice) { return kept }
+        for (name, response) in zip(names, first.responses[4...]) {
+            try decoding("\(name)") { () throws(UnreadableValue) in
+                try slice.add(object: name, at: keys.object(name), response)
             }
         }
         try await load(jobsOf: names, edits, at: first.revision, into: &slice)
@@ -89,9 +89,9 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) {
         let jobs = names.filter { $0.kind == .job }.compactMap { slice.model.objects[$0]?.uid }
         let reading = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
-        for (uid, answer) in zip(jobs, reading.answers) {
-            try self.reading("job \(uid)") { () throws(UnreadableValue) in
-                try slice.add(job: uid, answer)
+        for (uid, response) in zip(jobs, reading.responses) {
+            try self.decoding("job \(uid)") { () throws(UnreadableValue) in
+                try slice.add(job: uid, response)
             }
             guard slice.model.jobs[uid] != nil else {
                 throw .corrupt("etcd, prefix \(settings.prefix): job \(uid) has no cursor")
@@ -101,12 +101,12 @@ extension EtcdLeaseStore {
             edits.filter { $0.change == .delete }.compactMap { slice.model.objects[$0.key]?.uid }
         )
         try await load(
-            aWaitingOf: jobs.filter { !deleted.contains($0) },
+            firstWaitingFor: jobs.filter { !deleted.contains($0) },
             at: revision,
             into: &slice
         )
         for uid in jobs where deleted.contains(uid) {
-            guard (slice.rooms[uid]?.cursor?.waiting ?? 0) > 0 else { continue }
+            guard (slice.storedJobs[uid]?.cursor?.waiting ?? 0) > 0 else { continue }
             try await load(allWaitingFor: uid, at: revision, into: &slice)
         }
     }
@@ -117,30 +117,30 @@ extension EtcdLeaseStore {
         _ slice: EtcdSlice,
         _ model: StoreModel,
         _ batch: ChangeBatch,
-        _ places: [EtcdKey]
+        _ dedupKeys: [EtcdKey]
     ) async throws(StoreError) -> Bool {
         var model = model
         let delta = StoreDelta(from: slice.model, to: model)
-        let compared = slice.rooms.keys.sorted()
+        let compared = slice.storedJobs.keys.sorted()
         let comparesAll = compared.count <= Self.comparedJobs
         if !comparesAll, model.counters.triggerPulse == slice.model.counters.triggerPulse {
             model.counters.triggerPulse += 1
         }
-        let memory = RememberedValue.commit(batch.position.revision.sequence)
+        let dedupRecord = RequestOutcomeValue.commit(batch.position.revision.sequence)
         var transaction = EtcdTransaction(
-            conditions: [slice.unchanged(keys.head)] + places.map(slice.unchanged)
+            conditions: [slice.unchanged(keys.head)] + dedupKeys.map(slice.unchanged)
                 + slice.ledgerConditions
         )
         var operations: [KeyOperation] = [
             .put(keys.head, slice.headValue(of: model).bytes),
             .put(keys.batch(batch.position.revision.sequence), batch.bytes),
-            .put(places[0], memory.bytes),
+            .put(dedupKeys[0], dedupRecord.bytes),
         ]
         if let pulses = slice.pulseWrite(to: model, keys) { operations.append(pulses) }
         operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
-        for uid in compared where comparesAll || slice.isRemade(uid, in: delta) {
+        for uid in compared where comparesAll || slice.isRecreated(uid, in: delta) {
             transaction.conditions.append(
-                .modified(keys.cursor(uid), at: slice.rooms[uid]?.cursorRevision ?? 0)
+                .modified(keys.cursor(uid), at: slice.storedJobs[uid]?.cursorRevision ?? 0)
             )
         }
         operations += slice.gateWrites(delta, keys) + delta.ledgerOperations(keys)
@@ -164,10 +164,10 @@ extension EtcdLeaseStore {
 
     package func object(_ key: ObjectKey) async throws(StoreError) -> ObjectRecord? {
         try await ready()
-        guard let entry = try await read([.one(keys.object(key))]).answers[0].entries.first else {
+        guard let entry = try await read([.one(keys.object(key))]).responses[0].entries.first else {
             return nil
         }
-        return try reading("\(key)") { () throws(UnreadableValue) in
+        return try decoding("\(key)") { () throws(UnreadableValue) in
             try ObjectRecord(entry.value)
         }
     }
@@ -179,8 +179,8 @@ extension EtcdLeaseStore {
         try await ready()
         let reading = try await read([.one(keys.head)])
         var slice = slice()
-        try self.reading("the list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.answers[0])
+        try self.decoding("the list's head") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, reading.responses[0])
         }
         // This only checks that `revision` is not too old; the model has no batches yet.
         _ = try slice.model.changes(after: revision, limit: 0)
@@ -195,7 +195,7 @@ extension EtcdLeaseStore {
         ) { entries throws(StoreError) in
             for entry in entries.prefix(limit - batches.count) {
                 batches.append(
-                    try self.reading("a commit") { () throws(UnreadableValue) in
+                    try self.decoding("a commit") { () throws(UnreadableValue) in
                         try ChangeBatch(entry.value)
                     }
                 )
@@ -212,8 +212,8 @@ extension EtcdLeaseStore {
         try await ready()
         let reading = try await read([.one(keys.head)])
         var slice = slice()
-        try self.reading("the list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.answers[0])
+        try self.decoding("the list's head") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, reading.responses[0])
         }
         let limit = bounded(limit)
         var records: [ObjectRecord] = []
@@ -226,7 +226,7 @@ extension EtcdLeaseStore {
         ) { entries throws(StoreError) in
             for entry in entries.prefix(limit - records.count) {
                 records.append(
-                    try self.reading("an object") { () throws(UnreadableValue) in
+                    try self.decoding("an object") { () throws(UnreadableValue) in
                         try ObjectRecord(entry.value)
                     }
                 )
@@ -240,8 +240,8 @@ extension EtcdLeaseStore {
 extension EtcdSlice {
     /// Whether a commit renames a job, or deletes it and reuses its name, so that fencing tokens
     /// continue from the job's own.
-    fileprivate func isRemade(_ uid: UID, in delta: StoreDelta) -> Bool {
-        guard let name = rooms[uid]?.gate?.name else { return false }
+    fileprivate func isRecreated(_ uid: UID, in delta: StoreDelta) -> Bool {
+        guard let name = storedJobs[uid]?.gate?.name else { return false }
         return delta.cursors.put.contains {
             $0.key == uid ? $0.value.name != name : $0.value.name == name && !$0.value.isDeleted
         }
@@ -253,7 +253,7 @@ extension EtcdSlice {
         var operations: [KeyOperation] = []
         for entry in delta.cursors.put {
             operations.append(.put(keys.gate(entry.key), entry.value.gateValue.bytes))
-            if var cursor = rooms[entry.key]?.cursor, cursor.fence < entry.value.fence {
+            if var cursor = storedJobs[entry.key]?.cursor, cursor.fence < entry.value.fence {
                 // Only a rename raises the fencing token, and then the commit compares the cursor.
                 cursor.fence = entry.value.fence
                 operations.append(.put(keys.cursor(entry.key), cursor.bytes))
@@ -273,12 +273,12 @@ extension EtcdSlice {
             operations.append(.delete(keys.due(id, at: gone.notBefore)))
         }
         for uid in emptied.sorted() {
-            guard var cursor = rooms[uid]?.cursor else { continue }
+            guard var cursor = storedJobs[uid]?.cursor else { continue }
             cursor.waiting = 0
-            cursor.special = []
+            cursor.overlapTriggers = []
             // A large commit does not compare the cursor, and must not undo the end of a run.
             let write = EtcdTransaction(
-                conditions: [.modified(keys.cursor(uid), at: rooms[uid]?.cursorRevision ?? 0)],
+                conditions: [.modified(keys.cursor(uid), at: storedJobs[uid]?.cursorRevision ?? 0)],
                 success: [.put(keys.cursor(uid), cursor.bytes)]
             )
             operations.append(.nested(write))

@@ -11,28 +11,28 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let reading = try await read(jobs.map { .all(under: keys.job($0)) })
-        try add(jobs, reading.answers, in: &slice)
+        try add(jobs, reading.responses, in: &slice)
         guard isWhole else { return }
         for uid in jobs {
             let open = try await openRuns(of: uid, in: slice, at: reading.revision)
             try await load(runs: open, at: reading.revision, into: &slice)
         }
-        for uid in jobs where (slice.rooms[uid]?.cursor?.waiting ?? 0) > 0 {
+        for uid in jobs where (slice.storedJobs[uid]?.cursor?.waiting ?? 0) > 0 {
             try await load(allWaitingFor: uid, at: reading.revision, into: &slice)
         }
     }
 
-    /// Adds the jobs read as `answers` to `slice`, and caches them for later claims.
+    /// Adds the jobs read as `responses` to `slice`, and caches them for later claims.
     func add(
         _ jobs: [UID],
-        _ answers: [RangeAnswer],
+        _ responses: [RangeResponse],
         in slice: inout EtcdSlice
     ) throws(StoreError) {
-        for (uid, answer) in zip(jobs, answers) {
-            try reading("job \(uid)") { () throws(UnreadableValue) in
-                try slice.add(job: uid, answer)
+        for (uid, response) in zip(jobs, responses) {
+            try decoding("job \(uid)") { () throws(UnreadableValue) in
+                try slice.add(job: uid, response)
             }
-            if let room = slice.rooms[uid] { cache.remember(room, of: uid) }
+            if let stored = slice.storedJobs[uid] { cache.remember(stored, of: uid) }
         }
     }
 
@@ -43,9 +43,9 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) {
         guard !ids.isEmpty else { return }
         let reading = try await read(ids.map { .one(keys.run($0)) }, at: revision)
-        for (id, answer) in zip(ids, reading.answers) {
-            guard let entry = answer.entries.first else { continue }
-            try self.reading("run \(id)") { () throws(UnreadableValue) in
+        for (id, response) in zip(ids, reading.responses) {
+            guard let entry = response.entries.first else { continue }
+            try self.decoding("run \(id)") { () throws(UnreadableValue) in
                 try slice.add(run: id, entry)
             }
         }
@@ -58,7 +58,7 @@ extension EtcdLeaseStore {
         in slice: EtcdSlice,
         at revision: Int64
     ) async throws(StoreError) -> [RunID] {
-        guard let open = slice.rooms[uid]?.cursor?.open else { return [] }
+        guard let open = slice.storedJobs[uid]?.cursor?.open else { return [] }
         if let ids = open.ids { return ids }
         let value = Array(uid.text.utf8)
         var ids: [RunID] = []
@@ -83,30 +83,30 @@ extension EtcdLeaseStore {
     }
 
     func add(waiting entry: KeyEntry, in slice: inout EtcdSlice) throws(StoreError) {
-        try reading("a trigger") { () throws(UnreadableValue) in
+        try decoding("a trigger") { () throws(UnreadableValue) in
             try slice.add(trigger: TriggerID(try keys.lastNumber(entry.key)), entry)
         }
     }
 
     /// Loads at most one waiting trigger per job, since most calls only ask whether any exists.
     func load(
-        aWaitingOf jobs: [UID],
+        firstWaitingFor jobs: [UID],
         at revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
-        let busy = jobs.filter { (slice.rooms[$0]?.cursor?.waiting ?? 0) > 0 }
+        let busy = jobs.filter { (slice.storedJobs[$0]?.cursor?.waiting ?? 0) > 0 }
         guard !busy.isEmpty else { return }
         let ranges = busy.map { KeyRange.all(under: keys.waiting(of: $0), limit: 1) }
-        for answer in try await read(ranges, at: revision).answers {
-            guard let entry = answer.entries.first else { continue }
+        for response in try await read(ranges, at: revision).responses {
+            guard let entry = response.entries.first else { continue }
             try add(waiting: entry, in: &slice)
         }
     }
 
     /// Loads the counters that triggers and pulses are numbered by.
-    func add(counters answer: RangeAnswer, in slice: inout EtcdSlice) throws(StoreError) {
-        try reading("the counters") { () throws(UnreadableValue) in
-            try slice.add(counters: keys.counters, answer)
+    func add(counters response: RangeResponse, in slice: inout EtcdSlice) throws(StoreError) {
+        try decoding("the counters") { () throws(UnreadableValue) in
+            try slice.add(counters: keys.counters, response)
         }
     }
 
@@ -123,21 +123,21 @@ extension EtcdLeaseStore {
     }
 
     var requestBucket: Int64 {
-        let length = max(1, settings.requestMemory.milliseconds)
+        let length = max(1, settings.requestRetention.milliseconds)
         return gateway.clock.unixMilliseconds / length
     }
 
     /// Returns the recorded result of a request, if it was already handled.
-    func remembered(
-        _ places: [EtcdKey],
-        _ answers: ArraySlice<RangeAnswer>,
+    func recordedResult(
+        _ dedupKeys: [EtcdKey],
+        _ responses: ArraySlice<RangeResponse>,
         in slice: inout EtcdSlice
-    ) throws(StoreError) -> RememberedValue? {
-        var found: RememberedValue?
-        for (key, answer) in zip(places, answers) {
-            guard let entry = slice.add(key, answer), found == nil else { continue }
-            found = try reading("a remembered request") { () throws(UnreadableValue) in
-                try RememberedValue(entry.value)
+    ) throws(StoreError) -> RequestOutcomeValue? {
+        var found: RequestOutcomeValue?
+        for (key, response) in zip(dedupKeys, responses) {
+            guard let entry = slice.add(key, response), found == nil else { continue }
+            found = try decoding("a remembered request") { () throws(UnreadableValue) in
+                try RequestOutcomeValue(entry.value)
             }
         }
         return found

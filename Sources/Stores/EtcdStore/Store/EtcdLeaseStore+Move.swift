@@ -9,7 +9,7 @@ extension EtcdLeaseStore: MoveTarget {
         let head = HeadValue(
             epoch: header.head.revision.epoch,
             head: header.head,
-            floor: header.head.revision.sequence,
+            prunedThrough: header.head.revision.sequence,
             fenceFloor: header.counters.fenceFloor
         )
         let own: [EtcdKey: [UInt8]] = [
@@ -48,7 +48,7 @@ extension EtcdLeaseStore: MoveTarget {
         operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
         operations += delta.ledgerOperations(keys)
         for case .request(let id, let outcome) in items {
-            operations.append(.put(requestKeys(id)[0], RememberedValue.moved(outcome).bytes))
+            operations.append(.put(requestKeys(id)[0], RequestOutcomeValue.moved(outcome).bytes))
         }
         if let job = items.first?.timerJob {
             operations += steps(from: slice.model, to: model, of: job)
@@ -72,7 +72,7 @@ extension EtcdLeaseStore: MoveTarget {
             case .timers: keys.timers
             case .requests: keys.requests
             }
-        let count = Int(try await read([.all(under: prefix, .countOnly)]).answers[0].count)
+        let count = Int(try await read([.all(under: prefix, .countOnly)]).responses[0].count)
         // Each job has two keys: a gate and a cursor.
         return kind == .jobs ? count / 2 : count
     }
@@ -87,9 +87,9 @@ extension EtcdLeaseStore: MoveTarget {
         let view = session.view
         var value = SessionValue(node: view.node, term: view.term, nonce: 0)
         value.end = session.endedAt.map { SessionValue.End(beat: view.beat, at: $0, nonce: 0) }
-        guard value.end == nil else { return [.put(keys.dead(view.id), value.bytes)] }
+        guard value.end == nil else { return [.put(keys.deadSession(view.id), value.bytes)] }
         return [
-            .put(keys.living(view.id), value.bytes),
+            .put(keys.liveSession(view.id), value.bytes),
             .put(keys.node(view.node.name), Array(hexText(view.id).utf8)),
         ]
     }

@@ -15,8 +15,8 @@ extension EtcdLeaseStore {
         let oldest = now.advanced(by: .zero - retention.tombstones)
         count += try await pruneTombstones(jobs, before: oldest)
         count += try await pruneBatches(keeping: retention.batches)
-        try await forgetRequests()
-        try await forgetReservations()
+        try await pruneRequests()
+        try await deleteReservations()
         do throws(StoreError) { try await updateRunIndex() } catch {
             // A full etcd accepts deletions but no index writes. Claims already report that it is
             // full.
@@ -26,30 +26,30 @@ extension EtcdLeaseStore {
     }
 
     func allJobs() async throws(StoreError) -> [UID: EtcdSlice.StoredJob] {
-        var rooms: [UID: EtcdSlice.StoredJob] = [:]
+        var storedJobs: [UID: EtcdSlice.StoredJob] = [:]
         try await pages(under: keys.jobs) { entries throws(StoreError) in
             for entry in entries {
-                try reading("the key \(entry.key)") { () throws(UnreadableValue) in
+                try decoding("the key \(entry.key)") { () throws(UnreadableValue) in
                     let (uid, rest) = try keys.jobAndRest(entry.key, under: keys.jobs)
                     if rest == [UInt8(ascii: "c")] {
-                        rooms[uid, default: .init()].cursor = try CursorValue(entry.value)
-                        rooms[uid, default: .init()].cursorRevision = entry.modified
+                        storedJobs[uid, default: .init()].cursor = try CursorValue(entry.value)
+                        storedJobs[uid, default: .init()].cursorRevision = entry.modified
                     } else {
-                        rooms[uid, default: .init()].gate = try GateValue(entry.value)
-                        rooms[uid, default: .init()].gateRevision = entry.modified
+                        storedJobs[uid, default: .init()].gate = try GateValue(entry.value)
+                        storedJobs[uid, default: .init()].gateRevision = entry.modified
                     }
                 }
             }
             return true
         }
-        return rooms
+        return storedJobs
     }
 
     /// Sends the deletions in transactions of up to 100 operations.
     private func remove(_ operations: [KeyOperation]) async throws(StoreError) {
         for start in stride(from: 0, to: operations.count, by: 100) {
-            let part = operations[start..<min(start + 100, operations.count)]
-            _ = try await send(EtcdTransaction(success: Array(part)))
+            let batch = operations[start..<min(start + 100, operations.count)]
+            _ = try await send(EtcdTransaction(success: Array(batch)))
         }
     }
 
@@ -63,20 +63,20 @@ extension EtcdLeaseStore {
         try await pages(under: keys.closed, size: 1_000) { entries throws(StoreError) in
             var operations: [KeyOperation] = []
             for entry in entries {
-                let (uid, id) = try reading("a closed run") { () throws(UnreadableValue) in
+                let (uid, id) = try decoding("a closed run") { () throws(UnreadableValue) in
                     let (uid, id) = try keys.jobAndRest(entry.key, under: keys.closed)
                     return (uid, try keys.runID(id))
                 }
-                let (_, mark) = try closedRun(entry)
+                let (_, summary) = try closedRun(entry)
                 guard let keep = jobs[uid]?.gate?.gate.keep else { continue }
                 if current?.job != uid {
                     current = (uid, RunTrim(keeping: keep.runs, for: keep.age, at: now))
                 }
-                let goes = current?.trim.drops(
-                    finishedAt: mark.finishedAt,
-                    isFailure: mark.isFailure
+                let isExpired = current?.trim.drops(
+                    finishedAt: summary.finishedAt,
+                    isFailure: summary.isFailure
                 )
-                guard goes == true else { continue }
+                guard isExpired == true else { continue }
                 operations += [.delete(entry.key), .delete(keys.run(id))]
                 removed += 1
             }
@@ -104,9 +104,9 @@ extension EtcdLeaseStore {
     private func pruneSessions(at now: Instant) async throws(StoreError) -> Int {
         let oldest = now.advanced(by: .zero - deadSessionMemory)
         var old: [KeyEntry] = []
-        let revision = try await pages(under: keys.dead) { entries throws(StoreError) in
+        let revision = try await pages(under: keys.deadSession) { entries throws(StoreError) in
             for entry in entries {
-                let end = try reading("a session") { () throws(UnreadableValue) in
+                let end = try decoding("a session") { () throws(UnreadableValue) in
                     try SessionValue(entry.value).end
                 }
                 if let end, end.at < oldest { old.append(entry) }
@@ -115,12 +115,12 @@ extension EtcdLeaseStore {
         }
         var ranges: [KeyRange] = []
         for entry in old {
-            let id = try reading("a session") { () throws(UnreadableValue) in
+            let id = try decoding("a session") { () throws(UnreadableValue) in
                 SessionID(try keys.lastNumber(entry.key))
             }
             ranges.append(.all(under: keys.open(by: id), .countOnly))
         }
-        let counts = try await read(ranges, at: revision).answers.map(\.count)
+        let counts = try await read(ranges, at: revision).responses.map(\.count)
         let gone = zip(old, counts).filter { $1 == 0 }
         try await remove(gone.map { .delete($0.0.key) })
         return gone.count
@@ -133,16 +133,16 @@ extension EtcdLeaseStore {
         before oldest: Instant
     ) async throws(StoreError) -> Int {
         var kept = Set(jobs.keys)
-        for (uid, room) in jobs.sorted(by: { $0.key < $1.key }) {
-            guard let deletedAt = room.gate?.deletedAt, deletedAt < oldest,
-                let cursor = room.cursor, cursor.open.count == 0
+        for (uid, stored) in jobs.sorted(by: { $0.key < $1.key }) {
+            guard let deletedAt = stored.gate?.deletedAt, deletedAt < oldest,
+                let cursor = stored.cursor, cursor.open.count == 0
             else { continue }
-            if try await bury(uid, room, fence: cursor.fence) { kept.remove(uid) }
+            if try await purge(uid, stored, fence: cursor.fence) { kept.remove(uid) }
         }
         var gone: [KeyEntry] = []
         try await pages(under: keys.objects) { entries throws(StoreError) in
             for entry in entries {
-                let record = try reading("an object") { () throws(UnreadableValue) in
+                let record = try decoding("an object") { () throws(UnreadableValue) in
                     try ObjectRecord(entry.value)
                 }
                 guard record.isDeleted, record.updatedAt < oldest, !kept.contains(record.uid)
@@ -165,9 +165,9 @@ extension EtcdLeaseStore {
 
     /// Deletes a deleted job's remaining data, and saves its fencing token for any job that reuses
     /// the name.
-    private func bury(
+    private func purge(
         _ uid: UID,
-        _ room: EtcdSlice.StoredJob,
+        _ stored: EtcdSlice.StoredJob,
         fence: Fence
     ) async throws(StoreError) -> Bool {
         // Delete the records first: they cannot be found once the job's keys are gone.
@@ -183,15 +183,15 @@ extension EtcdLeaseStore {
         }
         let reading = try await read([.one(keys.head)])
         var slice = slice()
-        var head = try self.reading("the list's head") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.answers[0])
+        var head = try self.decoding("the list's head") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, reading.responses[0])
             return slice.head
         }
         head.fenceFloor = max(head.fenceFloor, fence)
         let transaction = EtcdTransaction(
             conditions: [
-                slice.unchanged(keys.head), .modified(keys.gate(uid), at: room.gateRevision),
-                .modified(keys.cursor(uid), at: room.cursorRevision),
+                slice.unchanged(keys.head), .modified(keys.gate(uid), at: stored.gateRevision),
+                .modified(keys.cursor(uid), at: stored.cursorRevision),
             ],
             success: [
                 .put(keys.head, head.bytes), .delete(keys.gate(uid)), .delete(keys.cursor(uid)),
@@ -211,7 +211,7 @@ extension EtcdLeaseStore {
             return [.delete(entry.key), .delete(keys.run(id))]
         }
         guard index == keys.waiting(of: uid) else { return [.delete(entry.key)] }
-        let waiting = try reading("a trigger") { () throws(UnreadableValue) in
+        let waiting = try decoding("a trigger") { () throws(UnreadableValue) in
             try PendingTrigger(TriggerID(try keys.lastNumber(entry.key)), entry.value).trigger
         }
         return [.delete(entry.key), .delete(keys.due(waiting.id, at: waiting.notBefore))]
@@ -224,31 +224,31 @@ extension EtcdLeaseStore {
         while true {
             let reading = try await read([.one(keys.head)])
             var slice = slice()
-            var head = try self.reading("the list's head") { () throws(UnreadableValue) in
-                try slice.add(head: keys.head, reading.answers[0])
+            var head = try self.decoding("the list's head") { () throws(UnreadableValue) in
+                try slice.add(head: keys.head, reading.responses[0])
                 return slice.head
             }
             let first = Int64(clamping: head.head.revision.sequence) - Int64(max(1, kept))
             guard first > 0 else { return 0 }
-            if UInt64(first) > head.floor {
-                head.floor = UInt64(first)
+            if UInt64(first) > head.prunedThrough {
+                head.prunedThrough = UInt64(first)
                 let transaction = EtcdTransaction(
                     conditions: [slice.unchanged(keys.head)],
                     success: [.put(keys.head, head.bytes)]
                 )
                 guard try await send(transaction).isSuccess else {
                     rounds += 1
-                    try await rest(rounds, "the list's head")
+                    try await backOff(rounds, "the list's head")
                     continue
                 }
             }
-            return try await removeBatches(through: head.floor)
+            return try await removeBatches(through: head.prunedThrough)
         }
     }
 
-    private func removeBatches(through floor: UInt64) async throws(StoreError) -> Int {
+    private func removeBatches(through sequence: UInt64) async throws(StoreError) -> Int {
         var removed = 0
-        let end = keys.batch(floor + 1)
+        let end = keys.batch(sequence + 1)
         try await pages(under: keys.batches, size: 500, .keysOnly) { entries throws(StoreError) in
             let old = entries.filter { $0.key < end }
             removed += old.count

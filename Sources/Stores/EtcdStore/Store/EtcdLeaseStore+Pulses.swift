@@ -15,14 +15,14 @@ extension EtcdLeaseStore {
     }
 
     private func readPulse() async throws(StoreError) -> (pulse: StorePulse, revision: Int64) {
-        let places = [keys.head, keys.counters, keys.triggerPulse, keys.killPulse]
-        let reading = try await read(places.map(KeyRange.one))
+        let pulseKeys = [keys.head, keys.counters, keys.triggerPulse, keys.killPulse]
+        let reading = try await read(pulseKeys.map(KeyRange.one))
         var slice = slice()
-        try self.reading("the store's own keys") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.answers[0])
-            try slice.add(counters: keys.counters, reading.answers[1])
+        try self.decoding("the store's own keys") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, reading.responses[0])
+            try slice.add(counters: keys.counters, reading.responses[1])
         }
-        let versions = reading.answers[2...].map { $0.entries.first?.version ?? 0 }
+        let versions = reading.responses[2...].map { $0.entries.first?.version ?? 0 }
         let pulse = StorePulse(
             head: slice.head.head,
             triggers: slice.counters.triggerPulse + versions[0],
@@ -59,13 +59,13 @@ extension EtcdLeaseStore {
         _ transaction: EtcdTransaction,
         movingPulsesOf slice: EtcdSlice,
         to model: StoreModel
-    ) async throws(StoreError) -> TransactionAnswer {
-        let answer = try await send(transaction)
-        guard slice.movesPulses(model), let entry = answer.answers.entry(of: keys.counters),
+    ) async throws(StoreError) -> TransactionResponse {
+        let response = try await send(transaction)
+        guard slice.movesPulses(model), let entry = response.responses.entry(of: keys.counters),
             let found = ifValid({ try CounterValue(entry.value) })
-        else { return answer }
+        else { return response }
         await raiseCounters(from: found, to: slice.raising(found, as: model))
-        return answer
+        return response
     }
 
     /// Raises the counters to at least `wanted`, unless another process already has.
@@ -84,7 +84,7 @@ extension EtcdLeaseStore {
             )
             guard
                 let entry = await ifSuccessful({
-                    try await gateway.transact(raise).answers.entry(of: keys.counters)
+                    try await gateway.transact(raise).responses.entry(of: keys.counters)
                 }),
                 let newer = ifValid({ try CounterValue(entry.value) })
             else { return }
@@ -125,14 +125,14 @@ extension EtcdSlice {
     }
 }
 
-extension [OperationAnswer] {
+extension [OperationResponse] {
     /// The entry returned by a read of `key`, at any nesting depth.
     fileprivate func entry(of key: EtcdKey) -> KeyEntry? {
-        for answer in self {
-            switch answer {
+        for response in self {
+            switch response {
             case .range(let range):
                 if let entry = range.entries.first, entry.key == key { return entry }
-            case .nested(_, let answers): if let entry = answers.entry(of: key) { return entry }
+            case .nested(_, let responses): if let entry = responses.entry(of: key) { return entry }
             case .put, .deleted: break
             }
         }

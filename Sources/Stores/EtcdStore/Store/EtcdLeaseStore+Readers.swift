@@ -15,14 +15,14 @@ extension EtcdLeaseStore {
     /// everything.
     func revisionToCompact(upTo wanted: Int64) async throws(StoreError) -> Int64 {
         let reading = try await read([.one(keys.head), .all(under: keys.events, .keysOnly)])
-        let epoch = try epoch(reading.answers[0])
-        let last = reading.answers[1].entries.map(\.modified).max() ?? 0
-        let behind = try await readers().filter {
+        let epoch = try epoch(reading.responses[0])
+        let last = reading.responses[1].entries.map(\.modified).max() ?? 0
+        let behind = try await readerPositions().filter {
             $0.epoch == epoch && $0.commit < min(last, wanted)
         }
         guard !behind.isEmpty else { return wanted }
         let status = await ifSuccessful { try await gateway.status() }
-        guard Self.sparesEvents(at: status, quota: settings.quotaBytes) else { return wanted }
+        guard Self.keepsUnreadEvents(at: status, quota: settings.quotaBytes) else { return wanted }
         for reader in behind.sorted() {
             // Waiting does not help a reader whose events are already gone. If unsure, wait.
             let isGone = await ifSuccessful { try await events(after: reader, limit: 1) == nil }
@@ -34,26 +34,26 @@ extension EtcdLeaseStore {
     /// Whether unread events are kept, which they are while usage is under a quarter of the quota.
     ///
     /// The database file never shrinks, and a warning is raised at half the quota.
-    static func sparesEvents(at status: GatewayStatus?, quota: Int64) -> Bool {
+    static func keepsUnreadEvents(at status: GatewayStatus?, quota: Int64) -> Bool {
         guard let status else { return true }
         return status.sizeInUse < (status.quota > 0 ? status.quota : quota) / 4
     }
 
-    private func readers() async throws(StoreError) -> [EventPosition] {
+    private func readerPositions() async throws(StoreError) -> [EventPosition] {
         let stored = try await ledger(keys: [Self.notifierKey, Self.totalsKey])
         var totals = CompactReader(stored[Self.totalsKey] ?? [])
         var notifier = GatewayScanner(stored[Self.notifierKey] ?? [])
         let summed = ifValid {
             try EventPosition(epoch: UInt32(clamping: totals.number()), commit: totals.number())
         }
-        let told = ifValid {
+        let notified = ifValid {
             var (epoch, commit): (Int64, Int64?) = (0, nil)
-            try notifier.object { scanner, name throws(GatewayFault) in
+            try notifier.object { scanner, name throws(GatewayParseError) in
                 if name == "epoch" { epoch = try scanner.integer() }
                 if name == "commit" { commit = try scanner.integer() }
             }
             return commit.map { EventPosition(epoch: UInt32(clamping: epoch), commit: $0) }
         }
-        return [summed, told].compactMap(\.self)
+        return [summed, notified].compactMap(\.self)
     }
 }

@@ -56,7 +56,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunRecord] {
         let first = try await read([.all(under: keys.job(job))])
         var slice = slice()
-        try add([job], first.answers, in: &slice)
+        try add([job], first.responses, in: &slice)
         var open = try await openRuns(of: job, in: slice, at: first.revision).sorted(by: >)
         guard filter.states != [.open] else {
             return Array(try await records(open, filter, at: first.revision).prefix(limit))
@@ -72,9 +72,9 @@ extension EtcdLeaseStore {
         ) { entries throws(StoreError) in
             var ids: [RunID] = []
             for entry in entries {
-                let (id, mark) = try closedRun(entry)
+                let (id, summary) = try closedRun(entry)
                 while let newer = open.first, newer > id { ids.append(open.removeFirst()) }
-                let time = mark.instant
+                let time = summary.scheduledTime
                 if filter.from ?? time <= time, time <= filter.through ?? time { ids.append(id) }
             }
             found += try await records(ids, filter, at: first.revision)
@@ -82,7 +82,7 @@ extension EtcdLeaseStore {
             guard found.count < limit else { return false }
             guard examined >= Self.shortHistory else { return true }
             if exchange(&mayUseIndex, with: false),
-                try await hasMoreRuns(job, than: .troubles(filter.tenant)),
+                try await hasMoreRuns(job, than: .failures(filter.tenant)),
                 let indexed = try await indexedRuns(filter, limit)
             {
                 found = indexed
@@ -97,14 +97,14 @@ extension EtcdLeaseStore {
 
     package func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns {
         try await ready()
-        let rooms = jobs.map { KeyRange.all(under: keys.job($0)) }
+        let jobRanges = jobs.map { KeyRange.all(under: keys.job($0)) }
         let first = try await read(
-            rooms + jobs.map { .all(under: keys.closed(of: $0), limit: max(1, count), .keysOnly) }
+            jobRanges + jobs.map { .all(under: keys.closed(of: $0), limit: max(1, count), .keysOnly) }
         )
         var slice = slice()
-        try add(jobs, first.answers, in: &slice)
+        try add(jobs, first.responses, in: &slice)
         var ids: [RunID] = []
-        for (job, closed) in zip(jobs, first.answers[jobs.count...]) {
+        for (job, closed) in zip(jobs, first.responses[jobs.count...]) {
             ids += try await openRuns(of: job, in: slice, at: first.revision)
             for entry in closed.entries.prefix(count) { ids.append(try closedID(entry)) }
         }
@@ -117,8 +117,8 @@ extension EtcdLeaseStore {
 
     private func hasMoreRuns(_ job: UID, than list: RunList) async throws(StoreError) -> Bool {
         let prefixes = [keys.closed(of: job), keys.runs(in: list)]
-        let answers = try await read(prefixes.map { .all(under: $0, .countOnly) }).answers
-        return answers[0].count > answers[1].count
+        let responses = try await read(prefixes.map { .all(under: $0, .countOnly) }).responses
+        return responses[0].count > responses[1].count
     }
 
     /// The number of a job's closed runs that are always read one by one.
@@ -129,12 +129,12 @@ extension EtcdLeaseStore {
         var filter = RunFilter()
         filter.from = time
         guard let last = page.last, let lowest = filter.lowestID else { return true }
-        let (id, mark) = try closedRun(last)
-        return id.text >= lowest || mark.finishedAt >= time
+        let (id, summary) = try closedRun(last)
+        return id.text >= lowest || summary.finishedAt >= time
     }
 
     func closedID(_ entry: KeyEntry) throws(StoreError) -> RunID {
-        try reading("the index of closed runs") { () throws(UnreadableValue) in
+        try decoding("the index of closed runs") { () throws(UnreadableValue) in
             try keys.runID(try keys.jobAndRest(entry.key, under: keys.closed).1)
         }
     }
@@ -196,7 +196,7 @@ extension EtcdLeaseStore {
     }
 
     func skip(_ entry: KeyEntry) throws(StoreError) -> StoredSkip {
-        try reading("a skip") { () throws(UnreadableValue) in
+        try decoding("a skip") { () throws(UnreadableValue) in
             let last = try keys.lastNumber(entry.key)
             return try StoredSkip(through: Instant(unixMilliseconds: last), entry.value)
         }

@@ -5,16 +5,16 @@ internal import Vocabulary
 
 extension EtcdLeaseStore {
     /// Records per transaction; each may need a condition, which counts against the width limit.
-    private static let restoredAtOnce = 64
+    private static let restoreBatchSize = 64
 
     package func restore(past: [RunEvent]) async throws(StoreError) {
         try await ready()
-        for start in stride(from: 0, to: past.count, by: Self.restoredAtOnce) {
-            let part = Array(past[start...].prefix(Self.restoredAtOnce))
+        for start in stride(from: 0, to: past.count, by: Self.restoreBatchSize) {
+            let batch = Array(past[start...].prefix(Self.restoreBatchSize))
             var rounds = 0
-            while try await !write(past: part) {
+            while try await !write(past: batch) {
                 rounds += 1
-                try await rest(rounds, "restored runs")
+                try await backOff(rounds, "restored runs")
             }
         }
     }
@@ -37,7 +37,7 @@ extension EtcdLeaseStore {
             ]
         }
         guard !operations.isEmpty else { return true }
-        let width = EtcdTransaction.width - Self.restoredAtOnce
+        let width = EtcdTransaction.width - Self.restoreBatchSize
         let transaction = EtcdTransaction(
             conditions: delta.cursors.put.map { .isAbsent(keys.cursor($0.key)) },
             success: EtcdTransaction.grouped(operations, width: width)

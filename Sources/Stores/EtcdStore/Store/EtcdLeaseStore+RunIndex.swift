@@ -26,7 +26,7 @@ extension EtcdLeaseStore {
     /// be read.
     func unindexedChanges() async throws(StoreError) -> RunChanges? {
         let now = try await read([.one(keys.runIndexState)])
-        let state = RunIndexState(now.answers[0])
+        let state = RunIndexState(now.responses[0])
         guard state.isComplete else { return nil }
         return await ifSuccessful { try await runChanges(since: state, through: now.revision) }
     }
@@ -98,13 +98,13 @@ extension EtcdLeaseStore {
     }
 
     func runRecord(_ entry: KeyEntry) throws(StoreError) -> RunRecord {
-        try reading("a run") { () throws(UnreadableValue) in
+        try decoding("a run") { () throws(UnreadableValue) in
             try StoredRun(try keys.runID(of: entry.key), entry.value).record
         }
     }
 
     private func runID(_ entry: KeyEntry, under prefix: EtcdKey) throws(StoreError) -> RunID {
-        try reading("the key of a run") { () throws(UnreadableValue) in
+        try decoding("the key of a run") { () throws(UnreadableValue) in
             try keys.runID(entry.key.bytes.dropFirst(prefix.bytes.count))
         }
     }

@@ -15,11 +15,11 @@ extension EtcdLeaseStore {
             let reading = try await read([
                 .one(keys.node(node.name)), .one(keys.sessionCount), .one(keys.accepting),
             ])
-            guard reading.answers[2].entries.isEmpty else {
+            guard reading.responses[2].entries.isEmpty else {
                 throw .unavailable("the store's restored history is just being accepted")
             }
-            if let entry = reading.answers[0].entries.first {
-                let view = try await view(ofLiving: entry, at: reading.revision)
+            if let entry = reading.responses[0].entries.first {
+                let view = try await view(ofLive: entry, at: reading.revision)
                 // The session is ours if an earlier attempt of this call was applied but its
                 // response was lost.
                 if let (view, value) = view {
@@ -27,7 +27,7 @@ extension EtcdLeaseStore {
                     throw .nodeNameInUse(view)
                 }
             }
-            let count = try counted(reading.answers[1].entries.first) + 1
+            let count = try decodeCount(reading.responses[1].entries.first) + 1
             let session = SessionID(count)
             let value = SessionValue(
                 node: node,
@@ -39,11 +39,11 @@ extension EtcdLeaseStore {
                     .isAbsent(keys.node(node.name)), .isAbsent(keys.accepting),
                     .modified(
                         keys.sessionCount,
-                        at: reading.answers[1].entries.first?.modified ?? 0
+                        at: reading.responses[1].entries.first?.modified ?? 0
                     ),
                 ],
                 success: [
-                    .put(keys.living(session), value.bytes),
+                    .put(keys.liveSession(session), value.bytes),
                     .put(keys.node(node.name), Array(hexText(session).utf8)),
                     .put(keys.sessionCount, countBytes(count)),
                 ]
@@ -53,12 +53,12 @@ extension EtcdLeaseStore {
                 return session
             }
             rounds += 1
-            try await rest(rounds, "a session for \(node.name)")
+            try await backOff(rounds, "a session for \(node.name)")
         }
     }
 
     func hexText(_ session: SessionID) -> String {
-        keys.lastPart(keys.living(session))
+        keys.lastPart(keys.liveSession(session))
     }
 
     func countBytes(_ count: Int64) -> [UInt8] {
@@ -67,9 +67,9 @@ extension EtcdLeaseStore {
         return writer.bytes
     }
 
-    func counted(_ entry: KeyEntry?) throws(StoreError) -> Int64 {
+    func decodeCount(_ entry: KeyEntry?) throws(StoreError) -> Int64 {
         guard let entry else { return 0 }
-        return try reading("the count of sessions") { () throws(UnreadableValue) in
+        return try decoding("the count of sessions") { () throws(UnreadableValue) in
             var reader = CompactReader(entry.value)
             return try reader.number()
         }
@@ -77,40 +77,40 @@ extension EtcdLeaseStore {
 
     /// The session that holds a node name, or `nil` if it has since ended.
     private func view(
-        ofLiving name: KeyEntry,
+        ofLive name: KeyEntry,
         at revision: Int64
     ) async throws(StoreError) -> (SessionView, SessionValue)? {
-        let id = try reading("the session of \(name.key)") { () throws(UnreadableValue) in
+        let id = try decoding("the session of \(name.key)") { () throws(UnreadableValue) in
             let text = "/" + String(decoding: name.value, as: UTF8.self)
             return SessionID(try keys.lastNumber(EtcdKey(text)))
         }
         let reading = try await read(
-            [.one(keys.living(id)), .all(under: keys.open(by: id), .countOnly)],
+            [.one(keys.liveSession(id)), .all(under: keys.open(by: id), .countOnly)],
             at: revision
         )
-        guard let entry = reading.answers[0].entries.first else { return nil }
-        let value = try self.reading("session \(id)") { () throws(UnreadableValue) in
+        guard let entry = reading.responses[0].entries.first else { return nil }
+        let value = try self.decoding("session \(id)") { () throws(UnreadableValue) in
             try SessionValue(entry.value)
         }
-        let open = Int(reading.answers[1].count)
+        let open = Int(reading.responses[1].count)
         return (value.view(id, beat: Beat(entry.version - 1), openRuns: open), value)
     }
 
     package func sessions() async throws(StoreError) -> [SessionView] {
         try await ready()
         var entries: [KeyEntry] = []
-        let revision = try await pages(under: keys.living) { page throws(StoreError) in
+        let revision = try await pages(under: keys.liveSession) { page throws(StoreError) in
             entries += page
             return true
         }
-        try await pages(under: keys.dead, at: revision) { page throws(StoreError) in
+        try await pages(under: keys.deadSession, at: revision) { page throws(StoreError) in
             entries += page
             return true
         }
         var found: [(id: SessionID, value: SessionValue, beat: Beat)] = []
         for entry in entries {
             found.append(
-                try reading("a session") { () throws(UnreadableValue) in
+                try decoding("a session") { () throws(UnreadableValue) in
                     (
                         SessionID(try keys.lastNumber(entry.key)), try SessionValue(entry.value),
                         Beat(entry.version - 1)
@@ -121,7 +121,7 @@ extension EtcdLeaseStore {
         let counts = try await read(
             found.map { .all(under: keys.open(by: $0.id), .countOnly) },
             at: revision
-        ).answers.map { Int($0.count) }
+        ).responses.map { Int($0.count) }
         return zip(found, counts).map { $0.value.view($0.id, beat: $0.beat, openRuns: $1) }
             .sorted { $0.id < $1.id }
     }
@@ -129,25 +129,25 @@ extension EtcdLeaseStore {
     package func expire(_ session: SessionID, observed: Beat) async throws(StoreError) -> Bool {
         try await ready()
         let nonce = random.next()
-        let reading = try await read([.one(keys.living(session))])
-        guard let entry = reading.answers[0].entries.first,
+        let reading = try await read([.one(keys.liveSession(session))])
+        guard let entry = reading.responses[0].entries.first,
             entry.version == observed.rawValue + 1
         else { return false }
-        let value = try self.reading("session \(session)") { () throws(UnreadableValue) in
+        let value = try self.decoding("session \(session)") { () throws(UnreadableValue) in
             try SessionValue(entry.value)
         }
         let transaction = EtcdTransaction(
-            conditions: [.version(keys.living(session), entry.version)],
+            conditions: [.version(keys.liveSession(session), entry.version)],
             success: end(session, value, beat: observed, at: gateway.clock, nonce: nonce),
-            failure: [.read(.one(keys.dead(session)))]
+            failure: [.read(.one(keys.deadSession(session)))]
         )
-        let answer = try await send(transaction)
-        guard !answer.isSuccess, let dead = answer.ranges.first?.entries.first else {
-            return answer.isSuccess
+        let response = try await send(transaction)
+        guard !response.isSuccess, let dead = response.ranges.first?.entries.first else {
+            return response.isSuccess
         }
         // The expiry may be ours: libcurl resends when a reused connection breaks before any
         // response.
-        return try self.reading("session \(session)") { () throws(UnreadableValue) in
+        return try self.decoding("session \(session)") { () throws(UnreadableValue) in
             try SessionValue(dead.value).end?.nonce == nonce
         }
     }
@@ -164,8 +164,8 @@ extension EtcdLeaseStore {
         var ended = value
         ended.end = SessionValue.End(beat: beat, at: now, nonce: nonce)
         return [
-            .delete(keys.living(session)), .delete(keys.node(value.node.name)),
-            .put(keys.dead(session), ended.bytes),
+            .delete(keys.liveSession(session)), .delete(keys.node(value.node.name)),
+            .put(keys.deadSession(session), ended.bytes),
         ]
     }
 }

@@ -8,24 +8,24 @@ extension EtcdLeaseStore {
         try await ready()
         let entries: [KeyEntry]
         switch query {
-        case .marked(let mark):
-            entries = try await read([.all(under: keys.timers(mark))]).answers[0].entries
+        case .marked(let hash):
+            entries = try await read([.all(under: keys.timers(hash))]).responses[0].entries
         case .all(let after, let limit):
             guard limit > 0 else { return [] }
             let start = after.map { EtcdKey(keys.timer($0).bytes + [0]) }
-            entries = try await read([.all(under: keys.timers, from: start, limit: limit)]).answers[
+            entries = try await read([.all(under: keys.timers, from: start, limit: limit)]).responses[
                 0
             ].entries
         case .page(let job, let state, let after, let limit):
             guard limit > 0 else { return [] }
-            let start = after.map { EtcdKey(keys.place($0, of: job, state).prefixEnd) }
+            let start = after.map { EtcdKey(keys.queueKey($0, of: job, state).prefixEnd) }
             let page = try await read([
-                .all(under: keys.places(of: job, state), from: start, limit: limit, .keysOnly)
+                .all(under: keys.timerQueue(of: job, state), from: start, limit: limit, .keysOnly)
             ])
-            let ranges = try places(page.answers[0], of: job).map {
+            let ranges = try queueEntries(page.responses[0], of: job).map {
                 KeyRange.one(keys.timer($0.id))
             }
-            entries = try await read(ranges, at: page.revision).answers.flatMap(\.entries)
+            entries = try await read(ranges, at: page.revision).responses.flatMap(\.entries)
         }
         return try entries.map(timer)
     }
@@ -33,25 +33,25 @@ extension EtcdLeaseStore {
     package func timerSummary() async throws(StoreError) -> TimerSummary {
         try await ready()
         let listing = try await read([.all(under: keys.timerJobs, .keysOnly)])
-        let jobs = listing.answers[0].entries.map { UID(keys.lastPart($0.key)) }
+        let jobs = listing.responses[0].entries.map { UID(keys.lastPart($0.key)) }
         let ranges = jobs.flatMap { job in
             [KeyRange.all(under: keys.job(job))]
                 + TimerState.allCases.map {
-                    .all(under: keys.places(of: job, $0), limit: 1, .keysOnly)
+                    .all(under: keys.timerQueue(of: job, $0), limit: 1, .keysOnly)
                 }
         }
-        var answers = try await read(ranges, at: listing.revision).answers.makeIterator()
+        var responses = try await read(ranges, at: listing.revision).responses.makeIterator()
         var summary = TimerSummary(at: gateway.clock)
         var slice = slice()
         for job in jobs {
-            try add([job], [answers.next() ?? RangeAnswer()], in: &slice)
+            try add([job], [responses.next() ?? RangeResponse()], in: &slice)
             let cursor = slice.model.jobs[job]?.cursor
             for state in TimerState.allCases {
-                let answer = answers.next() ?? RangeAnswer()
+                let response = responses.next() ?? RangeResponse()
                 summary.add(
-                    Int(answer.count),
+                    Int(response.count),
                     state,
-                    since: try places(answer, of: job).first?.at,
+                    since: try queueEntries(response, of: job).first?.at,
                     of: job,
                     named: cursor?.isDeleted == false ? cursor?.name : nil
                 )
@@ -61,18 +61,18 @@ extension EtcdLeaseStore {
     }
 
     func timer(_ entry: KeyEntry) throws(StoreError) -> TimerRecord {
-        try reading("a timer") { () throws(UnreadableValue) in
+        try decoding("a timer") { () throws(UnreadableValue) in
             try TimerRecord(keys.timerID(entry.key), entry.value)
         }
     }
 
-    func places(
-        _ answer: RangeAnswer,
+    func queueEntries(
+        _ response: RangeResponse,
         of job: UID
     ) throws(StoreError) -> [(id: TimerID, at: Instant)] {
-        try reading("the place of a timer") { () throws(UnreadableValue) in
-            try answer.entries.map { entry throws(UnreadableValue) in
-                try keys.placed(entry.key, of: job)
+        try decoding("the place of a timer") { () throws(UnreadableValue) in
+            try response.entries.map { entry throws(UnreadableValue) in
+                try keys.queueEntry(entry.key, of: job)
             }
         }
     }

@@ -19,7 +19,7 @@ extension EtcdLeaseStore {
         let halves = order.halves
         if halves == nil || order.ids.count <= Self.timersPerWrite {
             do throws(StoreError) {
-                return try await carryOut(order, posting: writes)
+                return try await execute(order, posting: writes)
             } catch {
                 guard case .tooLarge = error, halves != nil else { throw error }
             }
@@ -37,7 +37,7 @@ extension EtcdLeaseStore {
         return outcome
     }
 
-    private func carryOut(
+    private func execute(
         _ order: TimerOrder,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> TimerOutcome {
@@ -91,7 +91,7 @@ extension EtcdLeaseStore {
         if case .purge(let state, _, let most) = order.action {
             ranges.append(
                 .all(
-                    under: keys.places(of: order.job, state),
+                    under: keys.timerQueue(of: order.job, state),
                     limit: max(1, min(most, limit)),
                     .keysOnly
                 )
@@ -99,25 +99,25 @@ extension EtcdLeaseStore {
         }
         if let claim = order.claim {
             ranges += [
-                .one(keys.living(claim.session)),
+                .one(keys.liveSession(claim.session)),
                 .all(under: keys.ledger(RunQuota.prefix), .keysOnly),
                 waitingRange(for: claim, of: order.job, at: now),
             ]
         }
         let reading = try await read(ranges)
-        var answers = reading.answers
+        var responses = reading.responses
         var slice = slice()
         slice.revision = reading.revision
-        try add([order.job], [answers[0]], in: &slice)
-        slice.model.ledger[Acceptance.key] = slice.add(accepted, answers[1])?.value
-        try add(counters: answers[2], in: &slice)
+        try add([order.job], [responses[0]], in: &slice)
+        slice.model.ledger[Acceptance.key] = slice.add(accepted, responses[1])?.value
+        try add(counters: responses[2], in: &slice)
         if let claim = order.claim {
-            try self.reading("a session") { () throws(UnreadableValue) in
-                try slice.add(session: claim.session, answers[3].entries.first)
+            try self.decoding("a session") { () throws(UnreadableValue) in
+                try slice.add(session: claim.session, responses[3].entries.first)
             }
-            try await loadQuotas(answers[4], at: reading.revision, into: &slice)
-            let page = try places(answers[5], of: order.job)
-            var choice = TimerChoice(page, isCut: answers[5].hasMore)
+            try await loadQuotas(responses[4], at: reading.revision, into: &slice)
+            let page = try queueEntries(responses[5], of: order.job)
+            var choice = TimerSelection(page, isTruncated: responses[5].hasMore)
             ids = choice.take(
                 min(limit, claim.limit),
                 for: claim,
@@ -127,28 +127,28 @@ extension EtcdLeaseStore {
             slice.model.timerFacts.ahead = choice.rest
             slice.model.timerFacts.number = reading.revision
         } else if case .purge = order.action {
-            ids = try places(answers[3], of: order.job).map(\.id)
+            ids = try queueEntries(responses[3], of: order.job).map(\.id)
         }
-        answers =
+        responses =
             order.ids.isEmpty
-            ? try await read(ids.map { .one(keys.timer($0)) }, at: reading.revision).answers
-            : Array(answers.dropFirst(3))
-        for (id, answer) in zip(ids, answers) {
-            if let entry = slice.add(keys.timer(id), answer) { slice.model.add(try timer(entry)) }
+            ? try await read(ids.map { .one(keys.timer($0)) }, at: reading.revision).responses
+            : Array(responses.dropFirst(3))
+        for (id, response) in zip(ids, responses) {
+            if let entry = slice.add(keys.timer(id), response) { slice.model.add(try timer(entry)) }
         }
         return (slice, ids)
     }
 
     private func waitingRange(for claim: TimerClaim, of job: UID, at now: Instant) -> KeyRange {
         func key(_ time: Instant) -> EtcdKey {
-            keys.place(TimerPlace(at: time, mark: TimerHash(0)), of: job, .waiting)
+            keys.queueKey(TimerPlace(at: time, mark: TimerHash(0)), of: job, .waiting)
         }
         let end = now.advanced(by: TimerClaim.horizon + .milliseconds(1))
         return KeyRange(
             start: key(min(claim.floor, now)),
             end: key(end).bytes,
             limit: 4 * Self.timersPerWrite,
-            what: .keysOnly
+            content: .keysOnly
         )
     }
 
@@ -159,10 +159,10 @@ extension EtcdLeaseStore {
     ) -> [KeyCondition] {
         var conditions = (ids.map(keys.timer) + [keys.ledger(Acceptance.key)]).map(slice.unchanged)
         conditions.append(
-            .modified(keys.gate(order.job), at: slice.rooms[order.job]?.gateRevision ?? 0)
+            .modified(keys.gate(order.job), at: slice.storedJobs[order.job]?.gateRevision ?? 0)
         )
         guard let claim = order.claim else { return conditions }
-        return conditions + [.exists(keys.living(claim.session))] + slice.quotaConditions(keys)
+        return conditions + [.exists(keys.liveSession(claim.session))] + slice.quotaConditions(keys)
     }
 
     func steps(from before: StoreModel, to after: StoreModel, of job: UID) -> [KeyOperation] {
@@ -172,8 +172,8 @@ extension EtcdLeaseStore {
         for id in changes.removed + changes.put.map(\.key) {
             let timer = after.timers[id]
             steps.append(timer.map { .put(keys.timer(id), $0.bytes) } ?? .delete(keys.timer(id)))
-            let old = before.timers[id].map(keys.place)
-            let new = timer.map(keys.place)
+            let old = before.timers[id].map(keys.queueKey)
+            let new = timer.map(keys.queueKey)
             guard old != new else { continue }
             if let old { steps.append(.delete(old)) }
             if let new { steps.append(.put(new, [])) }
@@ -183,7 +183,7 @@ extension EtcdLeaseStore {
     }
 
     private func forget(ifEmpty job: UID) async throws(StoreError) {
-        let isEmpty = KeyCondition.isEmpty(.all(under: keys.places(of: job)))
+        let isEmpty = KeyCondition.isEmpty(.all(under: keys.timerQueue(of: job)))
         _ = try await send(
             EtcdTransaction(conditions: [isEmpty], success: [.delete(keys.timerJob(job))])
         )
@@ -191,14 +191,14 @@ extension EtcdLeaseStore {
 }
 
 /// Which of the timers at the head of a job's queue a claim reads.
-private struct TimerChoice {
+private struct TimerSelection {
     private var page: [(id: TimerID, at: Instant)]
     /// The time of the page's last timer, if more timers follow the page.
     private let end: Instant?
 
-    init(_ page: [(id: TimerID, at: Instant)], isCut: Bool) {
+    init(_ page: [(id: TimerID, at: Instant)], isTruncated: Bool) {
         self.page = page
-        end = isCut ? page.last?.at : nil
+        end = isTruncated ? page.last?.at : nil
     }
 
     /// Takes the oldest due timers; after a lost race, only those in the claim's lanes, if any.

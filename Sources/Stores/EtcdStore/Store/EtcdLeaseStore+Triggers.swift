@@ -14,13 +14,13 @@ extension EtcdLeaseStore {
         try await ready()
         return try await withTurn("trigger of \(job.name)") { turn throws(StoreError) in
             while true {
-                let places = requestKeys(id)
+                let lookupKeys = requestKeys(id)
                 let object = keys.object(job)
                 let first = try await read(
-                    [.one(object), .one(keys.counters)] + places.map(KeyRange.one)
+                    [.one(object), .one(keys.counters)] + lookupKeys.map(KeyRange.one)
                 )
                 var slice = slice()
-                switch try remembered(places, first.answers[2..<4], in: &slice) {
+                switch try recordedResult(lookupKeys, first.responses[2..<4], in: &slice) {
                 case .trigger(let kept): return kept
                 case .moved(let packed):
                     var reader = PackedReader(packed)
@@ -30,10 +30,10 @@ extension EtcdLeaseStore {
                     throw .incompatible("request \(id) was used for something else before")
                 case nil: break
                 }
-                try add(counters: first.answers[1], in: &slice)
+                try add(counters: first.responses[1], in: &slice)
                 slice.revision = first.revision
-                try reading("\(job)") { () throws(UnreadableValue) in
-                    try slice.add(object: job, at: object, first.answers[0])
+                try decoding("\(job)") { () throws(UnreadableValue) in
+                    try slice.add(object: job, at: object, first.responses[0])
                 }
                 let now = gateway.clock
                 if let record = slice.model.objects[job], !record.isDeleted, job.kind == .job {
@@ -47,8 +47,8 @@ extension EtcdLeaseStore {
                     slice,
                     model,
                     .whole,
-                    if: places.map(slice.unchanged),
-                    with: [.put(places[0], RememberedValue.trigger(trigger).bytes)],
+                    if: lookupKeys.map(slice.unchanged),
+                    with: [.put(lookupKeys[0], RequestOutcomeValue.trigger(trigger).bytes)],
                     in: &turn
                 )
                 if failed == [] { return trigger }
@@ -66,13 +66,13 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let reading = try await read([.all(under: keys.job(uid))], at: revision)
-        try add([uid], reading.answers, in: &slice)
+        try add([uid], reading.responses, in: &slice)
         var wanted = try await openRuns(of: uid, in: slice, at: revision)
         try await pages(under: keys.closed(of: uid), at: revision, size: Self.shortHistory) {
             entries throws(StoreError) in
             for entry in entries {
-                let (id, mark) = try closedRun(entry)
-                if mark.instant >= now { wanted.append(id) }
+                let (id, summary) = try closedRun(entry)
+                if summary.scheduledTime >= now { wanted.append(id) }
             }
             return try mayHaveRuns(since: now, after: entries)
         }
@@ -81,7 +81,7 @@ extension EtcdLeaseStore {
     }
 
     func closedRun(_ entry: KeyEntry) throws(StoreError) -> (RunID, ClosedRunSummary) {
-        try reading("the index of closed runs") { () throws(UnreadableValue) in
+        try decoding("the index of closed runs") { () throws(UnreadableValue) in
             let (_, id) = try keys.jobAndRest(entry.key, under: keys.closed)
             return (try keys.runID(id), try ClosedRunSummary(entry.value))
         }
@@ -95,19 +95,19 @@ extension EtcdLeaseStore {
         return try await withTurn("kill of \(order.run)") { turn throws(StoreError) in
             while true {
                 let first = try await read([.one(keys.run(order.run)), .one(keys.counters)])
-                guard let entry = first.answers[0].entries.first else { return nil }
-                let run = try reading("run \(order.run)") { () throws(UnreadableValue) in
+                guard let entry = first.responses[0].entries.first else { return nil }
+                let run = try decoding("run \(order.run)") { () throws(UnreadableValue) in
                     try StoredRun(order.run, entry.value)
                 }
                 var slice = slice()
-                try add(counters: first.answers[1], in: &slice)
+                try add(counters: first.responses[1], in: &slice)
                 slice.revision = first.revision
                 let uid = run.record.key.job
-                let room = try await read([.all(under: keys.job(uid))], at: first.revision)
-                try add([uid], room.answers, in: &slice)
+                let jobRead = try await read([.all(under: keys.job(uid))], at: first.revision)
+                try add([uid], jobRead.responses, in: &slice)
                 guard slice.model.jobs[uid] != nil else { return run.record }
                 try await load(runs: [order.run], at: first.revision, into: &slice)
-                if (slice.rooms[uid]?.cursor?.waiting ?? 0) > 0 {
+                if (slice.storedJobs[uid]?.cursor?.waiting ?? 0) > 0 {
                     try await load(allWaitingFor: uid, at: first.revision, into: &slice)
                 }
                 var (model, record) = try await decide(on: &slice) { $0.kill(order) }
@@ -127,10 +127,10 @@ extension EtcdLeaseStore {
         let revision = try await loadAllWaiting(into: &slice)
         let due = slice.model.pending.values.lazy.map(\.trigger).filter { $0.notBefore <= now }
         let jobs = Set(due.map(\.key.job)).sorted()
-        let rooms = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
-        for (uid, answer) in zip(jobs, rooms.answers) {
-            try reading("job \(uid)") { () throws(UnreadableValue) in
-                try slice.add(job: uid, answer)
+        let jobReads = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
+        for (uid, response) in zip(jobs, jobReads.responses) {
+            try decoding("job \(uid)") { () throws(UnreadableValue) in
+                try slice.add(job: uid, response)
             }
         }
         return slice.model.triggerOutlook(perJob: bounded(limit), at: now)
@@ -142,26 +142,26 @@ extension EtcdLeaseStore {
         at revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
-        var places: [EtcdKey] = []
+        var lookupKeys: [EtcdKey] = []
         var jobs: Set<UID> = []
         for entry in entries {
             let uid = UID(String(decoding: entry.value, as: UTF8.self))
-            let id = try reading("the index of triggers") { () throws(UnreadableValue) in
+            let id = try decoding("the index of triggers") { () throws(UnreadableValue) in
                 TriggerID(try keys.lastNumber(entry.key))
             }
-            places.append(keys.waiting(id, of: uid))
-            if slice.rooms[uid] == nil { jobs.insert(uid) }
+            lookupKeys.append(keys.waiting(id, of: uid))
+            if slice.storedJobs[uid] == nil { jobs.insert(uid) }
         }
         let order = jobs.sorted()
-        let rooms = order.map { KeyRange.all(under: keys.job($0)) }
-        let answers = try await read(rooms + places.map(KeyRange.one), at: revision).answers
-        for (uid, answer) in zip(order, answers) {
-            try reading("job \(uid)") { () throws(UnreadableValue) in
-                try slice.add(job: uid, answer)
+        let jobReads = order.map { KeyRange.all(under: keys.job($0)) }
+        let responses = try await read(jobReads + lookupKeys.map(KeyRange.one), at: revision).responses
+        for (uid, response) in zip(order, responses) {
+            try decoding("job \(uid)") { () throws(UnreadableValue) in
+                try slice.add(job: uid, response)
             }
         }
-        for answer in answers[rooms.count...] {
-            if let entry = answer.entries.first { try add(waiting: entry, in: &slice) }
+        for response in responses[jobReads.count...] {
+            if let entry = response.entries.first { try add(waiting: entry, in: &slice) }
         }
     }
 
@@ -169,7 +169,7 @@ extension EtcdLeaseStore {
         try await ready()
         var slice = slice()
         let reading = try await read([.all(under: keys.job(job))])
-        try add([job], reading.answers, in: &slice)
+        try add([job], reading.responses, in: &slice)
         try await load(allWaitingFor: job, at: reading.revision, into: &slice)
         return slice.model.pending.values.map(\.trigger)
             .sorted { ($0.key.instant, $0.id) < ($1.key.instant, $1.id) }
@@ -187,10 +187,10 @@ extension EtcdLeaseStore {
         while true {
             let page = try await read([range], at: revision)
             revision = page.revision
-            let entries = page.answers[0].entries
+            let entries = page.responses[0].entries
             try await load(due: entries, at: revision, into: &slice)
             let found = slice.model.waitingTriggers(in: tenant, limit: limit)
-            guard found.count < limit, page.answers[0].hasMore, let last = entries.last else {
+            guard found.count < limit, page.responses[0].hasMore, let last = entries.last else {
                 return found
             }
             range.start = EtcdKey(last.key.bytes + [0])
@@ -207,8 +207,8 @@ extension EtcdLeaseStore {
             while true {
                 let first = try await read([.all(under: keys.job(job)), .one(keys.counters)])
                 var slice = slice()
-                try add([job], [first.answers[0]], in: &slice)
-                try add(counters: first.answers[1], in: &slice)
+                try add([job], [first.responses[0]], in: &slice)
+                try add(counters: first.responses[1], in: &slice)
                 slice.revision = first.revision
                 guard slice.model.jobs[job] != nil else { return nil }
                 try await load(allWaitingFor: job, at: first.revision, into: &slice)

@@ -21,7 +21,7 @@ package actor EtcdLeaseStore: LeaseStore {
     let settings: EtcdSettings
     let keys: StoreKeys
     let gateway: EtcdGateway
-    let reach = StoreReach()
+    let reachability = StoreReachability()
     var cache = JobCache()
     var identity: IdentityValue?
     var random = SeededGenerator(seed: SecureRandom.seed())
@@ -30,15 +30,15 @@ package actor EtcdLeaseStore: LeaseStore {
     /// ones.
     var knownRunChanges: RunChanges?
     var backlogs = Backlogs()
-    var triggerNumbers = TriggerNumbers()
+    var triggerIDs = TriggerIDBlock()
     private let renewals: EtcdRenewals
 
     /// Creates a store that connects on its first call.
     package init(_ settings: EtcdSettings) {
         self.settings = settings
         keys = StoreKeys(prefix: settings.prefix)
-        gateway = EtcdGateway(settings, callLimit: settings.callLimit)
-        renewals = EtcdRenewals(settings, keys, reach)
+        gateway = EtcdGateway(settings, callTimeout: settings.callTimeout)
+        renewals = EtcdRenewals(settings, keys, reachability)
     }
 
     package nonisolated func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
@@ -46,11 +46,11 @@ package actor EtcdLeaseStore: LeaseStore {
     }
 
     /// Discards all cached state, so that the store is read afresh after an outage.
-    func lookAgain() {
-        gateway.forgetHistory()
-        renewals.forgetHistory()
+    func resetCaches() {
+        gateway.resetRevision()
+        renewals.resetRevision()
         cache.forgetAll()
-        triggerNumbers = TriggerNumbers()
+        triggerIDs = TriggerIDBlock()
         identity = nil
         knownRunChanges = nil
     }
@@ -58,14 +58,14 @@ package actor EtcdLeaseStore: LeaseStore {
     // MARK: Reading
 
     /// Some ranges as they were at one revision.
-    struct Reading {
-        var answers: [RangeAnswer]
+    struct ReadResult {
+        var responses: [RangeResponse]
         let revision: Int64
     }
 
     /// Reads `ranges` at a single revision: `revision`, or the latest if that is 0.
-    func read(_ ranges: [KeyRange], at revision: Int64 = 0) async throws(StoreError) -> Reading {
-        var answers: [RangeAnswer] = []
+    func read(_ ranges: [KeyRange], at revision: Int64 = 0) async throws(StoreError) -> ReadResult {
+        var responses: [RangeResponse] = []
         var revision = revision
         for start in stride(from: 0, to: ranges.count, by: Self.rangesPerRead) {
             try ReadRequest.check()
@@ -74,14 +74,14 @@ package actor EtcdLeaseStore: LeaseStore {
                 range.revision = revision
                 return KeyOperation.read(range)
             }
-            let answer = try await send(EtcdTransaction(success: steps))
-            guard answer.ranges.count == steps.count else {
-                throw .unavailable("etcd answered \(answer.ranges.count) of \(steps.count) reads")
+            let response = try await send(EtcdTransaction(success: steps))
+            guard response.ranges.count == steps.count else {
+                throw .unavailable("etcd answered \(response.ranges.count) of \(steps.count) reads")
             }
-            answers += answer.ranges
-            if revision == 0 { revision = answer.header.revision ?? 0 }
+            responses += response.ranges
+            if revision == 0 { revision = response.header.revision ?? 0 }
         }
-        return Reading(answers: answers, revision: revision)
+        return ReadResult(responses: responses, revision: revision)
     }
 
     private static let rangesPerRead = 120
@@ -102,20 +102,20 @@ package actor EtcdLeaseStore: LeaseStore {
         range.revision = revision
         while true {
             try ReadRequest.check()
-            let answer: RangeAnswer
+            let response: RangeResponse
             let found: Int64
             do throws(GatewayError) {
-                (answer, found) = try await gateway.read(range)
+                (response, found) = try await gateway.read(range)
             } catch {
-                if case .answerTooLarge = error, range.limit > 1 {
+                if case .responseTooLarge = error, range.limit > 1 {
                     range.limit = max(1, range.limit / 4)
                     continue
                 }
-                throw reach.failed(error)
+                throw reachability.recordFailure(error)
             }
             if range.revision == 0 { range.revision = found }
-            let wantsMore = try await page(answer.entries)
-            guard wantsMore, answer.hasMore, let last = answer.entries.last else {
+            let wantsMore = try await page(response.entries)
+            guard wantsMore, response.hasMore, let last = response.entries.last else {
                 return range.revision
             }
             range.start = EtcdKey(last.key.bytes + [0])
@@ -126,17 +126,17 @@ package actor EtcdLeaseStore: LeaseStore {
 
     /// Carries out `transaction`; its outcome is certain unless this throws
     /// ``StoreError/unknown(_:)``.
-    func send(_ transaction: EtcdTransaction) async throws(StoreError) -> TransactionAnswer {
+    func send(_ transaction: EtcdTransaction) async throws(StoreError) -> TransactionResponse {
         do throws(GatewayError) {
             return try await gateway.transact(transaction)
         } catch .noSuchKey {
             // One of the transaction's `assertions` failed.
-            return TransactionAnswer()
+            return TransactionResponse()
         } catch .full(let why) {
-            let isDone = await isDone(transaction)
-            throw reach.failed(isDone ? .lost(why) : .full(why))
+            let wasApplied = await wasApplied(transaction)
+            throw reachability.recordFailure(wasApplied ? .lost(why) : .full(why))
         } catch {
-            throw reach.failed(error)
+            throw reachability.recordFailure(error)
         }
     }
 
@@ -144,11 +144,11 @@ package actor EtcdLeaseStore: LeaseStore {
     /// applied.
     ///
     /// - Returns: The results of the reads among `steps`.
-    func sendAside(_ steps: [KeyOperation]) async throws(StoreError) -> [RangeAnswer] {
+    func sendPreparation(_ steps: [KeyOperation]) async throws(StoreError) -> [RangeResponse] {
         do throws(GatewayError) {
             return try await gateway.transact(EtcdTransaction(success: steps)).ranges
         } catch {
-            throw reach.failed(error.ofRead)
+            throw reachability.recordFailure(error.asReadError)
         }
     }
 
@@ -156,34 +156,34 @@ package actor EtcdLeaseStore: LeaseStore {
     ///
     /// etcd checks its quota, applies the transaction regardless, and then reports that it is out
     /// of space (`quotaApplierV3.Txn`, 3.4 to 3.6). Only later transactions are actually rejected.
-    private func isDone(_ transaction: EtcdTransaction) async -> Bool {
+    private func wasApplied(_ transaction: EtcdTransaction) async -> Bool {
         let puts = transaction.puts.prefix(Self.rangesPerRead)
         guard !puts.isEmpty else { return false }
         let reads = EtcdTransaction(success: puts.map { .read(.one($0.key)) })
-        guard let answer = await ifSuccessful({ try await gateway.transact(reads) }) else {
+        guard let response = await ifSuccessful({ try await gateway.transact(reads) }) else {
             return true
         }
-        return zip(puts, answer.ranges).contains { put, range in
+        return zip(puts, response.ranges).contains { put, range in
             range.entries.first?.value == put.value
         }
     }
 
     /// Waits before retrying after a conflict, with randomized exponential backoff.
-    func rest(_ attempt: Int, _ what: String) async throws(StoreError) {
-        try check(attempt, what)
+    func backOff(_ attempt: Int, _ what: String) async throws(StoreError) {
+        try checkAttempts(attempt, what)
         let bound = Int64(min(200, 2 << min(attempt, 7)))
         await Task.pause(for: .milliseconds(Int64.random(in: 0...bound, using: &random)))
     }
 
     /// Throws once the number of conflicts reaches the attempt limit.
-    func check(_ attempt: Int, _ what: String) throws(StoreError) {
+    func checkAttempts(_ attempt: Int, _ what: String) throws(StoreError) {
         guard attempt < settings.attemptLimit else {
             throw .unavailable("\(what): others were faster \(attempt) times; try again later")
         }
     }
 
     /// Runs `read` to decode stored bytes, and reports a failure as store corruption.
-    func reading<Value>(
+    func decoding<Value>(
         _ what: @autoclosure () -> String,
         _ read: () throws(UnreadableValue) -> Value
     ) throws(StoreError) -> Value {
@@ -205,21 +205,22 @@ package actor EtcdLeaseStore: LeaseStore {
 }
 
 /// Tracks whether etcd has been unavailable since it was last identified; shared with renewals.
-final class StoreReach: Sendable {
-    private let lost = Mutex<String?>(nil)
+final class StoreReachability: Sendable {
+    private let outageReason = Mutex<String?>(nil)
 
     /// Throws if the store must be identified again before it is used.
     func check() throws(StoreError) {
-        if let why = lost.withLock({ $0 }) {
+        if let why = outageReason.withLock({ $0 }) {
             throw .unavailable("etcd has to be looked at first, since it was away: \(why)")
         }
     }
 
-    /// Converts `error`, and makes ``check()`` throw from now on if the store was unreachable.
-    func failed(_ error: GatewayError) -> StoreError {
+    /// Converts `error`, and makes ``checkAttempts()`` throw from now on if the store was
+    /// unreachable.
+    func recordFailure(_ error: GatewayError) -> StoreError {
         let error = StoreError(error)
         switch error {
-        case .unavailable(let why), .unknown(let why): lost.withLock { $0 = why }
+        case .unavailable(let why), .unknown(let why): outageReason.withLock { $0 = why }
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
             .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
             .ledgerChanged:
@@ -228,7 +229,7 @@ final class StoreReach: Sendable {
         return error
     }
 
-    func restore() {
-        lost.withLock { $0 = nil }
+    func markReachable() {
+        outageReason.withLock { $0 = nil }
     }
 }

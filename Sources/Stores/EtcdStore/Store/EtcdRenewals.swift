@@ -8,13 +8,13 @@ internal import Vocabulary
 actor EtcdRenewals {
     private let keys: StoreKeys
     private let gateway: EtcdGateway
-    private let reach: StoreReach
+    private let reachability: StoreReachability
     private let loop: EventLoop
 
-    init(_ settings: EtcdSettings, _ keys: StoreKeys, _ reach: StoreReach) {
+    init(_ settings: EtcdSettings, _ keys: StoreKeys, _ reachability: StoreReachability) {
         self.keys = keys
-        self.reach = reach
-        gateway = EtcdGateway(settings, callLimit: settings.callLimit / 2)
+        self.reachability = reachability
+        gateway = EtcdGateway(settings, callTimeout: settings.callTimeout / 2)
         loop = EventLoop(name: "store-renewals")
     }
 
@@ -26,42 +26,42 @@ actor EtcdRenewals {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    nonisolated func forgetHistory() {
-        gateway.forgetHistory()
+    nonisolated func resetRevision() {
+        gateway.resetRevision()
     }
 
     /// Renews `session` in one request that conflicts with no other call.
     ///
     /// Rewriting the session's key raises its version, which is the beat.
     func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
-        try reach.check()
-        let answer: TransactionAnswer
+        try reachability.check()
+        let response: TransactionResponse
         do throws(GatewayError) {
-            answer = try await gateway.transact(
+            response = try await gateway.transact(
                 EtcdTransaction(
-                    conditions: [.exists(keys.living(session))],
+                    conditions: [.exists(keys.liveSession(session))],
                     success: [
-                        .touch(keys.living(session)),
+                        .touch(keys.liveSession(session)),
                         .read(
-                            KeyRange(start: keys.living(session), what: .keysOnly)
+                            KeyRange(start: keys.liveSession(session), content: .keysOnly)
                         ),
                         .read(.one(keys.head)), .read(.all(under: keys.kills(for: session))),
                     ]
                 )
             )
         } catch {
-            throw reach.failed(error)
+            throw reachability.recordFailure(error)
         }
-        guard answer.isSuccess else { throw .sessionLost }
+        guard response.isSuccess else { throw .sessionLost }
         do throws(UnreadableValue) {
-            return try renewal(answer)
+            return try renewal(response)
         } catch {
             throw .corrupt("etcd: what a renewal of \(session) reads makes no sense")
         }
     }
 
-    private func renewal(_ answer: TransactionAnswer) throws(UnreadableValue) -> Renewal {
-        let ranges = answer.ranges
+    private func renewal(_ response: TransactionResponse) throws(UnreadableValue) -> Renewal {
+        let ranges = response.ranges
         guard ranges.count == 3, let session = ranges[0].entries.first else {
             throw UnreadableValue()
         }
@@ -75,7 +75,7 @@ actor EtcdRenewals {
         return Renewal(
             beat: Beat(session.version - 1),
             head: head ?? .start,
-            writes: answer.header.revision ?? 0,
+            writes: response.header.revision ?? 0,
             kills: orders
         )
     }

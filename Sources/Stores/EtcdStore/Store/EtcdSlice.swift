@@ -14,7 +14,7 @@ struct EtcdSlice {
     }
 
     var model: StoreModel
-    var rooms: [UID: StoredJob] = [:]
+    var storedJobs: [UID: StoredJob] = [:]
     var sessions: [SessionID: SessionValue] = [:]
     /// The revision at which the counters were read.
     var revision: Int64 = 0
@@ -31,7 +31,7 @@ struct EtcdSlice {
         model = StoreModel(
             storeID: storeID,
             tolerance: settings.tolerance,
-            requestMemory: settings.requestMemory
+            requestMemory: settings.requestRetention
         )
         model.facts = SliceFacts()
     }
@@ -47,22 +47,22 @@ struct EtcdSlice {
 extension EtcdSlice {
     /// Records the revision of `key`, and returns its entry if it exists.
     @discardableResult
-    mutating func add(_ key: EtcdKey, _ answer: RangeAnswer) -> KeyEntry? {
-        let entry = answer.entries.first
+    mutating func add(_ key: EtcdKey, _ response: RangeResponse) -> KeyEntry? {
+        let entry = response.entries.first
         revisions[key] = entry?.modified ?? 0
         return entry
     }
 
-    mutating func add(head key: EtcdKey, _ answer: RangeAnswer) throws(UnreadableValue) {
-        if let entry = add(key, answer) { head = try HeadValue(entry.value) }
+    mutating func add(head key: EtcdKey, _ response: RangeResponse) throws(UnreadableValue) {
+        if let entry = add(key, response) { head = try HeadValue(entry.value) }
         model.epoch = head.epoch
         model.head = head.head
-        model.floor = head.floor
+        model.floor = head.prunedThrough
         model.counters.fenceFloor = head.fenceFloor
     }
 
-    mutating func add(counters key: EtcdKey, _ answer: RangeAnswer) throws(UnreadableValue) {
-        if let entry = add(key, answer) { counters = try CounterValue(entry.value) }
+    mutating func add(counters key: EtcdKey, _ response: RangeResponse) throws(UnreadableValue) {
+        if let entry = add(key, response) { counters = try CounterValue(entry.value) }
         model.counters.triggerPulse = counters.triggerPulse
         model.counters.killPulse = counters.killPulse
     }
@@ -80,26 +80,26 @@ extension EtcdSlice {
     }
 
     /// Adds a job from the result of a range read over its two keys.
-    mutating func add(job uid: UID, _ answer: RangeAnswer) throws(UnreadableValue) {
-        var room = StoredJob()
-        for entry in answer.entries {
+    mutating func add(job uid: UID, _ response: RangeResponse) throws(UnreadableValue) {
+        var stored = StoredJob()
+        for entry in response.entries {
             switch entry.key.bytes.last {
             case UInt8(ascii: "c"):
-                room.cursor = try CursorValue(entry.value)
-                room.cursorRevision = entry.modified
+                stored.cursor = try CursorValue(entry.value)
+                stored.cursorRevision = entry.modified
             case UInt8(ascii: "g"):
-                room.gate = try GateValue(entry.value)
-                room.gateRevision = entry.modified
+                stored.gate = try GateValue(entry.value)
+                stored.gateRevision = entry.modified
             case _: throw UnreadableValue()
             }
         }
-        add(room, of: uid)
+        add(stored, of: uid)
     }
 
     /// Adds a job without its runs.
-    mutating func add(_ room: StoredJob, of uid: UID) {
-        rooms[uid] = room
-        guard let gate = room.gate, let cursor = room.cursor else { return }
+    mutating func add(_ stored: StoredJob, of uid: UID) {
+        storedJobs[uid] = stored
+        guard let gate = stored.gate, let cursor = stored.cursor else { return }
         model.add(JobCursor(uid, gate, cursor))
     }
 
@@ -116,9 +116,9 @@ extension EtcdSlice {
 
     mutating func add(
         object key: ObjectKey,
-        at place: EtcdKey,
-        _ answer: RangeAnswer
+        at etcdKey: EtcdKey,
+        _ response: RangeResponse
     ) throws(UnreadableValue) {
-        if let entry = add(place, answer) { model.objects[key] = try ObjectRecord(entry.value) }
+        if let entry = add(etcdKey, response) { model.objects[key] = try ObjectRecord(entry.value) }
     }
 }

@@ -42,8 +42,8 @@ extension EtcdSlice {
     /// The conditions that a job is unchanged since it was read.
     func unchanged(job uid: UID, _ keys: StoreKeys) -> [KeyCondition] {
         [
-            .modified(keys.cursor(uid), at: rooms[uid]?.cursorRevision ?? 0),
-            .modified(keys.gate(uid), at: rooms[uid]?.gateRevision ?? 0),
+            .modified(keys.cursor(uid), at: storedJobs[uid]?.cursorRevision ?? 0),
+            .modified(keys.gate(uid), at: storedJobs[uid]?.gateRevision ?? 0),
         ]
     }
 }
@@ -59,19 +59,19 @@ extension EtcdTransaction {
     mutating func add(_ writes: [GroupWrite], _ keys: StoreKeys) {
         if writes.count == 1, conditions.count + writes[0].conditions.count <= Self.width / 2 {
             conditions += writes[0].conditions
-            let room = Self.width - max(conditions.count, success.count + 1)
-            return success.append(Self.step(writes[0].operations, width: room))
+            let remaining = Self.width - max(conditions.count, success.count + 1)
+            return success.append(Self.step(writes[0].operations, width: remaining))
         }
-        let room = Self.width - max(conditions.count, success.count + 1 + writes.count)
+        let remaining = Self.width - max(conditions.count, success.count + 1 + writes.count)
         var required: [KeyCondition] = []
         let steps = writes.map { write -> KeyOperation in
-            if writes.count > 1, max(write.conditions.count, write.operations.count) <= room {
+            if writes.count > 1, max(write.conditions.count, write.operations.count) <= remaining {
                 return .nested(Self(conditions: write.conditions, success: write.operations))
             }
             required += write.conditions
-            return Self.step(write.operations, width: room)
+            return Self.step(write.operations, width: remaining)
         }
-        if !required.isEmpty { success.append(Self.assertions(required, width: room, keys)) }
+        if !required.isEmpty { success.append(Self.assertions(required, width: remaining, keys)) }
         success += steps
     }
 
@@ -92,7 +92,7 @@ extension EtcdTransaction {
             KeyOperation.nested(
                 Self(
                     conditions: Array(conditions[start...].prefix(assertionSize)),
-                    failure: [.touch(keys.nothing(start))]
+                    failure: [.touch(keys.absent(start))]
                 )
             )
         }

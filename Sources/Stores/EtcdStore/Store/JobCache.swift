@@ -14,62 +14,62 @@ struct JobCache {
         let revision: Int64
     }
 
-    private struct Known {
-        var room: EtcdSlice.StoredJob
+    private struct CachedJob {
+        var stored: EtcdSlice.StoredJob
         /// A generation number that changes when another process has written the job.
-        var lineage: Int
+        var generation: Int
     }
 
-    private struct KnownRun {
+    private struct CachedRun {
         let run: StoredRun
-        /// The job's `lineage` at the time this run was cached.
-        let lineage: Int
+        /// The job's `generation` at the time this run was cached.
+        let generation: Int
     }
 
     /// The maximum number of cached jobs, and of cached runs.
     private static let limit = 50_000
 
-    private var jobs: [UID: Known] = [:]
-    private var runs: [RunID: KnownRun] = [:]
-    private var lineages = 0
+    private var jobs: [UID: CachedJob] = [:]
+    private var runs: [RunID: CachedRun] = [:]
+    private var lastGeneration = 0
     private(set) var calendars: [EtcdKey: Calendar] = [:]
     var sessions: [SessionID: SessionValue] = [:]
     /// The quota keys that existed at the last read.
     var quotas: Set<String> = []
 
-    subscript(uid: UID) -> EtcdSlice.StoredJob? { jobs[uid]?.room }
+    subscript(uid: UID) -> EtcdSlice.StoredJob? { jobs[uid]?.stored }
 
     /// An open run that this process wrote, with its job, unless another has written the job since.
     subscript(run: RunID) -> (run: StoredRun, room: EtcdSlice.StoredJob)? {
         guard let known = runs[run], let job = jobs[known.run.record.key.job],
-            job.lineage == known.lineage
+            job.generation == known.generation
         else { return nil }
-        return (known.run, job.room)
+        return (known.run, job.stored)
     }
 
     /// Caches a job that was read.
-    mutating func remember(_ room: EtcdSlice.StoredJob, of uid: UID) {
-        guard room.gate != nil, room.cursor != nil else {
+    mutating func remember(_ stored: EtcdSlice.StoredJob, of uid: UID) {
+        guard stored.gate != nil, stored.cursor != nil else {
             jobs[uid] = nil
             return
         }
-        if jobs[uid]?.room.cursorRevision == room.cursorRevision {
-            jobs[uid]?.room = room
+        if jobs[uid]?.stored.cursorRevision == stored.cursorRevision {
+            jobs[uid]?.stored = stored
         } else {
-            begin(room, of: uid)
+            begin(stored, of: uid)
         }
     }
 
-    private mutating func begin(_ room: EtcdSlice.StoredJob, of uid: UID) {
+    private mutating func begin(_ stored: EtcdSlice.StoredJob, of uid: UID) {
         if jobs.count >= Self.limit { jobs = [:] }
-        lineages += 1
-        jobs[uid] = Known(room: room, lineage: lineages)
+        lastGeneration += 1
+        jobs[uid] = CachedJob(stored: stored, generation: lastGeneration)
     }
 
     /// Caches the successful writes among `jobs`, and returns the jobs that had a conflict.
     mutating func remember(
         _ jobs: [JobWrite],
-        _ steps: ArraySlice<OperationAnswer>,
+        _ steps: ArraySlice<OperationResponse>,
         at revision: Int64
     ) -> Set<UID> {
         var lost: Set<UID> = []
@@ -86,16 +86,16 @@ struct JobCache {
 
     /// Caches a job that was written at `revision` with no other write in between.
     private mutating func remember(_ write: JobWrite, at revision: Int64) {
-        var room = write.after
-        room.cursorRevision = revision
+        var stored = write.after
+        stored.cursorRevision = revision
         if jobs[write.job] == nil {
-            begin(room, of: write.job)
+            begin(stored, of: write.job)
         } else {
-            jobs[write.job]?.room = room
+            jobs[write.job]?.stored = stored
         }
-        guard let lineage = jobs[write.job]?.lineage else { return }
+        guard let generation = jobs[write.job]?.generation else { return }
         if runs.count >= Self.limit { runs = [:] }
-        for run in write.opened { runs[run.record.id] = KnownRun(run: run, lineage: lineage) }
+        for run in write.opened { runs[run.record.id] = CachedRun(run: run, generation: generation) }
         for run in write.closed { runs[run] = nil }
     }
 

@@ -30,26 +30,26 @@ struct JobWrite {
 extension EtcdSlice {
     /// Splits `delta` into one write per affected job, ordered by uid.
     func jobWrites(_ delta: StoreDelta, to after: StoreModel, _ keys: StoreKeys) -> [JobWrite] {
-        var parts: [UID: JobPart] = [:]
-        for cursor in delta.cursors.put { parts[cursor.key, default: JobPart()].isMoved = true }
+        var parts: [UID: JobDelta] = [:]
+        for cursor in delta.cursors.put { parts[cursor.key, default: JobDelta()].isMoved = true }
         for run in delta.runs.put {
-            parts[run.value.record.key.job, default: JobPart()].runs.append(run)
+            parts[run.value.record.key.job, default: JobDelta()].runs.append(run)
         }
         for trigger in delta.triggers.put {
-            parts[trigger.value.trigger.key.job, default: JobPart()].added.append(trigger.value)
+            parts[trigger.value.trigger.key.job, default: JobDelta()].added.append(trigger.value)
         }
         for id in delta.triggers.removed {
             guard let gone = model.pending[id] else { continue }
-            parts[gone.trigger.key.job, default: JobPart()].removed.append(gone)
+            parts[gone.trigger.key.job, default: JobDelta()].removed.append(gone)
         }
-        for skip in delta.skips { parts[skip.job, default: JobPart()].skips.append(skip.skip) }
-        for event in delta.events { parts[event.job, default: JobPart()].events.append(event) }
+        for skip in delta.skips { parts[skip.job, default: JobDelta()].skips.append(skip.skip) }
+        for event in delta.events { parts[event.job, default: JobDelta()].events.append(event) }
         let now = after.events.last?.at ?? .epoch
-        return parts.sorted { $0.key < $1.key }.enumerated().map { place, part in
+        return parts.sorted { $0.key < $1.key }.enumerated().map { index, part in
             var write = write(part.value, of: part.key, to: after, keys)
             if !part.value.events.isEmpty {
                 let value = EventsValue(at: now, events: part.value.events)
-                write.operations.append(.put(keys.events(place), value.bytes))
+                write.operations.append(.put(keys.events(index), value.bytes))
                 write.events = part.value.events
             }
             return write
@@ -57,18 +57,18 @@ extension EtcdSlice {
     }
 
     private func write(
-        _ part: JobPart,
+        _ part: JobDelta,
         of uid: UID,
         to after: StoreModel,
         _ keys: StoreKeys
     ) -> JobWrite {
-        guard let room = rooms[uid], var cursor = room.cursor, let job = after.jobs[uid]?.cursor
+        guard let stored = storedJobs[uid], var cursor = stored.cursor, let job = after.jobs[uid]?.cursor
         else { preconditionFailure("job \(uid) was changed and not read") }
         var write = JobWrite(
             job: uid,
             conditions: unchanged(job: uid, keys),
             operations: [],
-            after: room
+            after: stored
         )
         cursor.at = job.at
         cursor.fence = job.fence
@@ -133,7 +133,7 @@ extension EtcdSlice {
     ) {
         let trigger = waiting.trigger
         cursor.waiting += 1
-        if trigger.cause.isAskedForByClaims { cursor.special.append(trigger.id) }
+        if trigger.cause.isCheckedByClaims { cursor.overlapTriggers.append(trigger.id) }
         write.operations.append(.put(keys.waiting(trigger.id, of: trigger.key.job), waiting.bytes))
         write.operations.append(
             .put(keys.due(trigger.id, at: trigger.notBefore), Array(trigger.key.job.text.utf8))
@@ -148,14 +148,14 @@ extension EtcdSlice {
     ) {
         let trigger = waiting.trigger
         cursor.waiting -= 1
-        cursor.special.removeAll { $0 == trigger.id }
+        cursor.overlapTriggers.removeAll { $0 == trigger.id }
         write.operations.append(.delete(keys.waiting(trigger.id, of: trigger.key.job)))
         write.operations.append(.delete(keys.due(trigger.id, at: trigger.notBefore)))
     }
 }
 
 /// The part of a delta that concerns one job.
-private struct JobPart {
+private struct JobDelta {
     var isMoved = false
     var runs: [Changes<RunID, StoredRun>.Entry] = []
     var added: [PendingTrigger] = []
@@ -166,7 +166,7 @@ private struct JobPart {
 
 extension Cause {
     /// Whether a claim of scheduled times checks for waiting triggers with this cause.
-    fileprivate var isAskedForByClaims: Bool {
+    fileprivate var isCheckedByClaims: Bool {
         switch self {
         case .queued, .replacement: true
         case .schedule, .catchUp, .manual, .retry, .nodeLoss, .backfill, .after, .part, .timer:

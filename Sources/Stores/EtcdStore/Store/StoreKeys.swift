@@ -35,9 +35,9 @@ struct StoreKeys: Sendable {
     /// Deleting it writes nothing but still goes through consensus. A transaction that does so
     /// reads current data even when etcd's own reads cannot be trusted: 3.4.23 can return stale
     /// data after a process pause and around a leader change (etcd PR 21385, 21423).
-    var nothing: EtcdKey { key("m/nothing") }
+    var absent: EtcdKey { key("m/nothing") }
     /// More keys that never exist, numbered because a transaction may name a key only once.
-    func nothing(_ number: Int) -> EtcdKey { key("m/nothing/", hex(Int64(number))) }
+    func absent(_ number: Int) -> EtcdKey { key("m/nothing/", hex(Int64(number))) }
 
     /// The key whose version counts the allocated blocks of trigger ids.
     var triggerBlocks: EtcdKey { key("c/triggers") }
@@ -83,17 +83,17 @@ struct StoreKeys: Sendable {
 
     /// Waiting triggers in order of when they are due.
     var due: EtcdKey { key("t/") }
-    func due(after instant: Instant) -> EtcdKey {
-        key("t/", hex(instant.unixMilliseconds + 1))
+    func due(after time: Instant) -> EtcdKey {
+        key("t/", hex(time.unixMilliseconds + 1))
     }
-    func due(_ trigger: TriggerID, at instant: Instant) -> EtcdKey {
-        key("t/", hex(instant.unixMilliseconds), "/", hex(trigger.rawValue))
+    func due(_ trigger: TriggerID, at time: Instant) -> EtcdKey {
+        key("t/", hex(time.unixMilliseconds), "/", hex(trigger.rawValue))
     }
 
     var skips: EtcdKey { key("k/") }
     func skips(of uid: UID) -> EtcdKey { key("k/", uid.text, "/") }
-    func skip(of uid: UID, through instant: Instant) -> EtcdKey {
-        key("k/", uid.text, "/", hex(instant.unixMilliseconds))
+    func skip(of uid: UID, through time: Instant) -> EtcdKey {
+        key("k/", uid.text, "/", hex(time.unixMilliseconds))
     }
 
     // MARK: Runs
@@ -134,7 +134,7 @@ struct StoreKeys: Sendable {
         switch list {
         case .tenant(let tenant): key("i/t/", tenant, "\u{0}")
         case .node(let node): key("i/n/", node.text, "\u{0}")
-        case .troubles(let tenant): key("i/f/", tenant ?? "", "\u{0}")
+        case .failures(let tenant): key("i/f/", tenant ?? "", "\u{0}")
         }
     }
     func run(_ id: RunID, in list: RunList) -> EtcdKey {
@@ -150,7 +150,7 @@ struct StoreKeys: Sendable {
     // MARK: Timers
 
     var timers: EtcdKey { key("z/t/") }
-    func timers(_ mark: TimerHash) -> EtcdKey { key("z/t/", hex(mark.rawValue), "/") }
+    func timers(_ hash: TimerHash) -> EtcdKey { key("z/t/", hex(hash.rawValue), "/") }
     func timer(_ id: TimerID) -> EtcdKey {
         key("z/t/", hex(id.mark.rawValue), "/", id.job.text, "/", id.key.text)
     }
@@ -160,16 +160,16 @@ struct StoreKeys: Sendable {
     func timerJob(_ uid: UID) -> EtcdKey { key("z/j/", uid.text) }
 
     /// A job's timers, by state and queue position.
-    func places(of uid: UID) -> EtcdKey { key("z/p/", uid.text, "/") }
-    func places(of uid: UID, _ state: TimerState) -> EtcdKey {
+    func timerQueue(of uid: UID) -> EtcdKey { key("z/p/", uid.text, "/") }
+    func timerQueue(of uid: UID, _ state: TimerState) -> EtcdKey {
         key("z/p/", uid.text, "/\(state.code)/")
     }
-    func place(_ place: TimerPlace, of uid: UID, _ state: TimerState) -> EtcdKey {
-        let rest = "\(hex(place.at.unixMilliseconds))/\(hex(place.mark.rawValue))/"
-        return EtcdKey(places(of: uid, state).bytes + rest.utf8)
+    func queueKey(_ position: TimerPlace, of uid: UID, _ state: TimerState) -> EtcdKey {
+        let rest = "\(hex(position.at.unixMilliseconds))/\(hex(position.mark.rawValue))/"
+        return EtcdKey(timerQueue(of: uid, state).bytes + rest.utf8)
     }
-    func place(of timer: TimerRecord) -> EtcdKey {
-        EtcdKey(place(timer.place, of: timer.id.job, timer.state).bytes + timer.id.key.text.utf8)
+    func queueKey(of timer: TimerRecord) -> EtcdKey {
+        EtcdKey(queueKey(timer.place, of: timer.id.job, timer.state).bytes + timer.id.key.text.utf8)
     }
 
     /// The timer that a key under ``timers(_:)`` names.
@@ -178,9 +178,9 @@ struct StoreKeys: Sendable {
         return TimerID(TimerKey(String(decoding: rest, as: UTF8.self)), of: job)
     }
 
-    /// The timer and the time that a key under ``places(of:_:)`` names.
-    func placed(_ key: EtcdKey, of uid: UID) throws(UnreadableValue) -> (id: TimerID, at: Instant) {
-        let rest = key.bytes.dropFirst(places(of: uid, .waiting).bytes.count)
+    /// The timer and the time that a key under ``timerQueue(of:_:)`` names.
+    func queueEntry(_ key: EtcdKey, of uid: UID) throws(UnreadableValue) -> (id: TimerID, at: Instant) {
+        let rest = key.bytes.dropFirst(timerQueue(of: uid, .waiting).bytes.count)
         let time = try lastNumber(EtcdKey(Array(rest.prefix(16))))
         let name = TimerKey(String(decoding: rest.dropFirst(34), as: UTF8.self))
         return (TimerID(name, of: uid), Instant(unixMilliseconds: time))
@@ -191,16 +191,16 @@ struct StoreKeys: Sendable {
     /// The run events of the latest transactions; earlier events are in etcd's history.
     var events: EtcdKey { key("e/") }
     /// One of the keys that a transaction writes its events to: one for each job that it touches.
-    func events(_ place: Int) -> EtcdKey { key("e/", hex(UInt64(place))) }
+    func events(_ position: Int) -> EtcdKey { key("e/", hex(UInt64(position))) }
     /// Names the runs that a claim of several jobs has tried to open.
     var claimEvents: EtcdKey { key("e/claims") }
 
     // MARK: Sessions and requests
 
-    var living: EtcdKey { key("s/") }
-    func living(_ session: SessionID) -> EtcdKey { key("s/", hex(session.rawValue)) }
-    var dead: EtcdKey { key("d/") }
-    func dead(_ session: SessionID) -> EtcdKey { key("d/", hex(session.rawValue)) }
+    var liveSession: EtcdKey { key("s/") }
+    func liveSession(_ session: SessionID) -> EtcdKey { key("s/", hex(session.rawValue)) }
+    var deadSession: EtcdKey { key("d/") }
+    func deadSession(_ session: SessionID) -> EtcdKey { key("d/", hex(session.rawValue)) }
     func node(_ name: NodeName) -> EtcdKey { key("n/", name.text) }
 
     var requests: EtcdKey { key("q/") }

@@ -14,7 +14,7 @@ struct Reservation: Equatable {
 
     let key: EtcdKey
     /// The revision at which the reservation was created.
-    let place: Int64
+    let position: Int64
     let group: JobGroup
 
     /// Parses a reservation; one with an unreadable value blocks no other call.
@@ -23,7 +23,7 @@ struct Reservation: Equatable {
         let jobs = ifValid { try reader.texts() } ?? []
         let ledgerKeys = ifValid { try reader.texts() } ?? []
         key = entry.key
-        place = entry.created
+        position = entry.created
         group = JobGroup(jobs: Set(jobs.map { UID($0) }), ledgerKeys: Set(ledgerKeys))
     }
 
@@ -39,7 +39,7 @@ struct Reservation: Equatable {
 /// The retry and queueing state of one call that competes with others.
 struct Turn {
     /// A description of the call for error messages.
-    let what: () -> String
+    let label: () -> String
     fileprivate var rounds = 0
     fileprivate var reservation: EtcdKey?
     /// The flow jobs and ledger keys that the last round did not manage to write.
@@ -48,13 +48,13 @@ struct Turn {
 
     /// Returns the reservations that overlap `group` and are ahead of this call, oldest first.
     func reservations(before group: JobGroup, among reservations: [Reservation]) -> [Reservation] {
-        let place = reservations.first { $0.key == reservation }?.place ?? .max
-        return reservations.filter { $0.place < place && $0.group.overlaps(group) }
-            .sorted { $0.place < $1.place }
+        let position = reservations.first { $0.key == reservation }?.position ?? .max
+        return reservations.filter { $0.position < position && $0.group.overlaps(group) }
+            .sorted { $0.position < $1.position }
     }
 
     /// Records that this call lost a write conflict on `group`.
-    mutating func lose(_ group: JobGroup) { contested.add(group) }
+    mutating func recordConflict(_ group: JobGroup) { contested.add(group) }
 
     /// Records that this call skipped `group` because another call has reserved it.
     mutating func yield(_ group: JobGroup) {
@@ -68,16 +68,16 @@ extension EtcdLeaseStore {
 
     /// Runs a call that may need retries, and releases its reservation however it ends.
     func withTurn<Answer>(
-        _ what: @autoclosure @escaping () -> String,
+        _ label: @autoclosure @escaping () -> String,
         _ call: (inout Turn) async throws(StoreError) -> Answer
     ) async throws(StoreError) -> Answer {
-        var turn = Turn(what: what)
+        var turn = Turn(label: label)
         do throws(StoreError) {
-            let answer = try await call(&turn)
-            await leave(turn)
-            return answer
+            let response = try await call(&turn)
+            await release(turn)
+            return response
         } catch {
-            await leave(turn)
+            await release(turn)
             throw error
         }
     }
@@ -87,15 +87,15 @@ extension EtcdLeaseStore {
         turn.rounds += 1
         let contested = exchange(&turn.contested, with: JobGroup())
         guard !contested.jobs.isEmpty, turn.rounds > 1 || turn.hasYielded else {
-            return try await rest(turn.rounds, turn.what())
+            return try await backOff(turn.rounds, turn.label())
         }
-        try check(turn.rounds, turn.what())
+        try checkAttempts(turn.rounds, turn.label())
         let reservation = turn.reservation ?? keys.reservation(random.next())
         turn.reservation = reservation
         var steps: [KeyOperation] = [.put(reservation, Reservation.bytes(for: contested))]
         var first: (key: EtcdKey, since: MonotonicInstant)?
         while true {
-            let entries = try await sendAside(steps + [.read(reservationRange)]).flatMap(\.entries)
+            let entries = try await sendPreparation(steps + [.read(reservationRange)]).flatMap(\.entries)
             let ahead = turn.reservations(before: contested, among: entries.map(Reservation.init))
             guard let next = ahead.first, entries.contains(where: { $0.key == reservation }) else {
                 return
@@ -103,7 +103,7 @@ extension EtcdLeaseStore {
             let now = SystemClock.monotonic
             if first?.key != next.key { first = (next.key, now) }
             let isDead =
-                first.map { $0.since.duration(to: now) > settings.reservationPatience } == true
+                first.map { $0.since.duration(to: now) > settings.reservationTimeout } == true
             steps = isDead ? [.delete(next.key)] : []
             // Poll less often further back in the queue, since all waiters load the same etcd.
             await Task.pause(for: .milliseconds(min(500, 2 + 10 * (ahead.count - 1))))
@@ -111,9 +111,9 @@ extension EtcdLeaseStore {
     }
 
     /// Deletes the call's reservation; a leftover one delays others once, by
-    /// ``EtcdSettings/reservationPatience``.
-    private func leave(_ turn: Turn) async {
-        guard let reservation = turn.reservation, ifSuccessful({ try reach.check() }) != nil else {
+    /// ``EtcdSettings/reservationTimeout``.
+    private func release(_ turn: Turn) async {
+        guard let reservation = turn.reservation, ifSuccessful({ try reachability.check() }) != nil else {
             return
         }
         await bestEffort {
@@ -123,7 +123,7 @@ extension EtcdLeaseStore {
 
     /// Deletes all reservations, since no call would clear a dead process's on jobs that no longer
     /// run.
-    func forgetReservations() async throws(StoreError) {
-        _ = try await sendAside([.deleteAll(.all(under: keys.reservations))])
+    func deleteReservations() async throws(StoreError) {
+        _ = try await sendPreparation([.deleteAll(.all(under: keys.reservations))])
     }
 }

@@ -5,7 +5,7 @@ internal import Vocabulary
 
 /// The facts about a closed run that its job's index provides without reading the record.
 struct ClosedRunSummary: Equatable {
-    var instant: Instant
+    var scheduledTime: Instant
     var finishedAt: Instant
     /// Whether the run failed; entries written by 0.1.0 lack this and count as successes.
     var isFailure = false
@@ -13,14 +13,14 @@ struct ClosedRunSummary: Equatable {
 
 extension ClosedRunSummary {
     init(_ run: RunRecord) {
-        instant = run.key.instant
+        scheduledTime = run.key.instant
         finishedAt = run.finishedAt ?? run.claimedAt
         isFailure = !run.state.wentWell
     }
 
     var bytes: [UInt8] {
         var writer = CompactWriter()
-        writer.put(instant)
+        writer.put(scheduledTime)
         writer.put(finishedAt)
         if isFailure { writer.put(true) }
         return writer.bytes
@@ -28,7 +28,7 @@ extension ClosedRunSummary {
 
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
-        instant = try reader.instant()
+        scheduledTime = try reader.instant()
         finishedAt = try reader.instant()
         isFailure = reader.isAtEnd ? false : try reader.flag()
     }

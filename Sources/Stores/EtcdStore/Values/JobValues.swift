@@ -25,7 +25,7 @@ struct CursorValue: Equatable {
     /// How many triggers wait.
     var waiting = 0
     /// The waiting triggers with cause `queued` or `replacement`, which claims check for.
-    var special: [TriggerID] = []
+    var overlapTriggers: [TriggerID] = []
 }
 
 /// The open runs of one job: how many, and which, as long as they are few.
@@ -170,7 +170,7 @@ extension CursorValue {
         writer.put(Int64(open.count))
         writer.put(open.ids) { writer, ids in writer.put(each: ids) { $0.put($1.text) } }
         writer.put(Int64(waiting))
-        writer.put(each: special) { $0.put($1.rawValue) }
+        writer.put(each: overlapTriggers) { $0.put($1.rawValue) }
         return writer.bytes
     }
 
@@ -185,7 +185,7 @@ extension CursorValue {
         guard ids.map({ $0.count == count }) ?? (count >= 0) else { throw UnreadableValue() }
         open = OpenRuns(count: count, ids: ids)
         waiting = Int(try reader.number())
-        special = try reader.list { reader throws(UnreadableValue) in
+        overlapTriggers = try reader.list { reader throws(UnreadableValue) in
             TriggerID(try reader.number())
         }
     }

@@ -33,7 +33,7 @@ struct HeadValue: Equatable {
     var epoch: UInt32 = 1
     var head = Position.start
     /// The newest commit that pruning removed.
-    var floor: UInt64 = 0
+    var prunedThrough: UInt64 = 0
     /// The highest fencing token of any job that pruning removed.
     var fenceFloor = Fence(0)
 
@@ -41,7 +41,7 @@ struct HeadValue: Equatable {
         var writer = CompactWriter()
         writer.put(UInt64(epoch))
         writer.put(head)
-        writer.put(floor)
+        writer.put(prunedThrough)
         writer.put(fenceFloor.rawValue)
         return writer.bytes
     }
@@ -53,7 +53,7 @@ extension HeadValue {
         guard let epoch = UInt32(exactly: try reader.unsigned()) else { throw UnreadableValue() }
         self.epoch = epoch
         head = try reader.position()
-        floor = try reader.unsigned()
+        prunedThrough = try reader.unsigned()
         fenceFloor = Fence(try reader.number())
     }
 }
@@ -84,7 +84,7 @@ extension CounterValue {
 
 /// Identifies the store that owns the prefix; the first key written, and never changed.
 struct IdentityValue: Equatable {
-    static let mark = "rota store"
+    static let marker = "rota store"
     static let schema: Int64 = 1
 
     var id: String
@@ -92,7 +92,7 @@ struct IdentityValue: Equatable {
 
     var bytes: [UInt8] {
         var writer = CompactWriter()
-        writer.put(Self.mark)
+        writer.put(Self.marker)
         writer.put(schema)
         writer.put(id)
         return writer.bytes
@@ -102,7 +102,7 @@ struct IdentityValue: Equatable {
 extension IdentityValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
-        guard try reader.text() == Self.mark else { throw UnreadableValue() }
+        guard try reader.text() == Self.marker else { throw UnreadableValue() }
         schema = try reader.number()
         // Ignore any fields that a newer release writes after this one.
         id = try reader.text()

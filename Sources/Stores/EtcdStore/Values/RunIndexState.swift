@@ -7,13 +7,13 @@ internal import Vocabulary
 enum RunList {
     case tenant(String)
     case node(NodeName)
-    /// The runs with a state in ``RunState/troubles``, for one tenant or for all.
-    case troubles(String?)
+    /// The runs with a state in ``RunState/failures``, for one tenant or for all.
+    case failures(String?)
 
     /// The list that has all runs of `filter` and probably the fewest others, if there is one.
     static func covering(_ filter: RunFilter) -> Self? {
         if !filter.states.isEmpty, filter.states.isSubset(of: RunState.troubles) {
-            return .troubles(filter.tenant)
+            return .failures(filter.tenant)
         }
         return filter.node.map(Self.node) ?? filter.tenant.map(Self.tenant)
     }
@@ -21,7 +21,7 @@ enum RunList {
     static func containing(_ run: RunRecord) -> [Self] {
         let lists: [Self] = [.tenant(run.name.tenant), .node(run.node)]
         guard RunState.troubles.contains(run.state) else { return lists }
-        return lists + [.troubles(nil), .troubles(run.name.tenant)]
+        return lists + [.failures(nil), .failures(run.name.tenant)]
     }
 }
 
@@ -44,8 +44,8 @@ extension RunIndexState {
     }
 
     /// A state that is missing or unreadable stands for an index that has to be built.
-    init(_ answer: RangeAnswer) {
-        var reader = CompactReader(answer.entries.first?.value ?? [])
+    init(_ response: RangeResponse) {
+        var reader = CompactReader(response.entries.first?.value ?? [])
         let state = ifValid {
             try Self(
                 revision: reader.number(),

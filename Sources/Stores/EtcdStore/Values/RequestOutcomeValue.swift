@@ -4,7 +4,7 @@ internal import LockLease
 internal import Vocabulary
 
 /// The outcome of one request, in bytes.
-enum RememberedValue: Equatable {
+enum RequestOutcomeValue: Equatable {
     /// The planned outcome of each item; its runs show whether a win was actually committed.
     case claim([RememberedOutcome])
     case commit(UInt64)
@@ -40,7 +40,7 @@ enum RememberedValue: Equatable {
     }
 }
 
-extension RememberedValue {
+extension RequestOutcomeValue {
     init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         switch try reader.unsigned() {

@@ -7,17 +7,17 @@ internal import Vocabulary
 ///
 /// A member is used until it fails. It then backs off for a random time that grows with each
 /// consecutive failure, and is retried earlier only if all members are backing off.
-struct EndpointChoice: Equatable, Sendable {
+struct EndpointSelector: Equatable, Sendable {
     private struct Endpoint: Equatable, Sendable {
         let name: String
         var failures = 0
-        var restsUntil: MonotonicInstant?
+        var backoffUntil: MonotonicInstant?
         /// Whether the endpoint has responded with the expected cluster ID since it last failed.
-        var isKnown = false
+        var isVerified = false
     }
 
-    static let firstRest = Duration.milliseconds(50)
-    static let restLimit = Duration.seconds(5)
+    static let initialBackoff = Duration.milliseconds(50)
+    static let maxBackoff = Duration.seconds(5)
 
     private var endpoints: [Endpoint]
     private var current: Int
@@ -35,46 +35,46 @@ struct EndpointChoice: Equatable, Sendable {
 
     /// Returns the endpoint to use now, and whether it is verified to be in the expected cluster.
     mutating func next(at now: MonotonicInstant) -> (name: String, isKnown: Bool) {
-        if isResting(current, at: now) {
+        if isBackingOff(current, at: now) {
             let order = (0..<count).map { (current + $0) % count }
             current =
-                order.first { !isResting($0, at: now) }
-                ?? order.min { restEnd($0) < restEnd($1) } ?? current
+                order.first { !isBackingOff($0, at: now) }
+                ?? order.min { backoffEnd($0) < backoffEnd($1) } ?? current
         }
-        return (endpoints[current].name, endpoints[current].isKnown)
+        return (endpoints[current].name, endpoints[current].isVerified)
     }
 
-    /// Records a member's failure; `share` is a random number from 0 to 1, for full jitter.
-    mutating func fail(_ name: String, at now: MonotonicInstant, share: Double) {
+    /// Records a member's failure; `jitter` is a random number from 0 to 1, for full jitter.
+    mutating func recordFailure(_ name: String, at now: MonotonicInstant, jitter: Double) {
         guard let index = endpoints.firstIndex(where: { $0.name == name }) else { return }
         let bound = min(
-            Self.restLimit,
-            Self.firstRest * (1 << min(endpoints[index].failures, 10))
+            Self.maxBackoff,
+            Self.initialBackoff * (1 << min(endpoints[index].failures, 10))
         )
-        let rest = Double(bound.milliseconds) * min(max(share, 0), 1)
+        let backoff = Double(bound.milliseconds) * min(max(jitter, 0), 1)
         endpoints[index].failures += 1
-        endpoints[index].isKnown = false
-        endpoints[index].restsUntil = now.advanced(by: .milliseconds(Int64(rest) + 1))
+        endpoints[index].isVerified = false
+        endpoints[index].backoffUntil = now.advanced(by: .milliseconds(Int64(backoff) + 1))
         if current == index { current = (index + 1) % count }
     }
 
     /// Records a member's response; returns `false` if its cluster differs from that of earlier
     /// ones.
-    mutating func succeed(_ name: String, cluster answered: UInt64) -> Bool {
-        if let cluster, cluster != answered { return false }
-        cluster = answered
+    mutating func recordSuccess(_ name: String, cluster reported: UInt64) -> Bool {
+        if let cluster, cluster != reported { return false }
+        cluster = reported
         guard let index = endpoints.firstIndex(where: { $0.name == name }) else { return true }
         endpoints[index].failures = 0
-        endpoints[index].restsUntil = nil
-        endpoints[index].isKnown = true
+        endpoints[index].backoffUntil = nil
+        endpoints[index].isVerified = true
         return true
     }
 
-    private func isResting(_ index: Int, at now: MonotonicInstant) -> Bool {
-        endpoints[index].restsUntil.map { now < $0 } ?? false
+    private func isBackingOff(_ index: Int, at now: MonotonicInstant) -> Bool {
+        endpoints[index].backoffUntil.map { now < $0 } ?? false
     }
 
-    private func restEnd(_ index: Int) -> MonotonicInstant {
-        endpoints[index].restsUntil ?? MonotonicInstant(sinceBoot: .zero)
+    private func backoffEnd(_ index: Int) -> MonotonicInstant {
+        endpoints[index].backoffUntil ?? MonotonicInstant(sinceBoot: .zero)
     }
 }

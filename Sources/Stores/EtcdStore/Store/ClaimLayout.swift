@@ -11,7 +11,7 @@ internal import Vocabulary
 /// With several, the beat can be skipped if all cursors have moved; that makes a large claim a
 /// sixth slower, so large ones always write it. They are lost entirely only if the claimant has
 /// missed everything that other nodes did since it read the cursors.
-enum ClaimForm {
+enum ClaimLayout {
     case flat
     case guarded
     case beating
@@ -64,13 +64,13 @@ enum ClaimForm {
     }
 
     /// Returns the result for each job from a committed transaction.
-    func steps(of answer: TransactionAnswer, after beat: Int) -> ArraySlice<OperationAnswer> {
+    func steps(of response: TransactionResponse, after beat: Int) -> ArraySlice<OperationResponse> {
         switch self {
         case .flat: return [.nested(isSuccess: true, [])]
         case .guarded:
-            guard case .nested(_, let steps) = answer.answers.last else { return [] }
+            guard case .nested(_, let steps) = response.responses.last else { return [] }
             return steps[...]
-        case .beating: return answer.answers.dropFirst(beat)
+        case .beating: return response.responses.dropFirst(beat)
         }
     }
 }

@@ -7,11 +7,11 @@ internal import Vocabulary
 ///
 /// The header is truncated to whole seconds and was written after the request was sent. So the
 /// gateway's clock is before the end of that second plus the time since the request was sent.
-struct ClockWitness: Equatable, Sendable {
+struct ServerClockBound: Equatable, Sendable {
     private var secondEnd: Instant?
     private var sentAt = MonotonicInstant(sinceBoot: .zero)
 
-    mutating func hear(_ date: Instant, ofRequestSentAt sent: MonotonicInstant) {
+    mutating func record(_ date: Instant, ofRequestSentAt sent: MonotonicInstant) {
         secondEnd = date.advanced(by: .seconds(1))
         sentAt = sent
     }

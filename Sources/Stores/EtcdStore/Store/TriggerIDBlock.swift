@@ -6,7 +6,7 @@ internal import Vocabulary
 /// The block of trigger ids that this process allocates from.
 ///
 /// Comparing ids from two processes does not show which trigger is older.
-struct TriggerNumbers {
+struct TriggerIDBlock {
     /// The number of ids in a block, more than one etcd transaction can use.
     static let blockSize: Int64 = 100_000
     /// The start of the upper half of an epoch's ids; members running 0.2.0 use the lower half.
@@ -35,16 +35,16 @@ struct TriggerNumbers {
 
 extension EtcdLeaseStore {
     /// Reserves a new block for a call that needs `count` ids, in a write that cannot conflict.
-    func renewTriggerNumbers(for count: Int64) async throws(StoreError) {
-        guard count <= TriggerNumbers.blockSize else {
+    func reserveTriggerIDs(for count: Int64) async throws(StoreError) {
+        guard count <= TriggerIDBlock.blockSize else {
             throw .tooLarge("\(count) starts are too many for one commit. Do it in parts")
         }
-        let found = try await sendAside([
+        let found = try await sendPreparation([
             .put(keys.triggerBlocks, []), .read(.one(keys.triggerBlocks)), .read(.one(keys.head)),
         ])
         guard found.count == 2, let entry = found[0].entries.first else {
             throw .unavailable("etcd has not answered with a block of trigger ids")
         }
-        triggerNumbers = TriggerNumbers(block: entry.version, in: try epoch(found[1]))
+        triggerIDs = TriggerIDBlock(block: entry.version, in: try epoch(found[1]))
     }
 }
