@@ -82,7 +82,7 @@ import Vocabulary
             "reason": "",
         ]
         let silence = Silence(lenient: stored)
-        #expect(silence.written == stored && SilenceView(silence).value == stored)
+        #expect(silence.encoded == stored && SilenceView(silence).value == stored)
     }
 
     @Test func `of an incident has every field that the ledger keeps, as it keeps it`() throws {

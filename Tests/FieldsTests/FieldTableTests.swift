@@ -15,7 +15,7 @@ private struct Engine: Document, Equatable {
         Field("warm_up", \.warmUp, .duration(in: .seconds(1) ... .seconds(60)), help: "How long.")
             .checked { engine, members in
                 if engine.warmUp != nil, engine.cylinders == 1 {
-                    members.fault(\.warmUp, .relaying("no need"))
+                    members.report(\.warmUp, .relaying("no need"))
                 }
             },
     ])
@@ -39,7 +39,7 @@ private struct Car: Document, Equatable {
         [
             Field("name", \.name, .text(bytes: 8), [.scheduling], help: "Its name.")
                 .required(write: "one"),
-            Field("paint", \.paint, .word, help: "Its colour."),
+            Field("paint", \.paint, .enumeration, help: "Its colour."),
             Field("drivers", \.drivers, .oneOrMore(count: 2, bytes: 8), help: "Who drives."),
             Field("seats", \.seats, .integer(in: 1...9), help: "How many."),
             Field(
@@ -56,7 +56,7 @@ private struct Car: Document, Equatable {
         ],
         Engine.table.fields.map { $0.within(\.engine) }
     )
-    .choosing(for: "car") { $0.place.fault(.relaying("it is not on offer")) }
+    .choosing(for: "car") { $0.location.report(.relaying("it is not on offer")) }
 }
 
 @Suite struct `A table of fields` {
@@ -79,9 +79,9 @@ private struct Car: Document, Equatable {
     }
 
     @Test func `writes what is required or differs from its default`() {
-        #expect(Car().written == ["name": ""])
+        #expect(Car().encoded == ["name": ""])
         let car = Car(name: "a", paint: .blue, engine: Engine(cylinders: 6), price: 9)
-        #expect(car.written == ["name": "a", "paint": "blue", "cylinders": 6, "price": 9])
+        #expect(car.encoded == ["name": "a", "paint": "blue", "cylinders": 6, "price": 9])
     }
 
     @Test func `tells all faults at once: unknown names, and then field by field`() {
@@ -118,7 +118,7 @@ private struct Car: Document, Equatable {
     }
 
     @Test func `gives no document that lacks what it cannot do without`() {
-        func read(_ value: Value) -> Car? { Car.format.read(value, Place("#", in: Reading())) }
+        func read(_ value: Value) -> Car? { Car.format.read(value, Place("#", in: DecodingContext())) }
         #expect(read(["name": "a", "rent": 1, "seats": "many"]) == Car(name: "a", rent: 1))
         #expect(read(["name": 7, "rent": 1]) == nil)
         #expect(read(["name": "a", "rent": 0]) == nil)
@@ -127,12 +127,12 @@ private struct Car: Document, Equatable {
 
     @Test func `stops looking after more faults than a refusal tells`() {
         let names = (0..<1_000).map { ("x\($0)", Value.integer(1)) }
-        let reading = Reading()
+        let reading = DecodingContext()
         _ = Car.format.read(
             .object(Dictionary(uniqueKeysWithValues: names)),
             Place("#", in: reading)
         )
-        #expect(reading.faults.count == Problem.faultLimit + 1)
+        #expect(reading.errors.count == Problem.faultLimit + 1)
     }
 
     @Test func `takes from another release what is beyond today's bounds`() {
@@ -147,16 +147,16 @@ private struct Car: Document, Equatable {
 
     @Test func `describes each field with its default, and names it by its property`() {
         let fields = Car.table.descriptions
-        #expect(fields.map(\.standard) == [nil, "red", nil, 2, 0, nil, nil, 4, nil])
+        #expect(fields.map(\.defaultValue) == [nil, "red", nil, 2, 0, nil, nil, 4, nil])
         #expect(fields.filter { $0.presence == .required }.map(\.name) == ["name"])
         #expect(Car.table.names(with: .scheduling) == ["name"])
         #expect(Engine.name(of: \.warmUp) == "warm_up")
     }
 
     @Test func `can do without some fields, and demand others`() {
-        let table = Engine.table.without([\.warmUp]).demanding([\.cylinders])
-        let reading = Reading()
+        let table = Engine.table.without([\.warmUp]).requiring([\.cylinders])
+        let reading = DecodingContext()
         _ = table.format.read(["warm_up": "5s"], Place("#", in: reading))
-        #expect(reading.faults.map(\.pointer) == ["#/warm_up", "#/cylinders"])
+        #expect(reading.errors.map(\.pointer) == ["#/warm_up", "#/cylinders"])
     }
 }

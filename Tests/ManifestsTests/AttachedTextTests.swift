@@ -15,10 +15,10 @@ import Vocabulary
     func `keeps every byte through JSON and YAML`(text: String) throws {
         var task = ShellTask(script: "#!/bin/sh\n" + text)
         task.files = [TaskFile(name: "e\u{301}/1.0", text: text)]
-        let yaml = YAML.text(task.written, keyOrder: .ofManifests)
+        let yaml = YAML.text(task.encoded, keyOrder: .ofManifests)
         let read = try #require(YAML.parse(Array(yaml.utf8), texts: .ofManifests).first)
         #expect(try ShellTask(checking: read) == task)
-        #expect(try ShellTask(checking: JSON.parse(JSON.bytes(task.written))) == task)
+        #expect(try ShellTask(checking: JSON.parse(JSON.bytes(task.encoded))) == task)
     }
 
     @Test func `is another in another normal form`() {

@@ -86,7 +86,7 @@ private struct ConsoleField {
             "isChoice": isChoice ? true : nil,
             "types": types.count == variants.count ? nil : .of(types),
             "neededBy": needing.isEmpty ? nil : .of(needing),
-            "standard": field.standard,
+            "standard": field.defaultValue,
             "example": field.example,
             "help": .string(field.help),
         ]

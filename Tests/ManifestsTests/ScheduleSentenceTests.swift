@@ -164,7 +164,7 @@ private func fires(of cron: String, count: Int = 1_500) throws -> [Instant] {
         // An export or a rollback, over the job itself and as a new one.
         for former in [stored, nil] {
             var copy = try JobSpec(
-                checking: JobDocument.keepingTimes(of: stored.written),
+                checking: JobDocument.keepingTimes(of: stored.encoded),
                 zones: zones
             )
             copy.chooseAnchor(replacing: former)

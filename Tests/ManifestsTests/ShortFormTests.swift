@@ -27,7 +27,7 @@ import Vocabulary
             }
             long[field.name] = .object(form.members(of: try #require(short[field.name])))
         }
-        #expect(try JobSpec(checking: .object(long)).written == short)
+        #expect(try JobSpec(checking: .object(long)).encoded == short)
     }
 }
 

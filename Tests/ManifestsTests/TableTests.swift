@@ -28,7 +28,7 @@ import Vocabulary
                 case .word, .flag: true
                 case _: !field.shape.fields.isEmpty
                 }
-            #expect(speaksForItself || field.example ?? field.standard != nil, "\(field.name)")
+            #expect(speaksForItself || field.example ?? field.defaultValue != nil, "\(field.name)")
         }
     }
 

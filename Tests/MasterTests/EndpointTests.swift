@@ -42,7 +42,7 @@ import Vocabulary
         let written = try Content(checking: example).value
         for field in type.table.descriptions {
             let given = example[field.name]
-            let isDefault = given == field.standard || [[], [:], ""].contains(given)
+            let isDefault = given == field.defaultValue || [[], [:], ""].contains(given)
             #expect(written[field.name] == given || isDefault, "\(type): \(field.name)")
         }
     }

@@ -29,7 +29,7 @@ import Vocabulary
 
     @Test func `of a channel is written back with an empty secret`() {
         let spec: Value = ["type": "webhook", "url": "https://a.example/x", "secret": ""]
-        #expect(ChannelSpec(lenient: spec).written == spec)
+        #expect(ChannelSpec(lenient: spec).encoded == spec)
     }
 
     @Test func `of a channel keeps no secret if a later release's field is dropped`() {

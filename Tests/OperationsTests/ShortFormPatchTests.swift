@@ -40,7 +40,7 @@ import Vocabulary
             as: .editor
         )
         let expected = spec.with([field: result]).object?.filter { $1 != .null }
-        #expect(try JobDocument.decodeBody(record.body).spec.written.object == expected)
+        #expect(try JobDocument.decodeBody(record.body).spec.encoded.object == expected)
     }
 
     @Test func `keeps the limit of a tenant's retries`() async throws {

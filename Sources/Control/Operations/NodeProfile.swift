@@ -25,7 +25,7 @@ package struct NodeProfile: Document {
 
     /// The write that stores the profile for as long as `session` lives.
     package func write(for session: SessionID) -> LedgerWrite {
-        .put(Self.key(of: session), JSON.bytes(written))
+        .put(Self.key(of: session), JSON.bytes(encoded))
     }
 }
 
@@ -38,7 +38,7 @@ extension LeaseStore {
         let stored = try await ledger(keys: sessions.map(NodeProfile.key))
         return sessions.reduce(into: [:]) { found, session in
             guard let bytes = stored[NodeProfile.key(of: session)] else { return }
-            found[session] = JSON.parseIfValid(bytes).flatMap { NodeProfile(whole: $0) }
+            found[session] = JSON.parseIfValid(bytes).flatMap { NodeProfile(complete: $0) }
         }
     }
 

@@ -35,7 +35,7 @@ extension Format<[String: String]> {
             // Values are stored as written, so an unquoted number would not become a string.
             for (name, text) in (value.object ?? [:]).sorted(by: { $0.key < $1.key })
             where text.integer != nil || text.bool != nil {
-                place[name].fault(Reasons.messages.quotesNeeded())
+                place[name].report(Reasons.messages.quotesNeeded())
             }
         }
     }
@@ -51,9 +51,9 @@ extension Format {
             for text in value.allTexts.sorted() {
                 do throws(TaskTemplate.ValidationError) {
                     guard let secret = try parse(text).secrets.min() else { continue }
-                    place.fault(Reasons.messages.secretInMessage(secret))
+                    place.report(Reasons.messages.secretInMessage(secret))
                 } catch {
-                    place.fault(.relaying(error.detail))
+                    place.report(.relaying(error.detail))
                 }
             }
         }

@@ -25,7 +25,7 @@ extension Document {
         at pointer: String = "#"
     ) throws(Problem) {
         do throws(DocumentFaults) {
-            self = try Reading.result(zones: zones, at: "#") { Self.format.read(value, $0) }
+            self = try DecodingContext.result(zones: zones, at: "#") { Self.format.read(value, $0) }
         } catch {
             throw Problem(error, pointer: pointer)
         }
@@ -39,13 +39,13 @@ extension Document {
     }
 
     /// Decodes like ``init(lenient:)``, but returns `nil` if `value` lacks a required field.
-    package init?(whole value: Value) {
+    package init?(complete value: Value) {
         guard let document = Self.format.read(value, Place("#", in: .lenient)) else { return nil }
         self = document
     }
 
     /// The encoded document, without the fields that have their default values.
-    package var written: Value { Self.format.write(self) }
+    package var encoded: Value { Self.format.write(self) }
 
     /// The name of the field that the property at `path` holds.
     package static func name(of path: PartialKeyPath<Self>) -> String { table.name(of: path) }

@@ -9,7 +9,7 @@ package struct Field<Owner: Document>: Sendable {
     /// A property that holds a field.
     package typealias Path<Content> = any WritableKeyPath<Owner, Content> & Sendable
     /// A closure that checks or completes a partly decoded document.
-    package typealias Rule = @Sendable (inout Owner, Members<Owner>) -> Void
+    package typealias Rule = @Sendable (inout Owner, MappingMembers<Owner>) -> Void
 
     package private(set) var description: FieldDescription
     /// The key path that identifies the field in code; `nil` if it has no property of its own.
@@ -18,10 +18,10 @@ package struct Field<Owner: Document>: Sendable {
     let read: @Sendable (Value, inout Owner, Place) -> Bool
     /// Encodes the field; returns `nil` if the owner has no value for it.
     private(set) var write: @Sendable (Owner) -> Value?
-    private(set) var isWritten: @Sendable (Owner) -> Bool
-    private(set) var isRead: (@Sendable (Members<Owner>) -> Bool)?
+    private(set) var isEncoded: @Sendable (Owner) -> Bool
+    private(set) var isRead: (@Sendable (MappingMembers<Owner>) -> Bool)?
     /// The error to report if the field is omitted.
-    private(set) var absence: Reason?
+    private(set) var missingError: Reason?
     /// Whether `null` is passed to the field's format, rather than treated as an omission.
     private(set) var readsNull = false
     /// The rules that run after the field is processed, whether or not it is present.
@@ -36,33 +36,33 @@ extension Field {
         _ name: String,
         _ path: Path<Content>,
         _ format: Format<Content>,
-        _ traits: Set<Trait> = [],
+        _ traits: Set<FieldTrait> = [],
         help: String,
         example: Value? = nil,
         narrowed: (@Sendable (Owner) -> Format<Content>)? = nil
     ) {
-        let standard = Owner.blank[keyPath: path]
-        let written = format.write(standard)
-        let isEmpty = written == "" || written.array?.isEmpty ?? written.object?.isEmpty ?? false
+        let defaultValue = Owner.blank[keyPath: path]
+        let encoded = format.write(defaultValue)
+        let isEmpty = encoded == "" || encoded.array?.isEmpty ?? encoded.object?.isEmpty ?? false
         self.init(
             description: FieldDescription(
                 name: name,
                 shape: format.shape,
                 help: help,
                 traits: traits,
-                standard: isEmpty || written == .null ? nil : written,
+                defaultValue: isEmpty || encoded == .null ? nil : encoded,
                 example: example
             ),
             path: path,
-            read: { value, owner, place in
-                guard let content = (narrowed?(owner) ?? format).read(value, place) else {
+            read: { value, owner, location in
+                guard let content = (narrowed?(owner) ?? format).read(value, location) else {
                     return false
                 }
                 owner[keyPath: path] = content
                 return true
             },
             write: { format.write($0[keyPath: path]) },
-            isWritten: { $0[keyPath: path] != standard }
+            isEncoded: { $0[keyPath: path] != defaultValue }
         )
     }
 
@@ -73,7 +73,7 @@ extension Field {
         _ name: String,
         _ path: Path<Content?>,
         _ format: Format<Content>,
-        _ traits: Set<Trait> = [],
+        _ traits: Set<FieldTrait> = [],
         help: String,
         example: Value? = nil,
         narrowed: (@Sendable (Owner) -> Format<Content>)? = nil
@@ -87,15 +87,15 @@ extension Field {
                 example: example
             ),
             path: path,
-            read: { value, owner, place in
-                guard let content = (narrowed?(owner) ?? format).read(value, place) else {
+            read: { value, owner, location in
+                guard let content = (narrowed?(owner) ?? format).read(value, location) else {
                     return false
                 }
                 owner[keyPath: path] = content
                 return true
             },
             write: { $0[keyPath: path].map(format.write) },
-            isWritten: { _ in true }
+            isEncoded: { _ in true }
         )
     }
 
@@ -103,26 +103,26 @@ extension Field {
     package var name: String { description.name }
 
     /// Returns the field's encoded value for `owner`, or `nil` if the field is omitted.
-    package func written(in owner: Owner) -> Value? { isWritten(owner) ? write(owner) : nil }
+    package func encoded(in owner: Owner) -> Value? { isEncoded(owner) ? write(owner) : nil }
 
     /// Returns a copy whose omission is an error; `advice` says what to write.
     package func required(write advice: String? = nil) -> Self {
-        var field = demanded
-        field.absence = Reasons.faults.fieldMissing(advice)
+        var field = markedRequired
+        field.missingError = Reasons.faults.fieldMissing(advice)
         return field
     }
 
     /// A copy that is always encoded, and is described as required.
-    package var demanded: Self {
-        var field = written { _ in true }
+    package var markedRequired: Self {
+        var field = encoded { _ in true }
         field.description.presence = .required
-        field.description.standard = nil
+        field.description.defaultValue = nil
         return field
     }
 
     /// A copy that is optional on input but always encoded, as `null` if its property is `nil`.
-    package var alwaysWritten: Self {
-        var field = written { _ in true }
+    package var alwaysEncoded: Self {
+        var field = encoded { _ in true }
         field.write = { write($0) ?? .null }
         return field
     }
@@ -157,14 +157,14 @@ extension Field {
     }
 
     /// Returns a copy that is encoded exactly when `condition` holds, even at its default.
-    package func written(if condition: @escaping @Sendable (Owner) -> Bool) -> Self {
+    package func encoded(if condition: @escaping @Sendable (Owner) -> Bool) -> Self {
         var field = self
-        field.isWritten = condition
+        field.isEncoded = condition
         return field
     }
 
     /// Returns a copy that decoding ignores unless `condition` holds.
-    package func read(if condition: @escaping @Sendable (Members<Owner>) -> Bool) -> Self {
+    package func read(if condition: @escaping @Sendable (MappingMembers<Owner>) -> Bool) -> Self {
         var field = self
         field.isRead = condition
         return field
@@ -178,9 +178,9 @@ extension Field {
     }
 
     /// Returns a copy with a `check` that validates it against the earlier fields.
-    package func checked(_ check: @escaping @Sendable (Owner, Members<Owner>) -> Void) -> Self {
+    package func checked(_ check: @escaping @Sendable (Owner, MappingMembers<Owner>) -> Void) -> Self {
         then { owner, members in
-            if members.place.reading.wantsFaults { check(owner, members) }
+            if members.location.context.collectsErrors { check(owner, members) }
         }
     }
 
@@ -189,14 +189,14 @@ extension Field {
         var outer = Field<Outer>(
             description: description,
             path: nil,
-            read: { value, outer, place in read(value, &outer[keyPath: part], place) },
+            read: { value, outer, location in read(value, &outer[keyPath: part], location) },
             write: { write($0[keyPath: part]) },
-            isWritten: { isWritten($0[keyPath: part]) }
+            isEncoded: { isEncoded($0[keyPath: part]) }
         )
-        outer.absence = absence
+        outer.missingError = missingError
         outer.readsNull = readsNull
-        if let isRead { outer = outer.read { isRead(Members($0)) } }
-        for rule in rules { outer = outer.then { rule(&$0[keyPath: part], Members($1)) } }
+        if let isRead { outer = outer.read { isRead(MappingMembers($0)) } }
+        for rule in rules { outer = outer.then { rule(&$0[keyPath: part], MappingMembers($1)) } }
         return outer
     }
 }

@@ -6,26 +6,26 @@ internal import Vocabulary
 final class FieldIndex: Sendable {
     let descriptions: [FieldDescription]
     private let paths: [(any AnyKeyPath & Sendable)?]
-    private let places: [String: [Int]]
+    private let indicesByName: [String: [Int]]
     /// For each field, whether it must be processed even when it is omitted.
-    private let isAlwaysDue: [Bool]
+    private let isAlwaysProcessed: [Bool]
 
     init<Owner>(_ fields: [Field<Owner>]) {
         descriptions = fields.map { $0.description }
         paths = fields.map { $0.path }
-        places = Dictionary(grouping: fields.indices) { fields[$0].name }
-        isAlwaysDue = fields.map {
-            $0.absence != nil || !$0.rules.isEmpty || $0.description.presence == .required
+        indicesByName = Dictionary(grouping: fields.indices) { fields[$0].name }
+        isAlwaysProcessed = fields.map {
+            $0.missingError != nil || !$0.rules.isEmpty || $0.description.presence == .required
         }
     }
 
     /// Returns the indices of the fields to process for a mapping with `names`, in order.
-    func turns(for names: Dictionary<String, Value>.Keys) -> [Int] {
-        var isDue = isAlwaysDue
+    func indicesToProcess(for names: Dictionary<String, Value>.Keys) -> [Int] {
+        var isProcessed = isAlwaysProcessed
         for name in names {
-            for place in places[name] ?? [] { isDue[place] = true }
+            for index in indicesByName[name] ?? [] { isProcessed[index] = true }
         }
-        return isDue.indices.filter { isDue[$0] }
+        return isProcessed.indices.filter { isProcessed[$0] }
     }
 
     func name(of path: AnyKeyPath) -> String? {

@@ -7,13 +7,13 @@ package struct FieldTable<Owner: Document>: Sendable {
     /// How to report a document that does not have exactly one of its alternatives.
     private struct Choice {
         let noun: String
-        let none: @Sendable (Members<Owner>) -> Void
+        let reportMissing: @Sendable (MappingMembers<Owner>) -> Void
     }
 
     package private(set) var fields: [Field<Owner>] { didSet { index = FieldIndex(fields) } }
     private var index: FieldIndex
     package private(set) var known: KnownNames
-    private var demanded: [String] = []
+    private var requiredNames: [String] = []
     private var choice: Choice?
     private var rules: [Field<Owner>.Rule] = []
 
@@ -27,23 +27,23 @@ package struct FieldTable<Owner: Document>: Sendable {
     // MARK: Rules of the whole
 
     /// Returns a copy in which these fields must be present and not empty.
-    package func demanding(_ paths: [PartialKeyPath<Owner>]) -> Self {
+    package func requiring(_ paths: [PartialKeyPath<Owner>]) -> Self {
         var table = self
-        table.demanded = paths.map(name)
-        table.fields = fields.map { table.demanded.contains($0.name) ? $0.demanded : $0 }
+        table.requiredNames = paths.map(name)
+        table.fields = fields.map { table.requiredNames.contains($0.name) ? $0.markedRequired : $0 }
         return table
     }
 
     /// Returns a copy that requires exactly one of its alternatives.
     ///
-    /// `noun` names the document in the error for two alternatives, and `none` reports that it has
-    /// none.
+    /// `noun` names the document in the error for two alternatives, and `reportMissing` reports
+    /// that it has none.
     package func choosing(
         for noun: String,
-        ifNone none: @escaping @Sendable (Members<Owner>) -> Void
+        ifNone reportMissing: @escaping @Sendable (MappingMembers<Owner>) -> Void
     ) -> Self {
         var table = self
-        table.choice = Choice(noun: noun, none: none)
+        table.choice = Choice(noun: noun, reportMissing: reportMissing)
         return table
     }
 
@@ -63,9 +63,9 @@ package struct FieldTable<Owner: Document>: Sendable {
     }
 
     /// Returns a copy with a `check` of the whole document.
-    package func checked(_ check: @escaping @Sendable (Owner, Members<Owner>) -> Void) -> Self {
+    package func checked(_ check: @escaping @Sendable (Owner, MappingMembers<Owner>) -> Void) -> Self {
         then { owner, members in
-            if members.place.reading.wantsFaults { check(owner, members) }
+            if members.location.context.collectsErrors { check(owner, members) }
         }
     }
 
@@ -73,7 +73,7 @@ package struct FieldTable<Owner: Document>: Sendable {
     package func without(_ paths: [PartialKeyPath<Owner>]) -> Self {
         let names = paths.map(name)
         var table = Self(fields.filter { !names.contains($0.name) })
-        table.demanded = demanded
+        table.requiredNames = requiredNames
         table.choice = choice
         table.rules = rules
         return table
@@ -85,7 +85,7 @@ package struct FieldTable<Owner: Document>: Sendable {
     package var names: [String] { descriptions.map(\.name) }
 
     /// The names of the fields that have `trait`.
-    package func names(with trait: Trait) -> [String] {
+    package func names(with trait: FieldTrait) -> [String] {
         descriptions.filter { $0.traits.contains(trait) }.map(\.name)
     }
 
@@ -100,8 +100,8 @@ package struct FieldTable<Owner: Document>: Sendable {
 
     /// The table's format, which rejects a mapping that lacks a required field or its alternative.
     package var format: Format<Owner> {
-        Format(.mapping(descriptions)) { value, place in
-            read(value, at: place).flatMap { $0.isWhole ? $0.document : nil }
+        Format(.mapping(descriptions)) { value, location in
+            read(value, at: location).flatMap { $0.isWhole ? $0.document : nil }
         } write: {
             write($0)
         }
@@ -110,7 +110,7 @@ package struct FieldTable<Owner: Document>: Sendable {
     /// Encodes `owner` as a mapping, without the fields that are to be omitted.
     package func write(_ owner: Owner) -> Value {
         var members: [String: Value] = [:]
-        for field in fields where field.isWritten(owner) {
+        for field in fields where field.isEncoded(owner) {
             if let value = field.write(owner) { members[field.name] = value }
         }
         return .object(members)
@@ -122,18 +122,18 @@ package struct FieldTable<Owner: Document>: Sendable {
     ///   present.
     package func read(
         _ value: Value,
-        at place: Place,
+        at location: Place,
         over defaults: Owner = .blank
     ) -> (document: Owner, isWhole: Bool)? {
-        guard let given = place.members(of: value, known: known) else { return nil }
-        var members = Members<Owner>(given, at: Place(place.pointer, in: place.reading))
+        guard let given = location.members(of: value, known: known) else { return nil }
+        var members = MappingMembers<Owner>(given, at: Place(location.pointer, in: location.context))
         var owner = defaults
-        members.demand(names: demanded)
-        let turns = index.turns(for: given.keys)
-        let chosen = choice.flatMap { choose(among: members, at: turns, $0) }
-        var isWhole = choice == nil || chosen != nil
-        for turn in turns {
-            let field = fields[turn]
+        members.require(names: requiredNames)
+        let positions = index.indicesToProcess(for: given.keys)
+        let chosen = choice.flatMap { choose(among: members, at: positions, $0) }
+        var isComplete = choice == nil || chosen != nil
+        for position in positions {
+            let field = fields[position]
             var isWanted = true
             var isNeeded = field.description.presence == .required
             if case .alternative = field.description.presence {
@@ -143,35 +143,35 @@ package struct FieldTable<Owner: Document>: Sendable {
             if let value = field.readsNull ? given[field.name] : members[field.name] {
                 let isRead =
                     isWanted && field.isRead?(members) != false
-                    && field.read(value, &owner, members.place[field.name])
+                    && field.read(value, &owner, members.location[field.name])
                 if !isRead { members.unread.append(field.name) }
-            } else if let absence = field.absence {
-                members.place[field.name].fault(absence)
+            } else if let missingError = field.missingError {
+                members.location[field.name].report(missingError)
             }
-            if isNeeded, !members.isRead(field.name) { isWhole = false }
+            if isNeeded, !members.isRead(field.name) { isComplete = false }
             for rule in field.rules { rule(&owner, members) }
         }
         for rule in rules { rule(&owner, members) }
-        return (owner, isWhole)
+        return (owner, isComplete)
     }
 
     /// Returns the name of the only alternative present, or reports an error and returns `nil`.
-    private func choose(among members: Members<Owner>, at turns: [Int], _ choice: Choice) -> String?
+    private func choose(among members: MappingMembers<Owner>, at positions: [Int], _ choice: Choice) -> String?
     {
         var chosen: String?
-        for turn in turns {
-            let field = index.descriptions[turn]
+        for position in positions {
+            let field = index.descriptions[position]
             guard case .alternative(let other) = field.presence,
                 members[field.name] != nil, other.flatMap({ members[$0] }) == nil
             else { continue }
             if let chosen {
-                members.place[field.name]
-                    .fault(Reasons.fields.twoChoices(choice.noun, chosen))
+                members.location[field.name]
+                    .report(Reasons.fields.twoChoices(choice.noun, chosen))
                 return nil
             }
             chosen = field.name
         }
-        if chosen == nil { choice.none(members) }
+        if chosen == nil { choice.reportMissing(members) }
         return chosen
     }
 }

@@ -11,9 +11,9 @@ extension Format {
         count: Int,
         advice: String? = nil
     ) -> Self where Content == [Entry] {
-        Self(.list(of: entry.shape, count: count)) { value, place in
-            place.items(of: value, count: count, advice: advice)?.enumerated()
-                .compactMap { entry.read($1, place[$0]) }
+        Self(.list(of: entry.shape, count: count)) { value, location in
+            location.items(of: value, count: count, advice: advice)?.enumerated()
+                .compactMap { entry.read($1, location[$0]) }
         } write: {
             .array($0.map(entry.write))
         }
@@ -27,17 +27,17 @@ extension Format {
         count: Int,
         validationError: @escaping @Sendable (String, Entry) -> String? = { _, _ in nil }
     ) -> Self where Content == [String: Entry] {
-        Self(.map(of: entry.shape, count: count)) { value, place in
+        Self(.map(of: entry.shape, count: count)) { value, location in
             guard let members = value.object else {
-                place.wrong(value, write: "a mapping of names to texts")
+                location.reportInvalid(value, write: "a mapping of names to texts")
                 return nil
             }
-            guard place.admits(members.count, atMost: count) else { return nil }
+            guard location.requireCount(members.count, atMost: count) else { return nil }
             var entries: [String: Entry] = [:]
             for (name, member) in members.sorted(by: { $0.key < $1.key }) {
-                guard let content = entry.read(member, place[name]) else { continue }
+                guard let content = entry.read(member, location[name]) else { continue }
                 let why = validationError(name, content)
-                if place[name].demand(why == nil, .relaying(why ?? "")) { entries[name] = content }
+                if location[name].require(why == nil, .relaying(why ?? "")) { entries[name] = content }
             }
             return entries
         } write: {
@@ -48,15 +48,15 @@ extension Format {
 
 extension Format<[String]> {
     /// A list of distinct, non-empty strings.
-    package static func texts(count: Int, bytes: Int) -> Self {
+    package static func strings(count: Int, bytes: Int) -> Self {
         let text = Format<String>.text(bytes: bytes)
-        return Self(.list(of: text.shape, count: count)) { value, place in
+        return Self(.list(of: text.shape, count: count)) { value, location in
             var seen: Set<String> = []
-            return place.items(of: value, count: count)?.enumerated().compactMap { index, item in
-                let place = place[index]
-                guard let text = text.read(item, place),
-                    place.demand(!text.isEmpty, Reasons.fields.entryEmpty()),
-                    place.demand(seen.insert(text).inserted, Reasons.fields.entryRepeated())
+            return location.items(of: value, count: count)?.enumerated().compactMap { index, item in
+                let location = location[index]
+                guard let text = text.read(item, location),
+                    location.require(!text.isEmpty, Reasons.fields.entryEmpty()),
+                    location.require(seen.insert(text).inserted, Reasons.fields.entryRepeated())
                 else { return nil }
                 return text
             }
@@ -67,7 +67,7 @@ extension Format<[String]> {
 
     /// One string or a list of strings; it is always encoded as a list.
     package static func oneOrMore(count: Int, bytes: Int) -> Self {
-        texts(count: count, bytes: bytes).or(.text(bytes: bytes)) {
+        strings(count: count, bytes: bytes).or(.text(bytes: bytes)) {
             $0.array == nil
         } expand: {
             [$0]
@@ -81,16 +81,16 @@ extension Place {
     /// The entries of `value`, which has to be a list of at most `count`.
     package func items(of value: Value, count: Int, advice: String? = nil) -> [Value]? {
         guard let items = value.array else {
-            wrong(value, write: advice ?? "a list")
+            reportInvalid(value, write: advice ?? "a list")
             return nil
         }
         let fits =
-            advice.map { demand(items.count <= count, of: value, write: $0) }
-            ?? admits(items.count, atMost: count)
+            advice.map { require(items.count <= count, of: value, write: $0) }
+            ?? requireCount(items.count, atMost: count)
         return fits ? items : nil
     }
 
-    fileprivate func admits(_ count: Int, atMost limit: Int) -> Bool {
-        demand(count <= limit, Reasons.fields.tooManyEntries(count, limit))
+    fileprivate func requireCount(_ count: Int, atMost limit: Int) -> Bool {
+        require(count <= limit, Reasons.fields.tooManyEntries(count, limit))
     }
 }

@@ -5,19 +5,19 @@ package import Vocabulary
 extension Format<String> {
     /// A string of at most `limit` bytes, without NUL.
     package static func text(bytes limit: Int) -> Self {
-        Self(.text(bytes: limit)) { value, place in
+        Self(.text(bytes: limit)) { value, location in
             guard let text = value.string else {
-                place.wrong(value, write: "text, in quotes if need be")
+                location.reportInvalid(value, write: "text, in quotes if need be")
                 return nil
             }
             let bytes = text.utf8.count
-            let isTaken =
-                place.demand(
+            let isValid =
+                location.require(
                     bytes <= limit,
                     Reasons.fields.tooManyBytes(bytes, limit)
                 )
-                && place.demand(!text.utf8.contains(0), Reasons.fields.textHasNUL())
-            return isTaken ? text : nil
+                && location.require(!text.utf8.contains(0), Reasons.fields.textHasNUL())
+            return isValid ? text : nil
         } write: {
             .string($0)
         }
@@ -28,9 +28,9 @@ extension Format<String> {
         let text = text(bytes: limit)
         return Self(
             text.shape,
-            read: { value, place in
-                guard value.string == nil else { return text.read(value, place) }
-                place.fault(Reasons.fields.textNeeded())
+            read: { value, location in
+                guard value.string == nil else { return text.read(value, location) }
+                location.report(Reasons.fields.textNeeded())
                 return nil
             },
             write: text.write
@@ -42,9 +42,9 @@ extension Format<String> {
         let text = text(bytes: limit)
         return Self(
             .scalar(bytes: limit),
-            read: { value, place in
+            read: { value, location in
                 let isLikeText = value.integer != nil || value.bool != nil
-                return text.read(isLikeText ? .of(value.scalarText) : value, place)
+                return text.read(isLikeText ? .of(value.scalarText) : value, location)
             },
             write: text.write
         )
@@ -59,9 +59,9 @@ extension Format {
         parse: @escaping @Sendable (String) -> Content?,
         text: @escaping @Sendable (Content) -> String
     ) -> Self {
-        Self(shape) { value, place in
+        Self(shape) { value, location in
             let content = value.string.flatMap(parse)
-            if content == nil { place.wrong(value, write: advice) }
+            if content == nil { location.reportInvalid(value, write: advice) }
             return content
         } write: {
             .string(text($0))
@@ -71,17 +71,17 @@ extension Format {
 
 extension Format where Content: CaseIterable & RawRepresentable<String> & SendableMetatype {
     /// One of the enum's raw values; errors list them as "a, b or c".
-    package static var word: Self {
-        word { "\($0.dropLast().joined(separator: ", ")) or \($0.last ?? "")" }
+    package static var enumeration: Self {
+        enumeration { "\($0.dropLast().joined(separator: ", ")) or \($0.last ?? "")" }
     }
 
     /// One of the enum's raw values; errors list them as "one of a, b, c".
-    package static var oneOfWords: Self { word { "one of \($0.joined(separator: ", "))" } }
+    package static var oneOfCases: Self { enumeration { "one of \($0.joined(separator: ", "))" } }
 
     /// One of the enum's raw values; `advice` builds an error's suggestion from them.
-    package static func word(advice: ([String]) -> String) -> Self {
-        let words = Content.allCases.map(\.rawValue)
-        return parsed(.word(words), advice: advice(words)) {
+    package static func enumeration(advice: ([String]) -> String) -> Self {
+        let names = Content.allCases.map(\.rawValue)
+        return parsed(.word(names), advice: advice(names)) {
             Content(rawValue: $0)
         } text: {
             $0.rawValue
@@ -92,8 +92,8 @@ extension Format where Content: CaseIterable & RawRepresentable<String> & Sendab
 extension Format<Bool> {
     /// `true` or `false`.
     package static var flag: Self {
-        Self(.flag) { value, place in
-            if value.bool == nil { place.wrong(value, write: "true or false") }
+        Self(.flag) { value, location in
+            if value.bool == nil { location.reportInvalid(value, write: "true or false") }
             return value.bool
         } write: {
             .bool($0)
@@ -118,9 +118,9 @@ extension Format<Int> {
         bounded(.size(range), in: range) {
             $0.integer.flatMap(Int.init(exactly:)) ?? $0.string.flatMap(SizeText.parse)
         } advice: { _ in
-            let least = SizeText.format(range.lowerBound)
-            let most = SizeText.format(range.upperBound)
-            return #"a size such as "\#(example)", from \#(least) to \#(most)"#
+            let minimum = SizeText.format(range.lowerBound)
+            let maximum = SizeText.format(range.upperBound)
+            return #"a size such as "\#(example)", from \#(minimum) to \#(maximum)"#
         } write: {
             .string(SizeText.format($0))
         }
@@ -134,8 +134,8 @@ extension Format<Duration> {
             $0.string.flatMap(DurationText.parse)
         } advice: { duration in
             guard duration != nil else { return #"a duration such as "90s", "15m" or "1h30m""# }
-            let least = DurationText.format(range.lowerBound)
-            return "a duration from \(least) to \(DurationText.format(range.upperBound))"
+            let minimum = DurationText.format(range.lowerBound)
+            return "a duration from \(minimum) to \(DurationText.format(range.upperBound))"
         } write: {
             .string(DurationText.format($0))
         }
@@ -175,10 +175,10 @@ extension Format where Content: Comparable & Sendable {
     ) -> Self {
         Self(
             shape,
-            read: { value, place in
+            read: { value, location in
                 let content = parse(value)
                 let isWithin = content.map(range.contains) ?? false
-                return place.demand(isWithin, of: value, write: advice(content)) ? content : nil
+                return location.require(isWithin, of: value, write: advice(content)) ? content : nil
             },
             write: write
         )

@@ -14,7 +14,7 @@ extension Format<Int> {
 
 extension Format<[String]> {
     /// Any number of strings; a single string is read as a list of one.
-    package static var anyTexts: Self { .oneOrMore(count: .max, bytes: .max) }
+    package static var anyStrings: Self { .oneOrMore(count: .max, bytes: .max) }
 }
 
 extension Format {

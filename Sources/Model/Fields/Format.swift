@@ -27,27 +27,27 @@ package struct Format<Content>: Sendable {
         _ convert: @escaping @Sendable (Content, Place) -> Other?,
         back: @escaping @Sendable (Other) -> Content
     ) -> Format<Other> {
-        Format<Other>(shape) { value, place in
-            read(value, place).flatMap { convert($0, place) }
+        Format<Other>(shape) { value, location in
+            read(value, location).flatMap { convert($0, location) }
         } write: {
             write(back($0))
         }
     }
 
-    /// Returns a format that rejects values failing `isRight` with "write `advice`".
+    /// Returns a format that rejects values failing `isValid` with "write `advice`".
     package func only(
         _ advice: String,
-        where isRight: @escaping @Sendable (Content) -> Bool
+        where isValid: @escaping @Sendable (Content) -> Bool
     ) -> Self {
-        refined { content, place in
-            place.demand(isRight(content), of: write(content), write: advice)
+        refined { content, location in
+            location.require(isValid(content), of: write(content), write: advice)
         }
     }
 
-    /// Returns a format that rejects values failing `admits`, which must report their errors.
-    package func refined(_ admits: @escaping @Sendable (Content, Place) -> Bool) -> Self {
+    /// Returns a format that rejects values failing `accepts`, which must report their errors.
+    package func refined(_ accepts: @escaping @Sendable (Content, Place) -> Bool) -> Self {
         converted {
-            admits($0, $1) ? $0 : nil
+            accepts($0, $1) ? $0 : nil
         } back: {
             $0
         }
@@ -55,8 +55,8 @@ package struct Format<Content>: Sendable {
 
     /// Returns a format that also runs `check` on the decoded value, and keeps it despite errors.
     package func checked(_ check: @escaping @Sendable (Content, Place) -> Void) -> Self {
-        refined { content, place in
-            if place.reading.wantsFaults { check(content, place) }
+        refined { content, location in
+            if location.context.collectsErrors { check(content, location) }
             return true
         }
     }
@@ -65,9 +65,9 @@ package struct Format<Content>: Sendable {
     package func inspected(_ check: @escaping @Sendable (Value, Place) -> Void) -> Self {
         Self(
             shape,
-            read: { value, place in
-                let content = read(value, place)
-                if place.reading.wantsFaults { check(value, place) }
+            read: { value, location in
+                let content = read(value, location)
+                if location.context.collectsErrors { check(value, location) }
                 return content
             },
             write: write
@@ -87,17 +87,17 @@ package struct Format<Content>: Sendable {
         expand: @escaping @Sendable (Short) -> Content,
         shorten: @escaping @Sendable (Content) -> Short?
     ) -> Self {
-        Self(.oneOf([short.shape, shape])) { value, place in
-            isShort(value) ? short.read(value, place).map(expand) : read(value, place)
+        Self(.oneOf([short.shape, shape])) { value, location in
+            isShort(value) ? short.read(value, location).map(expand) : read(value, location)
         } write: { content in
             shorten(content).map(short.write) ?? write(content)
         }
     }
 
     /// A format that reports the same errors, but returns the raw value.
-    package var asWritten: Format<Value> {
-        Format<Value>(shape) { value, place in
-            _ = read(value, place)
+    package var raw: Format<Value> {
+        Format<Value>(shape) { value, location in
+            _ = read(value, location)
             return value
         } write: {
             $0

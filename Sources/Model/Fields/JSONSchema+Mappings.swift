@@ -6,8 +6,8 @@ extension JSONSchema {
     /// The schema of one field of a whole document, with its help.
     package func value(of field: FieldDescription) -> Value { schema(of: field, in: .other) }
 
-    func mapping(of fields: [FieldDescription], at place: TextFields.Place) -> Keywords {
-        var keywords: Keywords = ["properties": .object(properties(fields, in: place))]
+    func mapping(of fields: [FieldDescription], at context: TextFields.Place) -> Keywords {
+        var keywords: Keywords = ["properties": .object(properties(fields, in: context))]
         guard use == .checking else { return keywords }
         keywords["additionalProperties"] = false
         keywords["required"] = Self.required(among: fields)
@@ -18,16 +18,16 @@ extension JSONSchema {
     func mapping(
         by key: String,
         of variants: [Shape.Variant],
-        at place: TextFields.Place
+        at context: TextFields.Place
     ) -> Keywords {
         let merged = Shape.variants(key: key, variants).mergedFields
-        guard use == .checking else { return mapping(of: merged, at: place) }
-        let all = variants.map { properties($0.fields, in: place) }
-        let chooser = merged.filter { $0.name == key }
+        guard use == .checking else { return mapping(of: merged, at: context) }
+        let all = variants.map { properties($0.fields, in: context) }
+        let discriminator = merged.filter { $0.name == key }
         let common = (all.first ?? [:]).filter { name, schema in
             all.allSatisfy { $0[name] == schema }
         }
-        .merging(properties(chooser, in: place)) { $1 }
+        .merging(properties(discriminator, in: context)) { $1 }
         let rules = zip(variants, all).map { variant, properties -> Value in
             var rest = Self.exactlyOneAlternative(among: variant.fields)
             rest["properties"] = .object(properties.filter { common[$0.key] == nil })
@@ -36,7 +36,7 @@ extension JSONSchema {
             return ["if": Self.condition(of: variant, key: key), "then": .object(rest)]
         }
         var keywords: Keywords = ["properties": .object(common), "allOf": .array(rules)]
-        keywords["required"] = Self.required(among: chooser)
+        keywords["required"] = Self.required(among: discriminator)
         return keywords
     }
 
@@ -59,23 +59,23 @@ extension JSONSchema {
         let alternatives = fields.filter { ![.optional, .required].contains($0.presence) }
         guard !alternatives.isEmpty else { return [:] }
         let rules = alternatives.enumerated().compactMap { index, field -> Value? in
-            let rivals = alternatives.dropFirst(index + 1).filter {
+            let conflicting = alternatives.dropFirst(index + 1).filter {
                 $0.presence != .alternative(unless: field.name)
                     && field.presence != .alternative(unless: $0.name)
             }
-            guard !rivals.isEmpty else { return nil }
+            guard !conflicting.isEmpty else { return nil }
             // Validators print the `not` schema that a value matched, so the advice goes there.
             let advice = Value.string("there is \(field.name) as well; write one of the two")
-            let refusal: Value = ["if": ["type": "null"], "else": ["not": ["description": advice]]]
-            let names = "^(\(rivals.map(\.name).joined(separator: "|")))$"
-            return ["if": written(field), "then": ["patternProperties": .object([names: refusal])]]
+            let rejection: Value = ["if": ["type": "null"], "else": ["not": ["description": advice]]]
+            let names = "^(\(conflicting.map(\.name).joined(separator: "|")))$"
+            return ["if": presenceSchema(field), "then": ["patternProperties": .object([names: rejection])]]
         }
-        var keywords: Keywords = ["anyOf": .array(alternatives.map(written))]
+        var keywords: Keywords = ["anyOf": .array(alternatives.map(presenceSchema))]
         keywords["allOf"] = rules.isEmpty ? nil : .array(rules)
         return keywords
     }
 
-    private static func written(_ field: FieldDescription) -> Value {
+    private static func presenceSchema(_ field: FieldDescription) -> Value {
         [
             "required": .of([field.name]),
             "properties": .object([field.name: ["not": ["type": "null"]]]),
@@ -94,16 +94,16 @@ extension JSONSchema {
             of: isNeeded ? field.shape : field.shape.orNull,
             at: texts.place(of: field.name, in: parent)
         )
-        var sentences = [field.help] + field.shape.choices.compactMap(\.unspokenBounds)
+        var sentences = [field.help] + field.shape.choices.compactMap(\.boundsDescription)
         switch use {
-        case .checking: keywords["default"] = field.standard
+        case .checking: keywords["default"] = field.defaultValue
         case .describing:
-            if let text = field.standard?.scalarText { sentences.append("Default: `\(text)`.") }
+            if let text = field.defaultValue?.scalarText { sentences.append("Default: `\(text)`.") }
         }
         keywords["description"] = .string(sentences.joined(separator: " "))
         // Editors offer examples as completions, and cannot extract them from a pattern.
-        let words = field.shape.choices.flatMap(\.plainForms).map(Value.string)
-        let examples = words + [field.example].compactMap(\.self).filter { !words.contains($0) }
+        let forms = field.shape.choices.flatMap(\.plainForms).map(Value.string)
+        let examples = forms + [field.example].compactMap(\.self).filter { !forms.contains($0) }
         keywords["examples"] = examples.isEmpty ? nil : .array(examples)
         return .object(keywords)
     }
@@ -125,7 +125,7 @@ extension Shape {
                 shape: field.name == key ? .word(variants.map(\.word)) : field.shape,
                 help: field.help,
                 traits: field.traits,
-                standard: field.standard,
+                defaultValue: field.defaultValue,
                 example: field.example,
                 presence: isNeeded ? .required : .optional
             )
@@ -133,7 +133,7 @@ extension Shape {
     }
 
     /// A sentence with the bounds of a duration or size, which no schema keyword can express.
-    fileprivate var unspokenBounds: String? {
+    fileprivate var boundsDescription: String? {
         if case .duration(let range) = self {
             let least = DurationText.format(range.lowerBound)
             return "From \(least) to \(DurationText.format(range.upperBound))."

@@ -45,36 +45,36 @@ package struct JSONSchema: Sendable {
     /// Returns the schema of a whole document; for `describing`, it is valid in draft 2020-12 too.
     package func value(of shape: Shape) -> Value { .object(schema(of: shape, at: .other)) }
 
-    func schema(of shape: Shape, at place: TextFields.Place) -> Keywords {
-        let parts = shape.choices.compactMap { part(of: $0, at: place) }
-        guard parts.count == shape.choices.count else { return [:] }
-        let types = parts.flatMap(\.types)
+    func schema(of shape: Shape, at context: TextFields.Place) -> Keywords {
+        let branches = shape.choices.compactMap { branch(of: $0, at: context) }
+        guard branches.count == shape.choices.count else { return [:] }
+        let types = branches.flatMap(\.types)
         guard Set(types.map { $0 == "integer" ? "number" : $0 }).count == types.count else {
-            return ["anyOf": .array(parts.map { .object($0.schema) })]
+            return ["anyOf": .array(branches.map { .object($0.schema) })]
         }
-        var whole = Part(types: types)
-        for part in parts { whole.keywords.merge(part.keywords) { $1 } }
+        var merged = Part(types: types)
+        for branch in branches { merged.keywords.merge(branch.keywords) { $1 } }
         // Unlike the other keywords, this one would hold for values of every type.
-        if let words = whole.keywords.removeValue(forKey: "enum")?.array {
+        if let values = merged.keywords.removeValue(forKey: "enum")?.array {
             if Set(types).isSubset(of: ["string", "null"]) {
-                whole.keywords["enum"] = .array(words + (types.contains("null") ? [.null] : []))
+                merged.keywords["enum"] = .array(values + (types.contains("null") ? [.null] : []))
             } else {
-                whole.keywords["if"] = ["type": "string"]
-                whole.keywords["then"] = ["enum": .array(words)]
+                merged.keywords["if"] = ["type": "string"]
+                merged.keywords["then"] = ["enum": .array(values)]
             }
         }
-        return whole.schema
+        return merged.schema
     }
 
     /// Returns the types and keywords of one choice, or `nil` if it accepts any value.
-    private func part(of shape: Shape, at place: TextFields.Place) -> Part? {
+    private func branch(of shape: Shape, at context: TextFields.Place) -> Part? {
         let scalars = ["string", "number", "boolean"]
-        let text = place.isText ? scalars : ["string"]
+        let text = context.isText ? scalars : ["string"]
         switch shape {
         case .text(let bytes): return Part(types: text, keywords: Self.limit("maxLength", bytes))
         case .scalar(let bytes):
             return Part(types: scalars, keywords: Self.limit("maxLength", bytes))
-        case .word(let words): return Part(types: ["string"], keywords: ["enum": .of(words)])
+        case .word(let values): return Part(types: ["string"], keywords: ["enum": .of(values)])
         case .phrase(let forms, let pattern):
             let advice = forms.joined(separator: ", ")
             return Part(types: text, keywords: matching(pattern, write: advice))
@@ -96,21 +96,21 @@ package struct JSONSchema: Sendable {
         case .null: return Part(types: ["null"])
         case .list(let entry, let count):
             var keywords = Self.limit("maxItems", count)
-            keywords["items"] = .object(schema(of: entry, at: texts.place(ofElementsIn: place)))
+            keywords["items"] = .object(schema(of: entry, at: texts.place(ofElementsIn: context)))
             return Part(types: ["array"], keywords: keywords)
         case .map(let entry, let count):
-            return Part(types: ["object"], keywords: map(of: entry, count: count, at: place))
+            return Part(types: ["object"], keywords: map(of: entry, count: count, at: context))
         case .mapping(let fields):
-            return Part(types: ["object"], keywords: mapping(of: fields, at: place))
+            return Part(types: ["object"], keywords: mapping(of: fields, at: context))
         case .variants(let key, let variants):
-            return Part(types: ["object"], keywords: mapping(by: key, of: variants, at: place))
+            return Part(types: ["object"], keywords: mapping(by: key, of: variants, at: context))
         // Choices are never nested or named.
         case .data, .oneOf, .named, .patch: return nil
         }
     }
 
-    private func map(of entry: Shape, count: Int, at place: TextFields.Place) -> Keywords {
-        let inner = texts.place(of: "", in: place)
+    private func map(of entry: Shape, count: Int, at context: TextFields.Place) -> Keywords {
+        let inner = texts.place(of: "", in: context)
         switch use {
         case .checking:
             return Self.limit("maxProperties", count)

@@ -106,9 +106,9 @@ package struct FieldDescription: Sendable {
     package let shape: Shape
     /// Whole sentences for the manual, editors and forms; they may have Markdown's backticks.
     package let help: String
-    package let traits: Set<Trait>
+    package let traits: Set<FieldTrait>
     /// The default value, if it can be written in a document.
-    package internal(set) var standard: Value?
+    package internal(set) var defaultValue: Value?
     package let example: Value?
     package internal(set) var presence = Presence.optional
     /// How a value written in place of the field's mapping is expanded.
@@ -132,7 +132,7 @@ extension FieldDescription {
 }
 
 /// A property of a field that other code would otherwise track in a list of field names.
-package enum Trait: CaseIterable, Sendable {
+package enum FieldTrait: CaseIterable, Sendable {
     /// The field affects scheduling, so it is part of a job's outline.
     case scheduling
     /// A tenant may give a default for it.
@@ -145,5 +145,5 @@ package enum Trait: CaseIterable, Sendable {
     /// The field's value may name a file on the nodes, or else is stored encrypted.
     case secret
     /// The field does not affect where a secret is sent, so changing it keeps encrypted values.
-    case keepsSealed
+    case keepsEncryptedValues
 }

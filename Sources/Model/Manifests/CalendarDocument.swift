@@ -51,17 +51,17 @@ package enum CalendarDocument {
         _ value: Value,
         at pointer: String = "#/spec"
     ) throws(DocumentFaults) -> CalendarSpec {
-        try Reading.result(at: pointer) { CalendarSpec.format.read(value, $0) }
+        try DecodingContext.result(at: pointer) { CalendarSpec.format.read(value, $0) }
     }
 
     /// Encodes `spec`, omitting the fields that have their default values.
     package static func encodeSpec(_ spec: CalendarSpec) -> Value {
-        spec.written
+        spec.encoded
     }
 
     /// The canonical bytes, as ``ObjectRecord/body`` holds them: equal calendars, equal bytes.
     package static func encodeBody(_ body: CalendarBody) -> [UInt8] {
-        JSON.bytes(body.written)
+        JSON.bytes(body.encoded)
     }
 
     /// Decodes the output of ``encodeBody(_:)``; a field unknown to this release is an error.

@@ -96,11 +96,11 @@ extension Format<UInt8> {
         // Workday calendars begin the week on Monday.
         let words = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
         let bits = words.indices.map { UInt8(1) << (($0 + 1) % 7) }
-        return Format<[String]>.texts(count: words.count, bytes: Limits.tagBytes)
+        return Format<[String]>.strings(count: words.count, bytes: Limits.tagBytes)
             .described(as: .list(of: .word(words), count: words.count))
             .converted { written, place in
                 for word in written where !words.contains(word) {
-                    place.wrong(.string(word), write: "some of mon, tue, …, sun")
+                    place.reportInvalid(.string(word), write: "some of mon, tue, …, sun")
                 }
                 return zip(words, bits).reduce(0) { written.contains($1.0) ? $0 | $1.1 : $0 }
             } back: { mask in
@@ -115,13 +115,13 @@ extension Format {
         _ parse: @escaping @Sendable (String) throws(CalendarError) -> Entry
     ) -> Self where Content == [Entry] {
         // The count is checked below, with a message that explains which entries count.
-        let texts = Format<[String]>.texts(count: .max, bytes: Limits.calendarEntryBytes)
+        let texts = Format<[String]>.strings(count: .max, bytes: Limits.calendarEntryBytes)
         return Self(.list(of: .text(bytes: Limits.calendarEntryBytes), count: room)) {
             value,
             place in
             guard let sound = texts.read(value, place).map(Set.init) else { return nil }
             let tooMany = Reasons.jobs.calendarTooLarge(Limits.calendarEntries)
-            guard place.demand(sound.count <= room, tooMany) else { return nil }
+            guard place.require(sound.count <= room, tooMany) else { return nil }
             // Uses the original list so that error indices are right; `sound` lacks rejected
             // entries.
             return value.array?.enumerated().compactMap { index, item in
@@ -129,7 +129,7 @@ extension Format {
                 do throws(CalendarError) {
                     return try parse(text)
                 } catch {
-                    place[index].fault(.relaying(error.message))
+                    place[index].report(.relaying(error.message))
                     return nil
                 }
             }

@@ -21,6 +21,6 @@ extension Document {
     /// - Throws: All faults at once.
     init(stored bytes: [UInt8]) throws(DocumentFaults) {
         let value = try Value(stored: bytes)
-        self = try Reading.result(at: "#") { Self.format.read(value, $0) }
+        self = try DecodingContext.result(at: "#") { Self.format.read(value, $0) }
     }
 }

@@ -171,7 +171,7 @@ private struct Envelope {
         guard let value = given(.set) else { return nil }
         do {
             let place = "\(pointer)/\(Manifest.Key.set.rawValue)"
-            return try Reading.result(at: place) { Format.applySet.read(value, $0) }
+            return try DecodingContext.result(at: place) { Format.applySet.read(value, $0) }
         } catch {
             throw Problem(error)
         }

@@ -130,7 +130,7 @@ package enum ManifestKind: String, CaseIterable, Sendable {
     ) throws(Problem) -> Value {
         let document = try described.spec.init(checking: value, zones: zones, at: pointer)
         return switch self {
-        case .calendar, .pool, .secret, .job: document.written
+        case .calendar, .pool, .secret, .job: document.encoded
         // These kinds keep the form that the user wrote, such as `60s` or a one-element list.
         case .channel, .template, .policy: .object(value.object?.filter { $1 != .null } ?? [:])
         }

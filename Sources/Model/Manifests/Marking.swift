@@ -49,7 +49,7 @@ extension Format<String> {
     package static var applySet: Self {
         text(bytes: 127).checked { name, place in
             guard !ObjectKey.isValid(name: name) else { return }
-            place.wrong(.string(name), write: "a-z, 0-9, and . _ / - after the first letter")
+            place.reportInvalid(.string(name), write: "a-z, 0-9, and . _ / - after the first letter")
         }
     }
 }

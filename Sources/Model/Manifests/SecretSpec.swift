@@ -31,7 +31,7 @@ extension SecretSpec: Document {
             "value",
             \.value,
             .secretText(bytes: valueBytes).checked { value, place in
-                if value.isEmpty { place.fault(Reasons.jobs.secretValueEmpty()) }
+                if value.isEmpty { place.report(Reasons.jobs.secretValueEmpty()) }
             },
             [.secret],
             help: "It is sealed, and never shown. Without this, the secret keeps the value it has.",

@@ -20,7 +20,7 @@ package struct TenantSpec: Equatable, Sendable {
     }
 
     /// The spec as a mapping that ``init(_:zones:)`` can parse.
-    package var value: Value { written }
+    package var value: Value { encoded }
 
     /// Reassembles a spec from the two parts that ``stored`` returns.
     package init(stored spec: Value?, laterQuotas: Value?) throws(Problem) {
@@ -37,7 +37,7 @@ package struct TenantSpec: Equatable, Sendable {
         earliest.quotas = quotas.filter { Quota.earliest.contains($0.key) }
         var later = self
         later.quotas = quotas.filter { !Quota.earliest.contains($0.key) }
-        return (earliest.value, later.quotas.isEmpty ? nil : Quotas(limits: later.quotas).written)
+        return (earliest.value, later.quotas.isEmpty ? nil : Quotas(limits: later.quotas).encoded)
     }
 
     /// The name of the field that holds its quotas.
@@ -70,7 +70,7 @@ package struct TenantSpec: Equatable, Sendable {
 extension TenantSpec: Document {
     package static let blank = Self()
 
-    package static let table = FieldTable<Self>(fields.map { $0.written { _ in true } })
+    package static let table = FieldTable<Self>(fields.map { $0.encoded { _ in true } })
 
     private static let fields: [Field<Self>] = [
         Field(
@@ -125,11 +125,11 @@ extension Format<[String: Value]> {
     fileprivate static var jobDefaults: Self {
         let fields = JobSpec.table.descriptions.filter { $0.traits.contains(.tenantDefault) }
         let known = KnownNames(of: fields)
-        let sample = JobSpec(task: .shell(ShellTask(command: "true")), schedule: "@daily").written
+        let sample = JobSpec(task: .shell(ShellTask(command: "true")), schedule: "@daily").encoded
         return Self(.mapping(fields)) { value, place in
             let defaults = place.members(of: value, known: known)?
                 .filter { known.contains($0) && $1 != .null }
-            if let defaults, !place.reading.isStored {
+            if let defaults, !place.context.isStored {
                 _ = JobSpec.format.read(sample.with(defaults), place)
             }
             return defaults

@@ -45,7 +45,7 @@ package struct User: Equatable, Sendable {
     }
 
     /// The user's stored form.
-    package var value: Value { written.with(["kind": "user"]) }
+    package var value: Value { encoded.with(["kind": "user"]) }
 }
 
 extension User: Document {
@@ -61,7 +61,7 @@ extension User: Document {
             Field("roles", \.roles, .map(of: roleFormat, count: .max), help: "By tenant."),
             Field("cluster_role", \.clusterRole, roleFormat, help: "In every tenant."),
             Field("subject", \.subject, .anyText, help: "At the provider of single sign-on."),
-        ].map(\.alwaysWritten)
+        ].map(\.alwaysEncoded)
     )
 
     private static let roleFormat = Format.parsed(

@@ -144,7 +144,7 @@ struct ReferencePage {
 
     private func table(of fields: [FieldDescription]) -> [String] {
         let rows = fields.map { field in
-            let standard = field.presence == .required ? "*required*" : field.standard?.inline.code
+            let standard = field.presence == .required ? "*required*" : field.defaultValue?.inline.code
             return [field.name.code, takes(field), standard ?? "", meaning(of: field)]
         }
         return Self.choice(among: fields)
@@ -201,7 +201,7 @@ struct ReferencePage {
     }
 
     private func traits(of fields: [FieldDescription]) -> [(mark: String, meaning: String)] {
-        Trait.allCases.filter { trait in
+        FieldTrait.allCases.filter { trait in
             showsTraits && fields.contains { $0.traits.contains(trait) }
         }
         .compactMap(\.note)
@@ -218,7 +218,7 @@ struct ReferencePage {
     private static func fenced(_ yaml: String) -> String { "```yaml\n\(yaml)\n```" }
 }
 
-extension Trait {
+extension FieldTrait {
     /// `nil`: it is nothing that writers of manifests have to know.
     fileprivate var note: (mark: String, meaning: String)? {
         switch self {
@@ -233,7 +233,7 @@ extension Trait {
                 "secret",
                 "it may name a file on the nodes, or be [sealed](../jobs/messages.md#channels)."
             )
-        case .scheduling, .writableInApp, .keepsSealed: nil
+        case .scheduling, .writableInApp, .keepsEncryptedValues: nil
         }
     }
 }

@@ -17,7 +17,7 @@ extension SpecTree<CalendarSpec> {
     /// - Throws: If a newer master returned an entry that this release cannot parse.
     func days() throws(Failure) -> DaySet {
         let spec = read()
-        let understood = Self(spec.written)
+        let understood = Self(spec.encoded)
         for path: PartialKeyPath<DayCalendar> in [\.weekdays, \.included, \.excluded] {
             let known = Set(understood.entries(path))
             guard let text = entries(path).first(where: { !known.contains($0) }) else { continue }

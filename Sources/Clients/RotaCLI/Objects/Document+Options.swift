@@ -23,7 +23,7 @@ extension Document {
 
     /// A field's default for a line of help: "10s if not given".
     static func ifNotGiven(_ path: PartialKeyPath<Self>) -> String {
-        "\(field(path)?.standard?.scalarText ?? "none") if not given"
+        "\(field(path)?.defaultValue?.scalarText ?? "none") if not given"
     }
 
     /// Returns the allowed range of an integer field.

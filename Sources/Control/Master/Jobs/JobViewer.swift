@@ -78,7 +78,7 @@ struct JobViewer {
             view.status.codedScheduleText = reason
         }
         if let job {
-            view.spec = SpecTree(job.spec.written)
+            view.spec = SpecTree(job.spec.encoded)
             view.status.pause = job.pause(at: now).map { Encoded(PauseView($0)) }
             view.status.plannedPauses = job.plannedPauses.filter { $0.since > now }.map(
                 PauseView.init

@@ -28,7 +28,7 @@ struct AppScope {
     /// The rules for fields that tokens with a user's role may write.
     private static let ofPeople = rules(ofFieldsWith: [.declarableByCode, .writableInApp])
 
-    private static func rules(ofFieldsWith traits: Set<Trait>) -> [String: Rule] {
+    private static func rules(ofFieldsWith traits: Set<FieldTrait>) -> [String: Rule] {
         func listed(_ fields: [FieldDescription]) -> [FieldDescription] {
             fields.filter { !$0.traits.isDisjoint(with: traits) }
         }

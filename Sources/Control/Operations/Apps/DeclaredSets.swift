@@ -21,10 +21,10 @@ struct DeclaredSets: Equatable {
                 Field("names", \.names, sorted, help: "Those of its jobs."),
                 Field("build", \.build, .anyInteger, help: "Which has declared it."),
                 Field("seen", \.seen, .instant, help: "When that was last done."),
-            ].map(\.alwaysWritten)
+            ].map(\.alwaysEncoded)
         )
 
-        private static let sorted = Format.anyTexts.mapped({ Set($0) }, back: { $0.sorted() })
+        private static let sorted = Format.anyStrings.mapped({ Set($0) }, back: { $0.sorted() })
     }
 
     /// The timeout for a silent worker, which has then missed two of its once-a-minute
@@ -48,7 +48,7 @@ struct DeclaredSets: Equatable {
     /// Decodes what ``value`` encoded; `nil` means that nothing was declared yet.
     init(_ value: Value?) { self.init(lenient: value ?? .null) }
 
-    var value: Value { written }
+    var value: Value { encoded }
 
     /// The jobs that some process still declares.
     var names: Set<String> { Set(entries.flatMap(\.names)) }
@@ -144,7 +144,7 @@ extension DeclaredSets: Document {
             Field("build", \.build, .anyInteger, help: "The one that counts."),
             Field("since", \.since, .instant, help: "Since when it has declared."),
             Field("heard", \.heard, .instant, help: "When it last did."),
-        ].map(\.alwaysWritten),
+        ].map(\.alwaysEncoded),
         [Field("contests", \.contests, byJob, help: "Jobs that are declared in several ways.")]
     )
 

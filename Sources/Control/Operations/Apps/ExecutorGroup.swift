@@ -27,7 +27,7 @@ extension ExecutorGroup: Document {
     package static let table = FieldTable<Self>([
         Field("name", \.name, .anyText, help: "As it was written."),
         Field("title", \.title, .anyText, help: "For people."),
-        Field("addresses", \.addresses, .anyTexts, help: "Those that were entered by hand."),
+        Field("addresses", \.addresses, .anyStrings, help: "Those that were entered by hand."),
     ])
 }
 
@@ -66,7 +66,7 @@ extension AppRegistry {
         }
         try await Ledger.retrying { () async throws(Problem) in
             var writes: [LedgerWrite] = [
-                group.map { .put(key, JSON.bytes($0.written)) } ?? .remove(key)
+                group.map { .put(key, JSON.bytes($0.encoded)) } ?? .remove(key)
             ]
             let numbersKey = LedgerKind.executorGroups.key(caller.tenant)
             if group == nil, let numbers = try await ledger.value(numbersKey) {

@@ -47,7 +47,7 @@ package struct PingState: Equatable, Sendable {
     /// Decodes what ``value`` encoded; `nil` means that the job was never pinged.
     package init(_ value: Value?) { self.init(lenient: value ?? .null) }
 
-    var value: Value { written }
+    var value: Value { encoded }
 
     /// Records a ping, and returns the inputs of a run if it is an end and not a duplicate.
     mutating func hear(

@@ -68,7 +68,7 @@ extension SpecContest: Document {
     /// The fields as stored in the ledger.
     static let table = FieldTable<Self>([
         Field("earlier", \.earlier, .anyText, help: "The spec that was there first."),
-        Field("rivals", \.rivals, .anyTexts, help: "Those that came later."),
+        Field("rivals", \.rivals, .anyStrings, help: "Those that came later."),
         Field("since", \.since, .instant, help: "When the first of those came."),
         Field("earlier_seen", \.earlierSeen, .instant, help: "When that was last declared."),
         Field("rival_seen", \.rivalSeen, .instant, help: "When another one was."),

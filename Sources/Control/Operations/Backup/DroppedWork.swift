@@ -23,11 +23,11 @@ package struct DroppedWork: Document {
 
     package static let blank = Self()
     package static let table = FieldTable<Self>([
-        Field("tenant", \.tenant, .anyText, help: "Whose jobs they are.").demanded,
-        Field("kind", \.kind, .word, help: "What they have lost.").demanded,
+        Field("tenant", \.tenant, .anyText, help: "Whose jobs they are.").markedRequired,
+        Field("kind", \.kind, .enumeration, help: "What they have lost.").markedRequired,
         Field("since", \.since, .instant, help: "From when scheduled times were lost."),
         Field("until", \.until, .instant, help: "Up to when no restored job has run."),
-        Field("jobs", \.jobs, .anyTexts, help: "The first by name; one more than are shown."),
+        Field("jobs", \.jobs, .anyStrings, help: "The first by name; one more than are shown."),
     ])
 
     fileprivate var tenant = ""
@@ -58,7 +58,7 @@ package struct DroppedWork: Document {
         var entries: [LedgerEntry] = []
         for (tenant, own) in Dictionary(grouping: jobs, by: \.tenant) {
             let key = kind.key(in: tenant)
-            let former = try await ledger.value(key).flatMap { Self(whole: $0) } ?? blank
+            let former = try await ledger.value(key).flatMap { Self(complete: $0) } ?? blank
             var work = Self()
             work.tenant = tenant
             work.kind = kind
@@ -66,7 +66,7 @@ package struct DroppedWork: Document {
             // The jobs of earlier pages have been running since their page was restored.
             work.until = former.since == since ? former.until : until
             work.jobs = Array(Set(former.jobs + own.map(\.name)).sorted().prefix(nameLimit + 1))
-            entries.append(LedgerEntry(key: key, value: JSON.bytes(work.written)))
+            entries.append(LedgerEntry(key: key, value: JSON.bytes(work.encoded)))
         }
         return entries
     }
@@ -87,7 +87,7 @@ extension Operations {
     /// Each tenant's unacknowledged losses from restores; empty while a restore is under way.
     package func droppedWork() async throws(Problem) -> [String: Reason] {
         let all = try await Ledger(store).values(under: LedgerKind.droppedWork.prefix).compactMap {
-            DroppedWork(whole: $0.value)
+            DroppedWork(complete: $0.value)
         }
         guard !all.isEmpty, try await unfinishedRestore() == nil else { return [:] }
         return Dictionary(grouping: all, by: \.tenant).mapValues {

@@ -8,7 +8,7 @@ internal import Vocabulary
 enum MergePatch {
     /// Applies `patch` to the encoded `document`, expanding short forms first.
     static func apply<Spec: Document>(_ patch: Value, to document: Spec) -> Value {
-        let target = document.written
+        let target = document.encoded
         let shape = Spec.format.shape
         let kept = shape.fields.outlasting(patch, of: target)
         return target.patched(by: shape.completing(patch, of: kept))

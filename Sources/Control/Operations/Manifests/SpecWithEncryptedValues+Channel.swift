@@ -88,7 +88,7 @@ extension SpecWithEncryptedValues {
     private static func opened(_ key: ObjectKey, body: Value, by vault: Vault) -> Value? {
         var rules = MessageRules()
         rules.add(key, body: body)
-        return rules.opened(key, by: vault)?.spec.written
+        return rules.opened(key, by: vault)?.spec.encoded
     }
 
     private static func refusal(of field: String, _ fault: Reason, at pointer: String) -> Problem {

@@ -20,7 +20,7 @@ extension SpecWithEncryptedValues {
         let values = given.map { [SecretSpec.name(of: \.value): Value.string($0)] }
         let stored = present.map(SealedValues.init)
         let old = stored?.opened(by: vault)
-        self.init(spec: secret.written)
+        self.init(spec: secret.encoded)
         bringsValue = values != nil
         isChanged = bringsValue && values != old
         if let values, isChanged {

@@ -60,12 +60,12 @@ package struct NotifierRecord: Sendable {
     package func bytes(turn: String) -> [UInt8] {
         var record = self
         record.turn = turn
-        return JSON.bytes(record.written)
+        return JSON.bytes(record.encoded)
     }
 
     /// Records an omission for `tenant`, evicting the oldest one if there are too many.
     package mutating func note(omission what: Reason, in tenant: String, at now: Instant) {
-        omissions[tenant] = Omission(what: what.text, time: now).written
+        omissions[tenant] = Omission(what: what.text, time: now).encoded
         guard omissions.count > Self.omissionLimit,
             let oldest = omissions.mapValues(Omission.init(lenient:))
                 .min(by: { $0.value.time < $1.value.time })
@@ -166,7 +166,7 @@ extension NotifierRecord: Document {
             Field("paces", \.paces, entries, help: "How fast each channel was written to."),
             Field("worked", \.worked, .instant, help: "When it last read the store."),
             Field("omissions", \.omissions, entries, help: "What was left out, by tenant."),
-        ].map(\.alwaysWritten),
+        ].map(\.alwaysEncoded),
         [
             Field("left", \.handOvers, times, help: "Who has handed over."),
             Field("faults", \.faults, .map(of: times, count: .max), help: "Who fails where."),
@@ -201,8 +201,8 @@ private struct Omission: Document {
     static let blank = Self()
 
     static let table = FieldTable<Self>([
-        Field("what", \.what, .anyText, help: "A sentence that says so.").alwaysWritten,
-        Field("at", \.time, .instant, help: "When.").alwaysWritten,
+        Field("what", \.what, .anyText, help: "A sentence that says so.").alwaysEncoded,
+        Field("at", \.time, .instant, help: "When.").alwaysEncoded,
     ])
 }
 

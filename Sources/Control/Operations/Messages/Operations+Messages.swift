@@ -266,6 +266,6 @@ extension Silence {
 
     /// The writes that store the silence until it ends.
     var writes: [LedgerWrite] {
-        [.put(Self.key(id), JSON.bytes(written)), .expire(MessageKeys.silences + id, at: until)]
+        [.put(Self.key(id), JSON.bytes(encoded)), .expire(MessageKeys.silences + id, at: until)]
     }
 }

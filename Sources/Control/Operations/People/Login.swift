@@ -114,7 +114,7 @@ package struct Login: Sendable {
     var value: Value {
         var login = self
         login.sessions = sessions.suffix(Self.sessionLimit)
-        return login.written
+        return login.encoded
     }
 }
 
@@ -128,7 +128,7 @@ extension Login: Document {
             Field("password_issuer", \.passwordIssuer, Issuer.format, help: "Who has issued it."),
             Field("link", \.link, .document, help: "What opens one session."),
             Field("sessions", \.sessions, .list(of: .document, count: .max), help: "Oldest first."),
-        ].map(\.alwaysWritten)
+        ].map(\.alwaysEncoded)
     )
 }
 
@@ -138,12 +138,12 @@ extension Login.Pass: Document {
     package static let table = FieldTable<Self>(
         [
             Field("id", \.id, .anyText, help: "The digest of its secret."),
-            Field("created", \.created, .instant, help: "When it began.").demanded,
-            Field("expires", \.expires, .instant, help: "When it ends by itself.").demanded,
+            Field("created", \.created, .instant, help: "When it began.").markedRequired,
+            Field("expires", \.expires, .instant, help: "When it ends by itself.").markedRequired,
             Field("issuer", \.issuer, Issuer.format, help: "Who has issued it."),
             Field("address", \.address, .anyText, help: "From where it was begun."),
             Field("browser", \.browser, .anyText, help: "As that names itself."),
-        ].map(\.alwaysWritten)
+        ].map(\.alwaysEncoded)
     )
 }
 

@@ -35,7 +35,7 @@ package struct MaintenanceWindow: Equatable, Sendable {
     static func prefix(of tenant: String) -> String { LedgerKind.window.key(tenant + " ") }
 
     var key: String { Self.prefix(of: tenant) + id }
-    var write: LedgerWrite { .put(key, JSON.bytes(written)) }
+    var write: LedgerWrite { .put(key, JSON.bytes(encoded)) }
     /// The range in which scheduled times are skipped.
     package var span: Range<Instant> { min(plan.from ?? plan.until, plan.until)..<plan.until }
 
@@ -95,13 +95,13 @@ extension MaintenanceWindow: Document {
 
     /// The format stored in the ledger.
     package static let table = FieldTable<Self>([
-        Field("id", \.id, .anyText, help: "By which it is taken back.").demanded,
-        Field("tenant", \.tenant, .anyText, help: "Whose it is.").demanded,
-        Field("plan", \.plan, .document(defaults: .blank), help: "What was asked for.").demanded,
-        Field("by", \.author, .anyText, help: "Who has asked for it.").demanded,
+        Field("id", \.id, .anyText, help: "By which it is taken back.").markedRequired,
+        Field("tenant", \.tenant, .anyText, help: "Whose it is.").markedRequired,
+        Field("plan", \.plan, .document(defaults: .blank), help: "What was asked for.").markedRequired,
+        Field("by", \.author, .anyText, help: "Who has asked for it.").markedRequired,
         Field("starts", \.starts, .anyInteger, help: "How many it takes out."),
-        Field("silences", \.silences, .anyTexts, help: "Their ids."),
-        Field("behind", \.behind, .anyTexts, help: "The jobs still to be caught up."),
+        Field("silences", \.silences, .anyStrings, help: "Their ids."),
+        Field("behind", \.behind, .anyStrings, help: "The jobs still to be caught up."),
         Field("obstacle", \.obstacle, Reason.wireFormat, help: "The last refusal."),
     ])
 }

@@ -27,7 +27,7 @@ extension Operations {
             guard rest != window else { return }
             do throws(Problem) {
                 let key = LedgerKind.window.key(name)
-                try await ledger.post(LedgerWrite.replace(key, stored, by: rest?.written))
+                try await ledger.post(LedgerWrite.replace(key, stored, by: rest?.encoded))
             } catch {
                 guard error == .overtaken else { throw error }
             }

@@ -203,21 +203,21 @@ extension Incident: Document {
 
     private static let course: [Field<Self>] = [
         Field("id", \.id, .anyText, help: "By which it is acknowledged."),
-        Field("since", \.since, .instant, help: "When it began.").demanded
+        Field("since", \.since, .instant, help: "When it began.").markedRequired
             .then { incident, _ in incident.last = incident.since },
         Field("closed", \.closed, .instant, help: "When it ended."),
         Field("facts", \.facts, .map(of: .anyText, count: .max), help: "For templates.")
-            .alwaysWritten,
-        Field("labels", \.labels, .anyTexts, help: "Those of its job."),
-        Field("count", \.count, .anyInteger, help: "How often it has occurred.").alwaysWritten,
+            .alwaysEncoded,
+        Field("labels", \.labels, .anyStrings, help: "Those of its job."),
+        Field("count", \.count, .anyInteger, help: "How often it has occurred.").alwaysEncoded,
     ]
 
     private static let uidFormat = Format.anyText.mapped({ UID($0) }, back: \.text)
 
     private static let standing: [Field<Self>] = [
-        Field("ending", \.ending, .word, help: "How it has ended."),
+        Field("ending", \.ending, .enumeration, help: "How it has ended."),
         Field("last", \.last, .instant, help: "When it last occurred.")
-            .written { $0.last != $0.since },
+            .encoded { $0.last != $0.since },
         Field("well", \.wellSince, .instant, help: "Since when its subject is well."),
         Field("calm", \.calm, .duration(in: .zero ... .seconds(86_400)), help: "For how long."),
         Field("job", \.job, uidFormat, help: "Its job's uid."),
@@ -225,7 +225,7 @@ extension Incident: Document {
         Field("cause", \.cause, .document(defaults: .blank), help: "What explains it."),
         Field("failures", \.failures, .map(of: .anyInteger, count: .max), help: "By schedule."),
         Field("coded", \.codedReason, .data, help: "Its reason, with code and values."),
-        Field("causes", \.causes, .anyTexts, help: "Those that it has had."),
+        Field("causes", \.causes, .anyStrings, help: "Those that it has had."),
         Field("last_cause", \.lastCauseAt, .instant, help: "When it last got a further one."),
         Field("recalls", \.recalls, .anyInteger, help: "How often it was told again."),
         Field("acknowledged", \.isAcknowledged, .flag, help: "Whether tools were told so."),
@@ -233,14 +233,14 @@ extension Incident: Document {
 
     /// The notification fields, whose unreadable timestamps default to the incident's start.
     private static let audience: [Field<Self>] = [
-        Field("rounds", \.rounds, .anyInteger, help: "How often it was told.").alwaysWritten,
+        Field("rounds", \.rounds, .anyInteger, help: "How often it was told.").alwaysEncoded,
         Field(
             "policies",
             \.progress,
             Progress.byPolicy(since: .epoch),
             help: "How far each has come.",
             narrowed: { Progress.byPolicy(since: $0.since) }
-        ).alwaysWritten,
+        ).alwaysEncoded,
         listeners("told", \.listeners, help: "Who hears of its end."),
         listeners("untold", \.untold, help: "Whose message of this round is not written yet."),
         Field("full", \.isFull, .flag, help: "Whether somebody was left out."),
@@ -257,9 +257,9 @@ extension Incident: Document {
     }
 
     /// Decodes ``value``; returns `nil` if the start time is missing or the kind is unknown.
-    package init?(_ value: Value) { self.init(whole: value) }
+    package init?(_ value: Value) { self.init(complete: value) }
 
-    package var value: Value { written }
+    package var value: Value { encoded }
 }
 
 extension Incident.Topic: Document {
@@ -268,7 +268,7 @@ extension Incident.Topic: Document {
     /// The topic's fields, which are stored inline with the incident's.
     package static let table = FieldTable<Self>([
         Field("tenant", \.tenant, .anyText, help: "Whose it is."),
-        Field("kind", \.kind, .word, help: "What is wrong.").demanded,
+        Field("kind", \.kind, .enumeration, help: "What is wrong.").markedRequired,
         Field("subject", \.subject, .anyText, help: "With which job or member."),
     ])
 }
@@ -277,8 +277,8 @@ extension Incident.Progress: Document {
     package static let blank = Self(levels: 0, toldAt: .epoch)
 
     package static let table = FieldTable<Self>([
-        Field("levels", \.levels, .anyInteger, help: "How many have been told.").alwaysWritten,
-        Field("at", \.toldAt, .instant, help: "When it last told anybody.").alwaysWritten,
+        Field("levels", \.levels, .anyInteger, help: "How many have been told.").alwaysEncoded,
+        Field("at", \.toldAt, .instant, help: "When it last told anybody.").alwaysEncoded,
         Field("hurried", \.isHurried, .flag, help: "Whether the next level is due at once."),
     ])
 
@@ -296,7 +296,7 @@ extension Incident.Listener: Document {
         MessageAddress.table.fields.map { $0.within(\.address) },
         [
             Field("policy", \.policy, .anyText, help: "Which has named the address."),
-            Field("at", \.since, .instant, help: "Since when.").alwaysWritten,
+            Field("at", \.since, .instant, help: "Since when.").alwaysEncoded,
         ]
     )
 

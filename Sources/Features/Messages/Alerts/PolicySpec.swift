@@ -42,7 +42,7 @@ extension PolicySpec: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>(whatAndWho, whichJobs, timing)
-        .demanding([\.kinds, \.channel])
+        .requiring([\.kinds, \.channel])
 
     private static let whatAndWho: [Field<Self>] = [
         Field(
@@ -193,7 +193,7 @@ extension Format<[Incident.Kind]> {
             written.compactMap { word in
                 let kind = Incident.Kind.told.first { $0.rawValue == word }
                 if kind == nil {
-                    place.wrong(.string(word), write: "some of \(words.joined(separator: ", "))")
+                    place.reportInvalid(.string(word), write: "some of \(words.joined(separator: ", "))")
                 }
                 return kind
             }
@@ -209,9 +209,9 @@ extension Format<[Incident.Kind]> {
 extension Format<String> {
     fileprivate static var zoneName: Self {
         Self(.text(bytes: 256)) { value, place in
-            let isKnown = place.reading.zones.map { $0.rules(named: value.string ?? "") != nil }
+            let isKnown = place.context.zones.map { $0.rules(named: value.string ?? "") != nil }
             guard let name = value.string, isKnown != false else {
-                place.wrong(value, write: "a zone such as Europe/Berlin")
+                place.reportInvalid(value, write: "a zone such as Europe/Berlin")
                 return nil
             }
             return name

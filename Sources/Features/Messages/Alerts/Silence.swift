@@ -45,14 +45,14 @@ extension Silence: Document {
 
     /// The fields of a silence as stored in the ledger.
     package static let table = FieldTable<Self>([
-        Field("id", \.id, .anyText, help: "By which it is ended.").demanded,
-        Field("tenant", \.tenant, .anyText, help: "Whose it is.").demanded,
+        Field("id", \.id, .anyText, help: "By which it is ended.").markedRequired,
+        Field("tenant", \.tenant, .anyText, help: "Whose it is.").markedRequired,
         Field("subject", \.subject, .anyText, help: "What it covers."),
         Field("incident", \.incident, .anyText, help: "What it acknowledges."),
         Field("since", \.since, .instant, help: "When it was made."),
         Field("from", \.start, .instant, help: "When it begins."),
-        Field("until", \.until, .instant, help: "When it ends.").demanded,
-        Field("by", \.author, .anyText, help: "Who has asked for it.").demanded,
-        Field("reason", \.reason, .anyText, help: "Why.").demanded,
+        Field("until", \.until, .instant, help: "When it ends.").markedRequired,
+        Field("by", \.author, .anyText, help: "Who has asked for it.").markedRequired,
+        Field("reason", \.reason, .anyText, help: "Why.").markedRequired,
     ])
 }

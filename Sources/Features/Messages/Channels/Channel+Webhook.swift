@@ -11,7 +11,7 @@ extension Channel {
         let about = Value.sparse([
             "tenant": .string(message.tenant), "job": .string(message.job),
             "run": .string(message.run), "to": .string(message.address.recipient),
-            "alert": message.alert?.written ?? .null, "receipt": .string(message.receiptURL),
+            "alert": message.alert?.encoded ?? .null, "receipt": .string(message.receiptURL),
             "possibly_sent_before": .bool(message.mayBeSent),
         ])
         var request = ChannelRequest.json(

@@ -49,7 +49,7 @@ package struct Channel: Equatable, Sendable {
 
     /// Replaces the ``secretFields`` with the `values` of the same names.
     package mutating func reveal(_ values: [String: String]) {
-        spec = ChannelSpec(lenient: spec.written.with(values.mapValues(Value.string)))
+        spec = ChannelSpec(lenient: spec.encoded.with(values.mapValues(Value.string)))
     }
 
     /// Whether `spec` sends the secrets of `former` the same way, or with better protection.
@@ -57,7 +57,7 @@ package struct Channel: Equatable, Sendable {
     /// Otherwise an editor could send a secret to themselves, or in cleartext over their network.
     /// The raw specs are compared, because a field from a later release might affect this.
     package static func keepsSecrets(_ spec: Value, of former: Value) -> Bool {
-        let free = ChannelSpec.table.names(with: .keepsSealed) + [ChannelSpec.name(of: \.startsTLS)]
+        let free = ChannelSpec.table.names(with: .keepsEncryptedValues) + [ChannelSpec.name(of: \.startsTLS)]
         func way(of spec: Value) -> [String: Value]? {
             spec.object?.filter { !free.contains($0.key) }
         }
@@ -122,7 +122,7 @@ package struct Channel: Equatable, Sendable {
 extension ChannelSpec {
     /// The secret references among the ``Channel/secretFields``, keyed by field name.
     package var secretReferences: [String: SecretReference] {
-        (written.object ?? [:]).filter { Channel.secretFields.contains($0.key) }
+        (encoded.object ?? [:]).filter { Channel.secretFields.contains($0.key) }
             .compactMapValues { $0.string.flatMap(SecretReference.init) }
     }
 }

@@ -8,22 +8,22 @@ extension ChannelSpec {
     static let mailSchemes = ["smtp://", "smtps://"]
 
     /// Checks the constraints that involve several fields.
-    static func check(_ spec: Self, _ members: Members<Self>) {
+    static func check(_ spec: Self, _ members: MappingMembers<Self>) {
         guard let channel = Channel(spec) else { return }
         if channel.type.medium == .mail, let sender = members[\.sender],
             sender.string != nil, channel.sender == nil
         {
-            members.place(of: \.sender)
-                .wrong(
+            members.location(of: \.sender)
+                .reportInvalid(
                     sender,
                     write: "one address, such as rota@example.com or Rota <rota@example.com>"
                 )
         }
         if channel.type == .mail, members.has(\.user) != members.has(\.secret) {
-            members.fault(\.user, Reasons.messages.userWithoutSecret())
+            members.report(\.user, Reasons.messages.userWithoutSecret())
         }
         for validationError in spec.recipients.compactMap(channel.validationError) {
-            members.fault(\.recipients, .relaying(validationError))
+            members.report(\.recipients, .relaying(validationError))
         }
     }
 
@@ -33,7 +33,7 @@ extension ChannelSpec {
     static func checkHeaders(_ headers: Value, at place: Place) {
         for (name, text) in (headers.object ?? [:]).sorted(by: { $0.key < $1.key })
         where name.lowercased() == "authorization" && text.string?.contains("{{secret}}") == false {
-            place.fault(Reasons.messages.channelSecretExposed(name, "{{secret}}"))
+            place.report(Reasons.messages.channelSecretExposed(name, "{{secret}}"))
         }
     }
 }
@@ -46,7 +46,7 @@ extension Format<String> {
                 schemes.contains { url.hasPrefix($0) && url != $0 }
                 && url.utf8.allSatisfy { $0 > 0x20 }
             guard !isAddress, !others.contains(where: url.hasPrefix) else { return }
-            place.fault(Reasons.messages.addressInvalid(schemes[0]))
+            place.report(Reasons.messages.addressInvalid(schemes[0]))
         }
     }
 
@@ -60,7 +60,7 @@ extension Format<String> {
     /// The URL of an additional server, which is not encrypted and so must not contain a secret.
     static var replicaURL: Self {
         address(schemes: ChannelSpec.webSchemes).checked { url, place in
-            if Channel.mayHoldSecret(url) { place.fault(Reasons.messages.replicaWithSecret()) }
+            if Channel.mayHoldSecret(url) { place.report(Reasons.messages.replicaWithSecret()) }
         }
     }
 
@@ -70,7 +70,7 @@ extension Format<String> {
             guard let text = value.string, SecretReference.isMeant(by: text),
                 SecretReference(text: text) == nil
             else { return }
-            place.fault(
+            place.report(
                 Reasons.messages.secretPlaceInvalid()
             )
         }

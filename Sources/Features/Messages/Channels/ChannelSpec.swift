@@ -81,16 +81,16 @@ extension ChannelSpec: Document {
         let foreign = ChannelType.allCases.flatMap(\.ownFields).filter {
             type?.ownFields.contains($0) != true
         }
-        return table.without(foreign).demanding([\Self.type] + (type?.neededFields ?? []))
+        return table.without(foreign).requiring([\Self.type] + (type?.neededFields ?? []))
     }
 
     private static let ofEveryType: [Field<Self>] = [
-        Field("type", \.type, .oneOfWords, help: "What is at the other end."),
+        Field("type", \.type, .oneOfCases, help: "What is at the other end."),
         Field(
             "description",
             \.description,
             .shortText,
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "What the channel is for.",
             example: "The room of the night shift."
         ),
@@ -110,7 +110,7 @@ extension ChannelSpec: Document {
             "secret",
             \.secret,
             .secretText(bytes: 1_000).orSecretReference,
-            [.secret, .keepsSealed],
+            [.secret, .keepsEncryptedValues],
             help: """
                 The password, token or key, which is sealed; or `secret:NAME`, or `file:PATH` on \
                 every node.
@@ -121,7 +121,7 @@ extension ChannelSpec: Document {
             "user",
             \.user,
             .shortText,
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "The user, account or key's id that goes with `secret`.",
             example: "rota"
         )
@@ -130,7 +130,7 @@ extension ChannelSpec: Document {
             "from",
             \.sender,
             .shortText,
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "The sender: an address or `Name <address>`, a number, or Aliyun's signature.",
             example: "rota@example.com"
         ),
@@ -138,7 +138,7 @@ extension ChannelSpec: Document {
             "to",
             \.recipients,
             .names(),
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "Who gets a message that names no recipient.",
             example: "ops@example.com"
         ),
@@ -146,7 +146,7 @@ extension ChannelSpec: Document {
             "rate",
             \.rate,
             .integer(in: 1...6_000),
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: """
                 Requests a minute, for the whole fleet. If not given: 20 for chats and `http`, \
                 60 for calls, 120 for PagerDuty, else 600.
@@ -156,15 +156,15 @@ extension ChannelSpec: Document {
         Field(
             "language",
             \.language,
-            .oneOfWords,
-            [.keepsSealed],
+            .oneOfCases,
+            [.keepsEncryptedValues],
             help: "The language of Rota's own words, and of templates."
         ),
         Field(
             "keep",
             \.keep,
             .duration(in: .seconds(4 * 86_400) ... .seconds(400 * 86_400)),
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "How long the log keeps its messages."
         ),
     ]
@@ -201,7 +201,7 @@ extension ChannelSpec: Document {
             "template_code",
             \.templateCode,
             .shortText,
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "The template that Aliyun has approved.",
             example: "SMS_100001"
         ),
@@ -215,7 +215,7 @@ extension ChannelSpec: Document {
     ]
 
     private static let ofHTTP: [Field<Self>] = [
-        Field("method", \.method, .oneOfWords, [.keepsSealed], help: "The request's method.").known(
+        Field("method", \.method, .oneOfCases, [.keepsEncryptedValues], help: "The request's method.").known(
             as: "verb"
         ),
         Field(
@@ -238,15 +238,15 @@ extension ChannelSpec: Document {
         Field(
             "encoding",
             \.encoding,
-            .oneOfWords,
-            [.keepsSealed],
+            .oneOfCases,
+            [.keepsEncryptedValues],
             help: "How values in `body` are escaped, and its `Content-Type`."
         ),
         Field(
             "success",
             \.success,
             .labelledTexts,
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "What a JSON answer has at each path if the message was taken.",
             example: ["result.code": "0"]
         )
@@ -255,7 +255,7 @@ extension ChannelSpec: Document {
             "later",
             \.later,
             .labelledTexts,
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "What a JSON answer has at each path if it is to be tried again.",
             example: ["result.code": "429"]
         ),
@@ -263,7 +263,7 @@ extension ChannelSpec: Document {
             "id",
             \.idPath,
             .shortText,
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "The path at which a JSON answer has the provider's id of the message.",
             example: "messages.0.id"
         ),
@@ -271,7 +271,7 @@ extension ChannelSpec: Document {
             "receipts",
             \.receipts,
             .address(schemes: webSchemes),
-            [.keepsSealed],
+            [.keepsEncryptedValues],
             help: "A master's address, at which the provider can tell of a delivery.",
             example: "https://rota.example.com"
         ),

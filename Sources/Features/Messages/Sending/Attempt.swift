@@ -65,7 +65,7 @@ extension Attempt: Document {
 
     /// The fields of an attempt as a runner reports it.
     package static let table = FieldTable<Self>([
-        Field("outcome", \.outcome, .word, help: "How it has ended.").alwaysWritten,
+        Field("outcome", \.outcome, .enumeration, help: "How it has ended.").alwaysEncoded,
         Field("answer", \.answer, answerFormat, help: "What the provider said."),
         Field("pause", \.pause, pauseFormat, help: "How long the provider wants quiet."),
         Field("host_fault", \.isHostFault, .flag, help: "Whether another node might do."),
@@ -81,5 +81,5 @@ extension Attempt: Document {
     /// Decodes ``value``, using defaults for unreadable fields.
     package init(_ value: Value) { self.init(lenient: value) }
 
-    package var value: Value { written }
+    package var value: Value { encoded }
 }

@@ -182,7 +182,7 @@ extension Message: Document {
     private static let origin: [Field<Self>] = [
         Field("id", \.id, .anyText, help: "The same for the same key and address."),
         Field("tenant", \.tenant, .anyText, help: "Whose it is."),
-        Field("created", \.created, .instant, help: "When it was written.").alwaysWritten
+        Field("created", \.created, .instant, help: "When it was written.").alwaysEncoded
             .then { message, _ in message.due = message.created },
         Field("source", \.source, .anyText, help: "What has written it."),
         Field("job", \.job, .anyText, help: "The job that it tells of."),
@@ -194,9 +194,9 @@ extension Message: Document {
     ]
 
     private static let progress: [Field<Self>] = [
-        Field("state", \.state, .word, help: "How far it has come.").alwaysWritten,
-        Field("due", \.due, .instant, help: "When it is tried.").written { $0.state == .waiting },
-        Field("tries", \.tries, .anyInteger, help: "How often it was tried.").alwaysWritten,
+        Field("state", \.state, .enumeration, help: "How far it has come.").alwaysEncoded,
+        Field("due", \.due, .instant, help: "When it is tried.").encoded { $0.state == .waiting },
+        Field("tries", \.tries, .anyInteger, help: "How often it was tried.").alwaysEncoded,
         Field("possibly_sent_before", \.mayBeSent, .flag, help: "Whether a try may have arrived."),
         Field("refused", \.wasRefused, .flag, help: "Whether the last try was refused."),
         Field("answer", \.answer, .anyText, help: "The answer to the last try."),
@@ -210,7 +210,7 @@ extension Message: Document {
     }
 
     /// The encoded message, without its document.
-    package var value: Value { written }
+    package var value: Value { encoded }
 }
 
 extension Message.Alert: Document {
@@ -218,19 +218,19 @@ extension Message.Alert: Document {
 
     /// The fields of an alert as stored in the ledger and sent to webhooks.
     package static let table = FieldTable<Self>([
-        Field("incident", \.incident, .anyText, help: "Its id.").alwaysWritten,
-        Field("kind", \.kind, .word, help: "What is wrong.").alwaysWritten,
-        Field("subject", \.subject, .anyText, help: "With which job or member.").alwaysWritten,
-        Field("recovered", \.isRecovery, .flag, help: "Whether it is over.").alwaysWritten,
-        Field("ending", \.ending, .word, help: "How it has come to be over."),
-        Field("still", \.remaining, .word, help: "What else is still wrong with its job."),
+        Field("incident", \.incident, .anyText, help: "Its id.").alwaysEncoded,
+        Field("kind", \.kind, .enumeration, help: "What is wrong.").alwaysEncoded,
+        Field("subject", \.subject, .anyText, help: "With which job or member.").alwaysEncoded,
+        Field("recovered", \.isRecovery, .flag, help: "Whether it is over.").alwaysEncoded,
+        Field("ending", \.ending, .enumeration, help: "How it has come to be over."),
+        Field("still", \.remaining, .enumeration, help: "What else is still wrong with its job."),
         Field("unstable", \.isUnstable, .flag, help: "Whether it comes and goes."),
         Field("acknowledged", \.isAcknowledgement, .flag, help: "Whether it is taken on."),
         Field("warning", \.isWarning, .flag, help: "Whether no work is lost yet."),
         Field("since", \.since, .instant, help: "When it began."),
         Field("cluster", \.cluster, .anyText, help: "In which cluster."),
         Field("owner", \.owner, .anyText, help: "Whose job it is."),
-        Field("labels", \.labels, .anyTexts, help: "Those of the job."),
+        Field("labels", \.labels, .anyStrings, help: "Those of the job."),
         Field("overview", \.overview, .anyText, help: "The page with all troubles."),
     ])
 }
@@ -264,7 +264,7 @@ package struct Delivery: Equatable, Sendable {
 
     package var value: Value {
         var parts: KeyedMapping<Key> = [
-            .channel: channel.spec.written, .message: message.value,
+            .channel: channel.spec.encoded, .message: message.value,
             .document: message.document.value,
         ]
         parts[.deadline] = deadline.map { .integer($0.sinceBoot.milliseconds) }

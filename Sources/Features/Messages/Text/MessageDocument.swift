@@ -67,7 +67,7 @@ extension MessageDocument: Document {
         Field("fields", \.fields, pairs, help: "Labels with their texts."),
         Field("code", \.code, .anyText, help: "What is shown as it was printed."),
         Field("links", \.links, pairs, help: "Labels with their addresses."),
-        Field("people", \.people, .anyTexts, help: "Whom a chat is to call."),
+        Field("people", \.people, .anyStrings, help: "Whom a chat is to call."),
         Field("table", \.table, .list(of: row, count: .max), help: "The header and the rows."),
         Field("attach", \.attachment, .anyText, help: "The file that holds the table."),
     ])
@@ -78,15 +78,15 @@ extension MessageDocument: Document {
     /// Decodes ``value``, using defaults for unreadable fields.
     package init(_ value: Value) { self.init(lenient: value) }
 
-    package var value: Value { written }
+    package var value: Value { encoded }
 }
 
 extension MessageDocument.Pair: Document {
     package static let blank = Self("", "")
 
     package static let table = FieldTable<Self>([
-        Field("name", \.name, .anyText, help: "The label.").alwaysWritten,
-        Field("value", \.value, .anyText, help: "Its text or address.").alwaysWritten,
+        Field("name", \.name, .anyText, help: "The label.").alwaysEncoded,
+        Field("value", \.value, .anyText, help: "Its text or address.").alwaysEncoded,
     ])
 }
 

@@ -29,7 +29,7 @@ package struct MessageTemplate: Sendable {
 
     /// The names of the variables that the template uses.
     package var names: [String] {
-        parts.written.allTexts.sorted().flatMap { text in
+        parts.encoded.allTexts.sorted().flatMap { text in
             ifValid { try Self.parse(text) }?.names ?? []
         }
     }

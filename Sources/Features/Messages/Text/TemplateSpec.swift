@@ -84,7 +84,7 @@ extension TemplateParts {
         read: { value, place in
             let nulls = (value.object ?? [:]).filter { $1 == .null }
             let empty = Self(title: "", text: "", code: "", fields: [:], links: [:], people: [])
-            let blanks = (empty.written.object ?? [:]).filter { nulls[$0.key] != nil }
+            let blanks = (empty.encoded.object ?? [:]).filter { nulls[$0.key] != nil }
             return format.read(blanks.isEmpty ? value : value.with(blanks), place)
         },
         write: format.write
@@ -132,8 +132,8 @@ extension TemplateSpec: Document {
         ]
     )
     .checked { _, members in
-        let parts = Members<TemplateParts>(members)
-        if !parts.has(\.title) { parts.demand([\.text]) }
+        let parts = MappingMembers<TemplateParts>(members)
+        if !parts.has(\.title) { parts.require([\.text]) }
     }
 
     /// The format of a standalone template, which belongs to no job.
@@ -142,7 +142,7 @@ extension TemplateSpec: Document {
         guard let result = names.first(where: { $0.hasPrefix(InputName.resultPrefix) }) else {
             return
         }
-        members.place.fault(Reasons.messages.resultInTemplate(result))
+        members.location.report(Reasons.messages.resultInTemplate(result))
     }.format
 }
 
@@ -155,7 +155,7 @@ extension Format<Value> {
             parse: { ObjectKey.isValid(name: $0) ? $0 : nil },
             text: \.self
         )
-        return TemplateSpec.table.format.asWritten.or(name.asWritten) {
+        return TemplateSpec.table.format.raw.or(name.raw) {
             $0.string != nil
         } expand: {
             $0

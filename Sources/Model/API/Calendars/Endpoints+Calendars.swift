@@ -80,7 +80,7 @@ package struct CalendarView: Payload {
     package init(_ record: ObjectRecord) {
         head = ObjectHead(record)
         do throws(DocumentFaults) {
-            spec = SpecTree(try CalendarDocument.decodeBody(record.body).spec.written)
+            spec = SpecTree(try CalendarDocument.decodeBody(record.body).spec.encoded)
         } catch {
             spec = SpecTree(ObjectDocument.spec(of: record) ?? .null)
             unreadable = error.description

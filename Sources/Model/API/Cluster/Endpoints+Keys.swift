@@ -105,7 +105,7 @@ package struct KeyRequest: Payload {
     private static let names = Format<[NodeName]>([NodeName].wireFormat.shape) { value, location in
         guard let names = value.array?.compactMap(\.string), names.count == value.array?.count
         else {
-            location.wrong(value, write: #"a list of names, such as ["n3"]"#)
+            location.reportInvalid(value, write: #"a list of names, such as ["n3"]"#)
             return nil
         }
         return names.map { NodeName($0) }

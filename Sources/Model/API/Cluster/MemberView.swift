@@ -125,7 +125,7 @@ package struct MemberView: Payload {
                 \.roundTripMilliseconds,
                 roundTrip.orNull,
                 help: "From this master to it and back."
-            ).demanded,
+            ).markedRequired,
             .always("burden", \.healthScore, "How much it doubts its own health, from 0 to 8.", as: 0),
             .always(
                 "troubles",

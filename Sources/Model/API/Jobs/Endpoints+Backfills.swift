@@ -43,8 +43,8 @@ package struct BackfillRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("from", \.from, "The first instant that counts.").demanded,
-        .optional("to", \.to, "The last instant that counts; it has to be past.").demanded,
+        .optional("from", \.from, "The first instant that counts.").markedRequired,
+        .optional("to", \.to, "The last instant that counts; it has to be past.").markedRequired,
         .rejectingNull(
             .optional(
                 "limit",

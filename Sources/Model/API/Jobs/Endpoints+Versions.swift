@@ -59,7 +59,7 @@ package struct JobVersionView: Payload {
         .fields(of: \.head),
         [
             .optional("spec", \.spec, "What it said; a deletion has none."),
-            .optional("pause", \.pause, "The pause that it had.", format: Pause.format.asWritten),
+            .optional("pause", \.pause, "The pause that it had.", format: Pause.format.raw),
             .defaulted("deleted", \.isDeleted, "True if this edit has deleted it.", as: true),
             .diff(\.diff),
         ]

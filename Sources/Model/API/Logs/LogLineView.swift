@@ -30,7 +30,7 @@ package struct LogLineView: Payload {
             "When it was printed.",
             format: String.wireFormat.described(as: .instant)
         )
-        .demanded,
+        .markedRequired,
         .always("s", \.stream, "Standard output, standard error, or a note of Rota's own."),
         .always("l", \.text, "Its text, without the newline.", as: "1200 rows"),
         .optional("b", \.base64, "Text that is no UTF-8, once more in base64.", as: "/w=="),
@@ -109,7 +109,7 @@ extension Field where Owner: Payload {
         let pair = Format<[Int64]>.list(of: Int64.wireFormat, count: 2)
         let range: Format<Range<Int64>> = pair.converted { bounds, location in
             guard bounds.count == 2, 0 <= bounds[0], bounds[0] <= bounds[1] else {
-                location.fault(Reasons.requests.rangeInvalid())
+                location.report(Reasons.requests.rangeInvalid())
                 return nil
             }
             return bounds[0]..<bounds[1]

@@ -37,7 +37,7 @@ package struct CrontabRequest: Payload {
     }
 
     package static let table = FieldTable<Self>([
-        .optional("text", \.text, "The crontab, as `crontab -l` prints it.").demanded,
+        .optional("text", \.text, "The crontab, as `crontab -l` prints it.").markedRequired,
         .defaulted("prefix", \.prefix, "What stands before the name of each job."),
         .optional(zoneField, \.timeZone, "That of lines without `CRON_TZ`; UTC by default."),
         .optional("user", \.user, "As whom the commands run."),

@@ -120,7 +120,7 @@ package struct AppliedView: Payload {
 
     package static let table = FieldTable<Self>([
         .always("rev", \.revision, "The revision of the list that has it all."),
-        Field.dryRun(\.isDryRun).demanded,
+        Field.dryRun(\.isDryRun).markedRequired,
         .applySet(\.applySet, "That of the request; a master that knows no sets leaves it out."),
         .always("results", \.results, "One for each manifest, and for each object that is pruned."),
         .always("summary", \.summary, "How many results have each action.", as: ["update": 1]),
@@ -149,7 +149,7 @@ extension Field where Owner: Payload {
     static func manifests(_ path: Path<[Value]?>, _ help: String) -> Self {
         let example = Manifest(.standard, name: "report", spec: SpecTree<JobSpec>.example.value)
         let format = Format<[Value]>.list(of: .data.described(as: Manifest.inAPI), count: .max)
-        return Self.optional("items", path, help, as: [example.written], format: format).demanded
+        return Self.optional("items", path, help, as: [example.written], format: format).markedRequired
     }
 }
 

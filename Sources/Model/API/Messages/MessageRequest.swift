@@ -65,9 +65,9 @@ extension MessageRequest: Payload {
     ])
     .checked { request, members in
         let needsText = !request.hasTemplate && !members.has(\.title)
-        members.demand(needsText ? [\.message.channel, \.text] : [\.message.channel])
+        members.require(needsText ? [\.message.channel, \.text] : [\.message.channel])
         if request.hasTemplate, members.has(\.title) || members.has(\.text) {
-            members.fault(\.message.template, Reasons.requests.messageEmpty())
+            members.report(\.message.template, Reasons.requests.messageEmpty())
         }
     }
 }

@@ -60,7 +60,7 @@ package struct SpecRequest<Spec: NamedSpec>: Payload {
 extension Field where Owner: Payload {
     /// The field `spec` of a request; `null` is kept so that it is rejected, not read as empty.
     fileprivate static func sentSpec<Spec>(_ path: Path<SpecTree<Spec>>, _ help: String) -> Self {
-        Self.defaulted("spec", path, help).readingNull.written { _ in true }
+        Self.defaulted("spec", path, help).readingNull.encoded { _ in true }
     }
 }
 

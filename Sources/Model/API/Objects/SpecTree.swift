@@ -44,6 +44,6 @@ extension Manifest.Subject {
         guard self == .object(.job) else { return specInAPI.example ?? [:] }
         // A job's task has nested alternatives, and no field table picks a default among them.
         let task = ShellTask(command: "make report")
-        return JobSpec(task: .shell(task), schedule: "0 6 * * *").written
+        return JobSpec(task: .shell(task), schedule: "0 6 * * *").encoded
     }
 }

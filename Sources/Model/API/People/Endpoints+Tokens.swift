@@ -152,19 +152,19 @@ package struct TokenRequest: Payload {
 
     private static let shortText = Format.text(bytes: 127)
 
-    private static func checkName(_ request: Self, _ members: Members<Self>) {
+    private static func checkName(_ request: Self, _ members: MappingMembers<Self>) {
         guard request.name.isEmpty || request.name != request.name.plain else { return }
-        members.fault(\.name, Reasons.requests.tokenNameInvalid())
+        members.report(\.name, Reasons.requests.tokenNameInvalid())
     }
 
-    private static func checkScope(_ request: Self, _ members: Members<Self>) {
+    private static func checkScope(_ request: Self, _ members: MappingMembers<Self>) {
         let isWorker = request.role?.known == .worker
         if isWorker, request.app == nil || request.tenant == "*" {
-            members.fault(\.app, Reasons.requests.workerTokenNeedsApp())
+            members.report(\.app, Reasons.requests.workerTokenNeedsApp())
         }
         func check(_ name: String?, at path: PartialKeyPath<Self>) {
             guard let name, !ObjectKey.isValid(name: name) else { return }
-            members.place(of: path).wrong(.string(name), write: "a-z, 0-9 and . _ / -")
+            members.location(of: path).reportInvalid(.string(name), write: "a-z, 0-9 and . _ / -")
         }
         check(isWorker ? request.app?.lowercased() : request.app, at: \.app)
         check(request.tenant == "*" ? nil : request.tenant, at: \.tenant)

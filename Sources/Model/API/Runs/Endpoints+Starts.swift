@@ -93,7 +93,7 @@ package struct StartView: Payload {
     package static let table = FieldTable<Self>([
         .always("trigger", \.trigger, "The id under which it waits.", as: 17),
         .job(\.job),
-        .optional("instant", \.scheduledTime, "The instant that its run will have.").demanded,
+        .optional("instant", \.scheduledTime, "The instant that its run will have.").markedRequired,
         .always("attempt", \.attempt, "The attempt that its run will be."),
         .always("run", \.run, "The id of its run, if a node claims it within `wait`."),
         .defaulted("warnings", \.warnings, "Names an earlier run that may still be alive."),

@@ -79,7 +79,7 @@ package struct MarkRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("state", \.end, "How it is to count.").demanded,
+        .optional("state", \.end, "How it is to count.").markedRequired,
         .rejectingNull(
             .optional(
                 "job",

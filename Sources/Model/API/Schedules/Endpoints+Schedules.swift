@@ -50,7 +50,7 @@ package struct ScheduleRequest: Payload {
     package static let table = FieldTable<Self>(
         [
             .optional(JobSpec.scheduleField, \.schedule, "As in a job.", format: .schedules)
-                .demanded,
+                .markedRequired,
             .defaulted(zoneField, \.timeZone, "The zone in which it is read."),
             .optional("n", \.count, "How many instants to tell: 10 by default, 1000 at most."),
             .optional(

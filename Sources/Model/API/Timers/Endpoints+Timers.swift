@@ -166,7 +166,7 @@ package struct TimerItem: Payload {
 
     package static let table = FieldTable<Self>(
         [
-            .always("key", \.key, "The timer's.", as: "4711").demanded,
+            .always("key", \.key, "The timer's.", as: "4711").markedRequired,
             .defaulted("op", \.operation, "What is done to it; the other fields are for `set`."),
         ],
         .fields(of: \.request)
@@ -187,7 +187,7 @@ package struct TimerBatchRequest: Payload {
             \.items,
             "Up to \(limit), which are made in their order.",
             as: [["key": "4711", "in": "30m"]]
-        ).demanded
+        ).markedRequired
     ])
 }
 

@@ -48,7 +48,7 @@ package struct OpenEnum<Known: WireEnum>: WireValue {
             let aliased = value.string.flatMap { text in cases.first { $0.synonym == text } }
             if let aliased { return Self(aliased) }
             let isKnown = value.string.map(words.contains) ?? false
-            guard location.demand(isKnown, of: value, write: advice) else { return nil }
+            guard location.require(isKnown, of: value, write: advice) else { return nil }
             return value.string.map(Self.init(text:))
         } write: {
             .string($0.text)

@@ -87,7 +87,7 @@ extension Field where Owner: Payload {
         as example: Value? = nil
     ) -> Self {
         Self(name, path, Content.wireFormat, help: help, example: example ?? Content.wireExample)
-            .demanded
+            .markedRequired
     }
 
     /// A field that is omitted when its property is `nil`.

@@ -47,7 +47,7 @@ extension Int: WireValue {
 extension Int64: WireValue {
     package static var wireFormat: Format<Self> {
         Format(.integer(.min ... .max)) { value, location in
-            if value.integer == nil { location.wrong(value, write: "a whole number") }
+            if value.integer == nil { location.reportInvalid(value, write: "a whole number") }
             return value.integer
         } write: {
             .integer($0)
@@ -59,7 +59,7 @@ extension Double: WireValue {
     package static var wireFormat: Format<Self> {
         Format(.number) { value, location in
             if let number = value.fraction { return number }
-            if value.integer == nil { location.wrong(value, write: "a number") }
+            if value.integer == nil { location.reportInvalid(value, write: "a number") }
             return value.integer.map { Double($0) }
         } write: {
             .number($0)

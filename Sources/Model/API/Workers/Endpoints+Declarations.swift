@@ -44,7 +44,7 @@ package struct DeclarationRequest: Payload {
             as: [["name": "close-month", "spec": ["worker": ["handler": "close-month"]]]],
             format: .list(of: Value.wireFormat.described(as: job), count: .max)
         )
-        .demanded
+        .markedRequired
     ])
 
     private static let job = Shape.mapping([

@@ -107,17 +107,17 @@ extension JobSpec {
         let kinds = startKinds
         return Self.rows.compactMap { row in
             guard let gap = row.scope.gap(in: self, startedBy: kinds) else { return nil }
-            return row.field.written(in: self).map { (row, gap, $0) }
+            return row.field.encoded(in: self).map { (row, gap, $0) }
         }
     }
 
-    static func checkScopes(_ spec: Self, _ members: Members<Self>) {
+    static func checkScopes(_ spec: Self, _ members: MappingMembers<Self>) {
         // A stored spec is already validated, and an invalid schedule must not count as absent.
-        guard !members.place.reading.isStored,
+        guard !members.location.context.isStored,
             members.has(\.schedules) == members.isRead(\.schedules)
         else { return }
         for (row, _, _) in spec.gaps {
-            if let reason = row.scope.refusal?(spec) { members.place[row.field.name].fault(reason) }
+            if let reason = row.scope.refusal?(spec) { members.location[row.field.name].report(reason) }
         }
     }
 
@@ -138,7 +138,7 @@ extension JobSpec {
             + gaps.compactMap { row, gap, value in
                 let name = row.field.name
                 if let given = defaults[name],
-                    row.field.written(in: Self(lenient: [name: given])) ?? given == value
+                    row.field.encoded(in: Self(lenient: [name: given])) ?? given == value
                 {
                     return nil
                 }

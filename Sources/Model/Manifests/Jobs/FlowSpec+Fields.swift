@@ -145,9 +145,9 @@ extension Format<[String: WantedEnd]> {
                 for (name, word) in wanted.sorted(by: { $0.key < $1.key }) {
                     after[name] = word.string.flatMap(WantedEnd.init)
                     if !ObjectKey.isValid(name: name) {
-                        place.wrong(item, write: "a job's name, a list, or {JOB: failed}")
+                        place.reportInvalid(item, write: "a job's name, a list, or {JOB: failed}")
                     } else if after[name] == nil {
-                        place.wrong(word, write: "succeeded, failed or ended")
+                        place.reportInvalid(word, write: "succeeded, failed or ended")
                     }
                 }
             }
@@ -170,7 +170,7 @@ extension Format<Sharding> {
         return Self(.oneOf([.integer(1...Sharding.limit), words])) { value, place in
             let sharding = value.scalarText.flatMap { Sharding(text: $0.filter { $0 != " " }) }
             if sharding == nil {
-                place.wrong(
+                place.reportInvalid(
                     value,
                     write: #"1 to \#(Sharding.limit), nodes, or "{{after.JOB.NAME}}""#
                 )

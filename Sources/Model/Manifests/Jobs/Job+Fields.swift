@@ -24,7 +24,7 @@ extension Job: Document {
             help: "The schedules and pauses that were in force before, oldest first."
         ),
         Field("links", \.links, .links, help: "Its neighbours in its graph.")
-            .written { !$0.links.isEmpty },
+            .encoded { !$0.links.isEmpty },
         .applySet(\.applySet),
     ])
 }
@@ -64,7 +64,7 @@ extension Pause.Part: Document {
     package static let blank = Self(reason: "")
 
     package static let table = FieldTable<Self>([
-        Field("owner", \.owner.kind, .word, help: "Who has paused the job."),
+        Field("owner", \.owner.kind, .enumeration, help: "Who has paused the job."),
         Field(
             "name",
             \.owner.name,

@@ -19,7 +19,7 @@ package enum JobDocument {
         zones: ZoneCatalog,
         at pointer: String = "#/spec"
     ) throws(DocumentFaults) -> JobSpec {
-        try Reading.result(zones: zones, at: pointer) { JobSpec.format.read(value, $0) }
+        try DecodingContext.result(zones: zones, at: pointer) { JobSpec.format.read(value, $0) }
     }
 
     /// Decodes a manifest's pause, which begins at `instant`; `reason` and `until` are optional.
@@ -31,7 +31,7 @@ package enum JobDocument {
         from instant: Instant,
         at pointer: String = "#/pause"
     ) throws(DocumentFaults) -> Pause? {
-        var pause = try Reading.result(at: pointer) { Pause.asked.read(value, $0) }
+        var pause = try DecodingContext.result(at: pointer) { Pause.asked.read(value, $0) }
         if let until = pause.until, until <= instant { return nil }
         pause.since = instant
         return pause
@@ -41,7 +41,7 @@ package enum JobDocument {
     ///
     /// ``decodeSpec(_:zones:at:)`` reads it back to the same spec.
     package static func encodeSpec(_ spec: JobSpec) -> Value {
-        spec.written
+        spec.encoded
     }
 
     /// Makes the anchor of a `stored` spec explicit, so that saving it again, even as a new job,
@@ -57,7 +57,7 @@ package enum JobDocument {
 
     /// The canonical bytes of a job, as ``ObjectRecord/body`` holds them: equal jobs, equal bytes.
     package static func encodeBody(_ job: Job) -> [UInt8] {
-        JSON.bytes(job.written)
+        JSON.bytes(job.encoded)
     }
 
     /// Decodes the output of ``encodeBody(_:)``.
@@ -78,13 +78,13 @@ package enum JobDocument {
     /// - Returns: `nil` if not even the task can be decoded.
     package static func salvage(_ bytes: [UInt8]) -> (job: Job, faults: [DocumentFault])? {
         guard let value = ifValid({ try Value(stored: bytes) }) else { return nil }
-        let reading = Reading()
-        return Job.format.read(value, Place("#", in: reading)).map { ($0, reading.faults) }
+        let reading = DecodingContext()
+        return Job.format.read(value, Place("#", in: reading)).map { ($0, reading.errors) }
     }
 
     /// Returns `bytes` with the pauses and eras of `job`; other fields stay, even unreadable ones.
     package static func encodeBody(_ job: Job, over bytes: [UInt8]) -> [UInt8] {
-        let fresh = job.written
+        let fresh = job.encoded
         guard var members = ifValid({ try Value(stored: bytes) })?.object else {
             return JSON.bytes(fresh)
         }

@@ -7,7 +7,7 @@ extension JobParameter: Document {
     package static let blank = Self()
 
     package static let table = FieldTable<Self>([
-        Field("type", \.kind, .word, help: "What its values have to be.").written { _ in true },
+        Field("type", \.kind, .enumeration, help: "What its values have to be.").encoded { _ in true },
         Field(
             "description",
             \.description,
@@ -48,19 +48,19 @@ extension JobParameter: Document {
     ])
     .checked { parameter, members in
         guard let value = members[\.standard], value.scalarText != nil else { return }
-        _ = parameter.values.read(value, members.place(of: \.standard))
+        _ = parameter.values.read(value, members.location(of: \.standard))
     }
 
     /// The format that validates this parameter's values.
     fileprivate var values: Format<String> {
         Format.anyScalar.inspected { value, place in
-            if let advice = value.scalarText.flatMap(advice) { place.wrong(value, write: advice) }
+            if let advice = value.scalarText.flatMap(advice) { place.reportInvalid(value, write: advice) }
         }
     }
 
     private static func checkPattern(_ pattern: String, at place: Place) {
         guard ifValid({ try BytePattern("^(\(pattern))$") }) == nil else { return }
-        place.wrong(.string(pattern), write: "a regular expression such as [a-z]+")
+        place.reportInvalid(.string(pattern), write: "a regular expression such as [a-z]+")
     }
 }
 
@@ -71,10 +71,10 @@ extension JobSpec {
     package func inputs(ofParameters given: Value?) throws(Problem) -> [String: String] {
         let format = Format.parameterValues(declared: flow.parameters)
         do throws(DocumentFaults) {
-            return try Reading.result(at: "#/parameters") { place in
+            return try DecodingContext.result(at: "#/parameters") { place in
                 let values = given == .null ? [:] : format.read(given ?? [:], place) ?? [:]
                 for name in flow.lacking(in: values) {
-                    place.fault(Reasons.jobs.parameterNeeded(name))
+                    place.report(Reasons.jobs.parameterNeeded(name))
                 }
                 return Dictionary(
                     uniqueKeysWithValues: values.map { (InputName.parameter($0), $1) }
@@ -100,11 +100,11 @@ extension Format<[String: JobParameter]> {
         let limit = Limits.jobParameters
         return Self(.map(of: .oneOf([parameter.shape, .null]), count: limit)) { value, place in
             guard let members = place.freeMembers(of: value) else { return nil }
-            if members.count > limit { place.fault(Reasons.jobs.tooManyParameters(limit)) }
+            if members.count > limit { place.report(Reasons.jobs.tooManyParameters(limit)) }
             var parameters: [String: JobParameter] = [:]
             for (name, member) in members.prefix(limit) {
                 if let validationError = ShellTask.validationError(ofVariable: name) {
-                    place[name].fault(.relaying(validationError))
+                    place[name].report(.relaying(validationError))
                 }
                 let written = member == .null ? nil : parameter.read(member, place[name])
                 parameters[name] = written ?? JobParameter()
@@ -126,7 +126,7 @@ extension Format<[String: String]> {
             }
             var values: [String: String] = [:]
             for (name, member) in place.freeMembers(of: value) ?? []
-            where member != .null && place.reading.wantsFaults {
+            where member != .null && place.context.collectsErrors {
                 values[name] = (declared?[name] ?? JobParameter()).values.read(member, place[name])
             }
             return values
@@ -139,7 +139,7 @@ extension Format<[String: String]> {
 extension Format<String> {
     fileprivate static var anyScalar: Self {
         Self(.scalar(bytes: JobParameter.valueBytes)) { value, place in
-            if value.scalarText == nil { place.wrong(value, write: "a text") }
+            if value.scalarText == nil { place.reportInvalid(value, write: "a text") }
             return value.scalarText
         } write: {
             .string($0)
@@ -153,7 +153,7 @@ extension Format<[String]> {
         return Self(.list(of: .scalar(bytes: .max), count: limit)) { value, place in
             let choices = value.array?.compactMap(\.scalarText) ?? []
             if choices.count != value.array?.count || choices.count > limit {
-                place.wrong(value, write: "a list of at most \(limit) values")
+                place.reportInvalid(value, write: "a list of at most \(limit) values")
             }
             return choices
         } write: {
@@ -165,7 +165,7 @@ extension Format<[String]> {
 extension Place {
     /// Returns the members of `value`, a mapping with arbitrary keys, sorted by key.
     fileprivate func freeMembers(of value: Value) -> [(key: String, value: Value)]? {
-        if value.object == nil { wrong(value, write: "a mapping by the names of parameters") }
+        if value.object == nil { reportInvalid(value, write: "a mapping by the names of parameters") }
         return value.object?.sorted { $0.key < $1.key }
     }
 }

@@ -21,11 +21,11 @@ extension RetryPolicy: Document {
             .duration(in: Limits.backoff),
             help: "The longest delay. If not given, it is at least `backoff`."
         )
-        .written { $0.backoffLimit != $0.standardBackoffLimit }
+        .encoded { $0.backoffLimit != $0.standardBackoffLimit }
         .checked { policy, members in
             guard policy.backoff > policy.backoffLimit else { return }
             let least = DurationText.format(policy.backoff)
-            members.fault(\.backoffLimit, Reasons.jobs.backoffLimitTooLow(least))
+            members.report(\.backoffLimit, Reasons.jobs.backoffLimitTooLow(least))
         },
     ])
 
@@ -72,7 +72,7 @@ extension NodeSelector: Document {
         ),
     ])
 
-    private static let nodeNames = Format.texts(count: Limits.nodes, bytes: Limits.tagBytes)
+    private static let nodeNames = Format.strings(count: Limits.nodes, bytes: Limits.tagBytes)
         .converted { names, _ in
             names.map { NodeName($0) }
         } back: {

@@ -16,7 +16,7 @@ extension JobSpec: Document {
     package static let table = FieldTable<Self>(rows.map(\.field))
         .choosing(for: "job") { members in
             let others = TaskKind.allCases.filter { $0 != .shell }.map(\.rawValue)
-            members.place.fault(Refusals.manifests.jobWithoutTask(others))
+            members.location.report(Refusals.manifests.jobWithoutTask(others))
         }
         .redirecting("skip", "except", "holidays") { Reasons.jobs.daysNeedCalendar($0) }
         .redirecting("notify", "notifications", "alert", "alerts", "channel", "policy", "slack") {
@@ -29,7 +29,7 @@ extension JobSpec: Document {
         .checked(checkTimers)
 
     /// The traits of the timing and placement fields for which a tenant may set defaults.
-    private static let planning: Set<Trait> = [.scheduling, .tenantDefault, .declarableByCode]
+    private static let planning: Set<FieldTrait> = [.scheduling, .tenantDefault, .declarableByCode]
 
     private static let notes: [ScopedField<Self>] = [
         Field(
@@ -53,7 +53,7 @@ extension JobSpec: Document {
         Field(
             "labels",
             \.labels,
-            .texts(count: Manifests.Limits.labels, bytes: Limits.labelBytes),
+            .strings(count: Manifests.Limits.labels, bytes: Limits.labelBytes),
             [.declarableByCode],
             help: "Words to find it by, in lists and policies.",
             example: ["billing", "nightly"]
@@ -175,7 +175,7 @@ extension JobSpec: Document {
             example: "allow(3)"
         )
         .known(as: "concurrency")
-        .written { $0.overlap != .forbid || $0.forbidsOverlapOfTimers }
+        .encoded { $0.overlap != .forbid || $0.forbidsOverlapOfTimers }
         .obeyed(by: .allBut(.timer, .webhook), tasks: .allBut(.ping))
         .adjusted("A follower does not obey `replace`. Timers always run as under `allow`.") {
             if case .allow(nil) = $0.overlap { $1.starts = .all }
@@ -247,7 +247,7 @@ extension JobSpec: Document {
         Field(
             "store_loss",
             \.storeLoss,
-            .word(advice: { _ in #""hold" or "skip""# }),
+            .enumeration(advice: { _ in #""hold" or "skip""# }),
             planning,
             help:
                 "Whether instants that are due while the store is away wait for it, or are skipped."
@@ -331,11 +331,11 @@ extension JobSpec: Document {
     ]
 
     /// Rejects a route to a node that the selector excludes, since the job would never run.
-    private static func checkRoute(_ spec: Self, _ members: Members<Self>) {
+    private static func checkRoute(_ spec: Self, _ members: MappingMembers<Self>) {
         guard case .node(let name) = spec.route, !spec.selector.nodes.isEmpty,
             !spec.selector.nodes.contains(name)
         else { return }
-        members.fault(
+        members.report(
             \.route,
             Reasons.jobs.routeNotSelected(name.text)
         )
@@ -343,7 +343,7 @@ extension JobSpec: Document {
 
     private static func checkMailboxes(_ addresses: [String], at place: Place) {
         for validationError in addresses.compactMap(Channel.sendmail.validationError) {
-            place.fault(.relaying(validationError))
+            place.report(.relaying(validationError))
         }
     }
 }

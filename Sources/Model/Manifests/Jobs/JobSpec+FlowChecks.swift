@@ -5,25 +5,25 @@ package import Vocabulary
 
 extension JobSpec {
     /// Reports fields that could never have an effect, and inputs that nothing supplies.
-    static func checkFlow(_ spec: Self, _ members: Members<Self>) {
-        let flow = Members<FlowSpec>(members)
+    static func checkFlow(_ spec: Self, _ members: MappingMembers<Self>) {
+        let flow = MappingMembers<FlowSpec>(members)
         if spec.flow.shards == .executors, members[TaskKind.executor.rawValue] == nil {
-            flow.fault(\.shards, Reasons.jobs.shardsNeedExecutor())
+            flow.report(\.shards, Reasons.jobs.shardsNeedExecutor())
         }
         // A stored spec was checked when it was written, and may be an outline now.
-        guard !members.place.reading.isStored else { return }
+        guard !members.location.context.isStored else { return }
         spec.checkUse(of: flow)
         spec.checkInputs(flow)
     }
 
-    private func checkUse(of members: Members<FlowSpec>) {
+    private func checkUse(of members: MappingMembers<FlowSpec>) {
         if flow.isSerial, !isFollower, overlap != .forbid, overlap != .queue {
-            members.fault(\.isSerial, Reasons.jobs.serialNeedsOverlap())
+            members.report(\.isSerial, Reasons.jobs.serialNeedsOverlap())
         }
         guard schedule != nil || isFollower else { return }
         let starts = flow.scheduleParameters.isEmpty ? [[:]] : flow.scheduleParameters
         for name in Set(starts.flatMap(flow.lacking)).sorted() {
-            members.fault(
+            members.report(
                 \.parameters,
                 Reasons.jobs.parameterNeedsDefault(name)
             )
@@ -34,7 +34,7 @@ extension JobSpec {
         flow.after.isEmpty && timers == nil && (overlap == .forbid || overlap == .queue)
     }
 
-    private func checkInputs(_ members: Members<FlowSpec>) {
+    private func checkInputs(_ members: MappingMembers<FlowSpec>) {
         let declared = flow.parameters.keys.map(InputName.parameter)
         for name in inputNames.subtracting(declared).sorted() {
             let results = results(namedBy: name)
@@ -42,15 +42,15 @@ extension JobSpec {
                 if !results.contains(where: {
                     ResultName.isValid($0.trimmingPrefix(ResultName.partsPrefix))
                 }) {
-                    members.fault(\.after, Reasons.jobs.resultNeverSet(name))
+                    members.report(\.after, Reasons.jobs.resultNeverSet(name))
                 }
                 continue
             }
             let isResult = name.hasPrefix(InputName.resultPrefix)
             let field = FlowSpec.name(of: isResult ? \FlowSpec.after : \FlowSpec.parameters)
-            members.place[field].fault(Reasons.jobs.inputUndeclared(name, field))
+            members.location[field].report(Reasons.jobs.inputUndeclared(name, field))
         }
-        let place = members.place[task.kind.rawValue]
+        let place = members.location[task.kind.rawValue]
         // Earlier releases fail a run whose template has both an input and an unknown name.
         for (name, template) in environmentTemplates.sorted(by: { $0.key < $1.key })
         where template.namesInputOrTimer {
@@ -60,20 +60,20 @@ extension JobSpec {
         let hasFlow = flow != FlowSpec()
         switch task {
         case .shell(let task) where hasFlow && task.script?.text.namesInput == true:
-            place[ShellTask.name(of: \.script)].fault(
+            place[ShellTask.name(of: \.script)].report(
                 Reasons.jobs.inputInScript()
             )
         case .shell(let task) where hasFlow && task.arguments.contains(where: \.namesInput):
-            place.fault(
+            place.report(
                 Reasons.jobs.inputInCommand()
             )
         case .pod(let task) where hasFlow && task.spec.allTexts.contains(where: \.namesInput):
-            place.fault(Reasons.jobs.inputInCommand())
+            place.report(Reasons.jobs.inputInCommand())
         case .container(let task) where hasFlow && task.words.contains(where: \.namesInput):
-            place.fault(Reasons.jobs.inputInCommand())
+            place.report(Reasons.jobs.inputInCommand())
         case .sql(let task)
         where task.connection.namesInput || hasFlow && task.statement.namesInput:
-            place.fault(
+            place.report(
                 Reasons.jobs.inputInStatement()
             )
         case .shell, .container, .pod, .sql, .http, .approval, .message, .worker, .executor, .ping:

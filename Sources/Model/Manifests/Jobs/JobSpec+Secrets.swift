@@ -10,7 +10,7 @@ extension Format<[String: SecretReference]> {
         let texts = Format<[String: String]>.map(
             of: .looseText(bytes: Limits.pathBytes).checked { text, place in
                 if SecretReference(text: text) == nil {
-                    place.fault(Reasons.messages.secretPlaceInvalid())
+                    place.report(Reasons.messages.secretPlaceInvalid())
                 }
             },
             count: Limits.secrets
@@ -32,10 +32,10 @@ extension Format<[String: SecretReference]> {
 
 extension JobSpec {
     /// Reports secrets that the task uses but the job does not declare.
-    static func checkSecrets(_ spec: Self, _ members: Members<Self>) {
+    static func checkSecrets(_ spec: Self, _ members: MappingMembers<Self>) {
         for name in spec.task.secrets.sorted()
         where spec.secrets[name] == nil && members[\.secrets]?[name] == nil {
-            members.fault(
+            members.report(
                 \.secrets,
                 Reasons.jobs.secretUndeclared(name, name.lowercased())
             )

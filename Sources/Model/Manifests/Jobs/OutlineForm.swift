@@ -75,7 +75,7 @@ package enum OutlineForm {
             }
             if key == TaskKind.pod.rawValue {
                 var cluster = PodSite.standardName
-                defer { standIn = JSON.bytes(PodTask(anyOf: cluster).written) }
+                defer { standIn = JSON.bytes(PodTask(anyOf: cluster).encoded) }
                 kind = .pod
                 return scanner.forEachField { key, scanner in
                     guard let value = scanner.value() else { return false }
@@ -126,7 +126,7 @@ package enum OutlineForm {
     package static func read(_ bytes: [UInt8]) throws(DocumentFaults) -> JobOutline {
         var members = try Value(stored: bytes).object ?? [:]
         let tenant = members.removeValue(forKey: tenantName)?.string ?? ""
-        let job = try Reading.result(at: "#") { Job.format.read(.object(members), $0) }
+        let job = try DecodingContext.result(at: "#") { Job.format.read(.object(members), $0) }
         return JobOutline(of: job, in: tenant)
     }
 }

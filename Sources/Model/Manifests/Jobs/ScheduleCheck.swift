@@ -12,29 +12,29 @@ struct ScheduleCheck {
     /// Moves a `CRON_TZ=` prefix of the schedule into the zone, and checks both.
     ///
     /// A stored spec was checked when it was written.
-    static func complete(_ spec: inout JobSpec, _ members: Members<JobSpec>) {
+    static func complete(_ spec: inout JobSpec, _ members: MappingMembers<JobSpec>) {
         let written = spec
         if let (zone, body) = spec.schedule.flatMap(split) {
             spec.schedule = body
             let hasZone = members.isRead(\.timeZone)
             if !hasZone { spec.timeZone = zone }
             if spec.timeZone != zone {
-                members.place(of: \.schedules).fault(
+                members.location(of: \.schedules).report(
                     Reasons.jobs.twoTimeZones(zone, spec.timeZone),
                     span: 0..<(written.schedule?.count ?? 0) - body.count
                 )
             }
         }
-        guard let zones = members.place.reading.zones else { return }
+        guard let zones = members.location.context.zones else { return }
         let isKnown =
             !members.isRead(\.timeZone)
-            || Self(zones: zones, place: members.place(of: \.timeZone)).isZone(written.timeZone)
-        if isKnown { checkBounds(of: spec, in: zones, Members(members)) }
+            || Self(zones: zones, place: members.location(of: \.timeZone)).isZone(written.timeZone)
+        if isKnown { checkBounds(of: spec, in: zones, MappingMembers(members)) }
         guard let text = written.schedule, let body = spec.schedule else { return }
-        Self(zones: zones, place: members.place(of: \.schedules))
+        Self(zones: zones, place: members.location(of: \.schedules))
             .check(text, zone: isKnown ? written.timeZone : "UTC")
         for text in Schedule.alternatives(in: body) {
-            check(spec.rules, of: text, Members(members))
+            check(spec.rules, of: text, MappingMembers(members))
         }
     }
 
@@ -55,7 +55,7 @@ struct ScheduleCheck {
             _ = try Schedule(parsing: "0 0 1 1 *", zone: zone, in: zones)
             return true
         } catch {
-            place.fault(error.detail)
+            place.report(error.detail)
             return false
         }
     }
@@ -63,11 +63,11 @@ struct ScheduleCheck {
     private static func checkBounds(
         of spec: JobSpec,
         in zones: ZoneCatalog,
-        _ members: Members<ScheduleRules>
+        _ members: MappingMembers<ScheduleRules>
     ) {
         let bounds = spec.rules.bounds
         guard !bounds.isOpen else { return }
-        let place = members.place(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
+        let place = members.location(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
         guard let text = spec.schedule else { return }
         // The times that `H` and a calendar's shift produce are not known here.
         let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
@@ -80,7 +80,7 @@ struct ScheduleCheck {
         if let schedule,
             [bounds, anchored].allSatisfy({ schedule.within($0).next(after: .epoch) == nil })
         {
-            place.fault(Reasons.jobs.boundsEmpty())
+            place.report(Reasons.jobs.boundsEmpty())
         }
     }
 
@@ -88,17 +88,17 @@ struct ScheduleCheck {
     private static func check(
         _ rules: ScheduleRules,
         of body: String,
-        _ members: Members<ScheduleRules>
+        _ members: MappingMembers<ScheduleRules>
     ) {
         if rules.calendar?.shift != nil, body.hasPrefix("@every") {
-            members.place(of: \.calendar)[CalendarUse.name(of: \.shift)].fault(
+            members.location(of: \.calendar)[CalendarUse.name(of: \.shift)].report(
                 Reasons.jobs.shiftWithoutDays()
             )
         }
         guard rules.clockChanges != .standard,
             let word = ["@every", "@at"].first(where: body.hasPrefix)
         else { return }
-        members.fault(
+        members.report(
             \.clockChanges,
             Reasons.jobs.dstWithoutClock(word)
         )
@@ -110,13 +110,13 @@ struct ScheduleCheck {
             // The seed for `H` does not matter here: any seed gives the same errors.
             let schedule = try Schedule(parsing: text, zone: zone, in: zones, seed: "0")
             guard schedule.neverFires else { return }
-            place.fault(
+            place.report(
                 Reasons.jobs.neverDue(Value.string(text).inMessage)
             )
         } catch {
             // A schedule is ASCII, so byte offsets equal character offsets.
             let start = max(0, error.column - 1)
-            place.fault(
+            place.report(
                 error.reason,
                 span: error.length > 0 ? start..<start + error.length : nil
             )

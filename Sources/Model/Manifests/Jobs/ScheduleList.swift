@@ -26,17 +26,17 @@ struct ScheduleList: Sendable {
     }
 
     /// Decodes the parameter values of each entry, once the job's parameters are known.
-    static func readParameters(_ spec: inout JobSpec, _ members: Members<JobSpec>) {
+    static func readParameters(_ spec: inout JobSpec, _ members: MappingMembers<JobSpec>) {
         guard let items = members[JobSpec.scheduleField]?.array else {
             let texts = spec.schedule.map(Schedule.alternatives) ?? []
             spec.flow.scheduleParameters = texts.count > 1 ? texts.map { _ in [:] } : []
             return
         }
-        let isStored = members.place.reading.isStored
+        let isStored = members.location.context.isStored
         let values = Format.parameterValues(declared: isStored ? nil : spec.flow.parameters)
         let name = Entry.name(of: \.parameters)
         spec.flow.scheduleParameters = items.enumerated().flatMap { index, item in
-            let place = members.place[JobSpec.scheduleField][index]
+            let place = members.location[JobSpec.scheduleField][index]
             var parameters: [String: String] = [:]
             if item.object != nil,
                 let given = place.members(of: item, known: Entry.table.known)?[name], given != .null
@@ -89,10 +89,10 @@ extension Format<ScheduleList> {
             guard let whole else { return nil }
             do throws(ScheduleSentence.Fault) {
                 return ScheduleList(
-                    text: place.reading.isStored ? whole : try ScheduleSentence.cron(of: whole)
+                    text: place.context.isStored ? whole : try ScheduleSentence.cron(of: whole)
                 )
             } catch {
-                place.fault(error.reason)
+                place.report(error.reason)
                 return nil
             }
         } write: { list in
@@ -105,9 +105,9 @@ extension Format<ScheduleList> {
     private static func joined(_ items: [Value], at place: Place) -> String {
         let texts = items.compactMap(ScheduleList.Entry.text)
         if texts.count != items.count || !ScheduleList.counts.contains(items.count) {
-            place.fault(Reasons.jobs.scheduleListInvalid())
+            place.report(Reasons.jobs.scheduleListInvalid())
         } else if texts.contains(where: { $0.contains("TZ=") || $0.contains("|") }) {
-            place.fault(Reasons.jobs.zoneInEntry())
+            place.report(Reasons.jobs.zoneInEntry())
         }
         return texts.joined(separator: Schedule.separator)
     }

@@ -3,7 +3,7 @@
 package import Fields
 package import Vocabulary
 
-private let traits: Set<Trait> = [.scheduling, .declarableByCode]
+private let traits: Set<FieldTrait> = [.scheduling, .declarableByCode]
 
 extension ScheduleRules: Document {
     package static let blank = standard
@@ -66,7 +66,7 @@ extension ScheduleRules: Document {
         Field(
             "anchor",
             \.bounds.anchor,
-            .word,
+            .enumeration,
             traits,
             help: """
                 From when an interval is counted: from `first_day`, or from 1970. Rota sets \
@@ -97,7 +97,7 @@ extension ClockChangePolicy: Document {
         Field(
             "gap",
             \.gap,
-            .word,
+            .enumeration,
             help: """
                 A skipped time fires at the `next` minute, or not at all. If not given: `skip` for \
                 a schedule whose second, minute or hour begins with `*`, else `next`.
@@ -106,7 +106,7 @@ extension ClockChangePolicy: Document {
         Field(
             "overlap",
             \.overlap,
-            .word,
+            .enumeration,
             help: """
                 Which time round a repeated time fires. If not given: `both` for a schedule whose \
                 second, minute or hour begins with `*`, else `first`.
@@ -129,20 +129,20 @@ extension CalendarUse: Document {
         Field(
             "except",
             \.except,
-            .texts(count: exceptLimit, bytes: Limits.tagBytes),
+            .strings(count: exceptLimit, bytes: Limits.tagBytes),
             help: "It is not due on the days, or in the periods, of these calendars.",
             example: ["freeze"]
         ),
         Field(
             "shift",
             \.shift,
-            .word,
+            .enumeration,
             help: "Moves an instant on or back to a day that is allowed, instead of leaving it out."
         ),
     ])
     .checked { use, members in
         guard use.names.isEmpty else { return }
-        members.place.fault(
+        members.location.report(
             Reasons.jobs.calendarUseEmpty()
         )
     }

@@ -34,7 +34,7 @@ extension HookSpec: Document {
         Field(
             "verify",
             \.scheme,
-            .oneOfWords,
+            .oneOfCases,
             help: "How a request proves who has sent it.",
             example: "github"
         )
@@ -124,29 +124,29 @@ extension Format<[HookPart: String]> {
 
 extension JobSpec {
     /// Completes the timer settings; a webhook enables timers, because its deliveries are timers.
-    static func completeTimers(_ spec: inout Self, _ members: Members<Self>) {
+    static func completeTimers(_ spec: inout Self, _ members: MappingMembers<Self>) {
         if spec.hook != nil, spec.timers == nil { spec.timers = TimerSpec() }
         spec.forbidsOverlapOfTimers =
             spec.timers != nil && spec.overlap == .forbid && members.has(\.overlap)
     }
 
     /// Reports timer placeholders that cannot be expanded, and errors in the webhook.
-    static func checkTimers(_ spec: Self, _ members: Members<Self>) {
-        guard !members.place.reading.isStored else { return }
-        let place = members.place[spec.task.kind.rawValue]
+    static func checkTimers(_ spec: Self, _ members: MappingMembers<Self>) {
+        guard !members.location.context.isStored else { return }
+        let place = members.location[spec.task.kind.rawValue]
         guard spec.timers != nil else {
             if let fact = spec.inputTemplates.flatMap(\.template.facts).first(where: \.isOfTimer) {
-                place.fault(Reasons.jobs.nameNeedsTimers(fact.rawValue))
+                place.report(Reasons.jobs.nameNeedsTimers(fact.rawValue))
             }
             return
         }
         switch spec.task {
         case .shell(let task) where task.arguments.contains(where: \.namesTimer):
-            place.fault(Reasons.jobs.inputInCommand())
+            place.report(Reasons.jobs.inputInCommand())
         case .container(let task) where task.words.contains(where: \.namesTimer):
-            place.fault(Reasons.jobs.inputInCommand())
+            place.report(Reasons.jobs.inputInCommand())
         case .sql(let task) where task.statement.namesTimer || task.connection.namesTimer:
-            place.fault(Reasons.jobs.inputInStatement())
+            place.report(Reasons.jobs.inputInStatement())
         case .worker(let task):
             for text in task.payload.allTexts.sorted() where text.namesTimer {
                 place.checkPublicTemplate(text)
@@ -156,14 +156,14 @@ extension JobSpec {
         if let hook = spec.hook { checkHook(hook, of: spec, members) }
     }
 
-    private static func checkHook(_ hook: HookSpec, of spec: Self, _ members: Members<Self>) {
-        let place = members.place[name(of: \.hook)]
+    private static func checkHook(_ hook: HookSpec, of spec: Self, _ members: MappingMembers<Self>) {
+        let place = members.location[name(of: \.hook)]
         if hook.scheme != .token, hook.header != nil || hook.key != nil {
-            place.fault(Reasons.jobs.hookFieldNeedsToken())
+            place.report(Reasons.jobs.hookFieldNeedsToken())
         }
         let parameters = place[HookSpec.name(of: \.parameters)]
         for name in hook.parameters.keys.sorted() where spec.flow.parameters[name] == nil {
-            parameters.fault(
+            parameters.report(
                 Reasons.jobs.inputUndeclared(
                     InputName.parameter(name),
                     FlowSpec.name(of: \.parameters)
@@ -171,7 +171,7 @@ extension JobSpec {
             )
         }
         for name in spec.flow.lacking(in: hook.parameters.mapValues(\.text)).sorted() {
-            parameters.fault(Reasons.jobs.parameterNeedsDefault(name))
+            parameters.report(Reasons.jobs.parameterNeedsDefault(name))
         }
     }
 }

@@ -31,7 +31,7 @@ extension WorkerTask: Document {
             Field(
                 "deaf",
                 \.ifDeaf,
-                .oneOfWords,
+                .oneOfCases,
                 [.scheduling, .declarableByCode],
                 help:
                     "Whether the worker waits, or its process ends, if the handler ignores a kill."
@@ -52,7 +52,7 @@ extension WorkerTask: Document {
     private static func checkPayload(_ payload: Value, at place: Place) {
         let size = JSON.bytes(payload).count
         if size > payloadBytes {
-            place.fault(Reasons.fields.tooManyBytes(size, payloadBytes))
+            place.report(Reasons.fields.tooManyBytes(size, payloadBytes))
         }
         for text in payload.allTexts.sorted() where text.namesInput {
             place.checkPublicTemplate(text)
@@ -81,7 +81,7 @@ extension ExecutorTask: Document {
             Field(
                 "pick",
                 \.pick,
-                .word,
+                .enumeration,
                 [.writableInApp],
                 help: "Which of the application's executors is asked first."
             ),
@@ -103,7 +103,7 @@ extension FieldTable {
     fileprivate static func ofHandler(
         app: Field<Owner>.Path<String>,
         handler: Field<Owner>.Path<String>,
-        traits: Set<Trait>,
+        traits: Set<FieldTrait>,
         and others: [Field<Owner>]
     ) -> Self {
         let appField = Field(
@@ -122,15 +122,15 @@ extension FieldTable {
             help: "The name under which the application has registered the function.",
             example: "close-month"
         )
-        let isNamed: @Sendable (Members<Owner>) -> Bool = {
+        let isNamed: @Sendable (MappingMembers<Owner>) -> Bool = {
             $0.isRead(appField.name) && $0.isRead(handlerField.name)
         }
         let names = [appField, handlerField.read { $0.isRead(appField.name) }]
         return Self(names, others.map { $0.read(if: isNamed) })
-            .demanding([app, handler])
+            .requiring([app, handler])
             .checked { task, members in
                 guard isNamed(members), !AppName.isValid(task[keyPath: app]) else { return }
-                members.place(of: app).wrong(.string(task[keyPath: app]), write: AppName.form)
+                members.location(of: app).reportInvalid(.string(task[keyPath: app]), write: AppName.form)
             }
     }
 }
@@ -140,7 +140,7 @@ extension PingTask: Document {
 
     package static let table = FieldTable<Self>([
         Field("period", \.period, waits, help: "How often a ping is expected.")
-            .written { $0.schedule == nil },
+            .encoded { $0.schedule == nil },
         Field(
             "schedule",
             \.schedule,
@@ -151,9 +151,9 @@ extension PingTask: Document {
         .known(as: "cron")
         .checked { task, members in
             guard task.schedule != nil, members.has(\.period) else { return }
-            members.fault(\.period, Reasons.tasks.periodAndSchedule())
+            members.report(\.period, Reasons.tasks.periodAndSchedule())
         },
-        Field("grace", \.grace, waits, help: "How much later a ping may come.").written { _ in true
+        Field("grace", \.grace, waits, help: "How much later a ping may come.").encoded { _ in true
         },
         Field(
             "uuid",
@@ -168,11 +168,11 @@ extension PingTask: Document {
 
     private static func checkUUID(_ uuid: String, at place: Place) {
         if uuid == PingUUID.mark {
-            place.fault(
+            place.report(
                 Reasons.tasks.uuidHidden()
             )
         } else if digits(of: uuid) == nil {
-            place.wrong(.string(uuid), write: "a UUID, as uuidgen prints it")
+            place.reportInvalid(.string(uuid), write: "a UUID, as uuidgen prints it")
         }
     }
 }

@@ -67,13 +67,13 @@ extension ContainerTask: Document {
         .checked { task, members in
             var targets: Set<String> = []
             for mount in task.mounts where !targets.insert(mount.target).inserted {
-                members.fault(\.mounts, Reasons.tasks.mountedTwice(mount.target))
+                members.report(\.mounts, Reasons.tasks.mountedTwice(mount.target))
             }
         },
         Field(
             "network",
             \.network,
-            .word,
+            .enumeration,
             help: "A network of its own with a way out (`private`), its host's, or none."
         ),
         limitsField(\.limits),
@@ -83,7 +83,7 @@ extension ContainerTask: Document {
         Field(
             "pull",
             \.pull,
-            .word,
+            .enumeration,
             help: "When the image is pulled: if the node lacks it, before each run, or never."
         )
         .known(as: "pull_policy"),
@@ -130,7 +130,7 @@ extension Format<[String]> {
         return list(of: Format<String>.text(bytes: limit), count: Limits.arguments)
             .refined { words, place in
                 let bytes = words.reduce(0) { $0 + $1.utf8.count + 1 }
-                return place.demand(bytes <= limit, Reasons.tasks.commandTooLong(limit))
+                return place.require(bytes <= limit, Reasons.tasks.commandTooLong(limit))
             }
     }
 }

@@ -59,7 +59,7 @@ extension Format<String> {
             read: { value, place in
                 guard value.object != nil else { return read(value, place) }
                 if reference.read(value, place) != nil {
-                    place.fault(
+                    place.report(
                         Reasons.tasks.fileBesideManifest()
                     )
                 }

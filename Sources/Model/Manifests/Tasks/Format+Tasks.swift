@@ -10,7 +10,7 @@ extension Place {
         do throws(TaskTemplate.ValidationError) {
             return try TaskTemplate(text)
         } catch {
-            fault(.relaying(error.detail))
+            report(.relaying(error.detail))
             return nil
         }
     }
@@ -18,7 +18,7 @@ extension Place {
     /// Validates a template that must not use secrets, because their values would be exposed.
     func checkPublicTemplate(_ text: String) {
         guard let secret = checkTemplate(text)?.secrets.min() else { return }
-        fault(Reasons.tasks.secretExposed(secret))
+        report(Reasons.tasks.secretExposed(secret))
     }
 }
 
@@ -32,7 +32,7 @@ extension Format<String> {
     static func secretTemplate(bytes: Int) -> Self {
         text(bytes: bytes).checked { text, place in
             guard place.checkTemplate(text)?.secrets.isEmpty == true else { return }
-            place.fault(
+            place.report(
                 Reasons.tasks.credentialExposed()
             )
         }
@@ -40,6 +40,6 @@ extension Format<String> {
 
     /// Returns this format, extended to refuse a blank string with `reason`.
     func notBlank(_ reason: Reason) -> Self {
-        refined { text, place in place.demand(text.contains { !$0.isWhitespace }, reason) }
+        refined { text, place in place.require(text.contains { !$0.isWhitespace }, reason) }
     }
 }

@@ -48,7 +48,7 @@ extension HTTPTask: Document {
             guard task.credentials != nil,
                 task.headers.keys.contains(where: { $0.lowercased() == "authorization" })
             else { return }
-            members.fault(\.credentials, Reasons.tasks.twoAuthorizations())
+            members.report(\.credentials, Reasons.tasks.twoAuthorizations())
         },
     ]
 
@@ -64,7 +64,7 @@ extension HTTPTask: Document {
             guard task.url.lowercased().hasPrefix("https:"),
                 let plain = task.fallbacks.first(where: { $0.lowercased().hasPrefix("http:") })
             else { return }
-            members.fault(\.fallbacks, Reasons.tasks.fallbackUnencrypted(plain))
+            members.report(\.fallbacks, Reasons.tasks.fallbackUnencrypted(plain))
         },
         Field("tls", \.files, .document, help: "Files on the node for an encrypted connection."),
         Field(
@@ -143,7 +143,7 @@ extension HTTPTask: Document {
         do throws(BytePattern.ValidationError) {
             _ = try BytePattern(text)
         } catch {
-            place.fault(.relaying(error.detail))
+            place.report(.relaying(error.detail))
         }
     }
 }
@@ -177,7 +177,7 @@ extension HTTPFiles: Document {
         )
         .checked { files, members in
             guard files.key != nil, !members.has(\.certificate) else { return }
-            members.fault(\.key, Reasons.tasks.keyWithoutCertificate())
+            members.report(\.key, Reasons.tasks.keyWithoutCertificate())
         },
     ])
 }
@@ -193,7 +193,7 @@ private struct WrittenCredentials: Document {
     static let table = FieldTable<Self>(fields.map { $0.read(if: isOfOneKind) })
         .checked { _, members in
             if !isOfOneKind(members) {
-                members.place.fault(Reasons.tasks.credentialsIncomplete())
+                members.location.report(Reasons.tasks.credentialsIncomplete())
             }
         }
 
@@ -202,7 +202,7 @@ private struct WrittenCredentials: Document {
             "user",
             \.user,
             .template(bytes: Limits.headerBytes).checked { user, place in
-                if user.contains(":") { place.fault(Reasons.tasks.userHasColon()) }
+                if user.contains(":") { place.report(Reasons.tasks.userHasColon()) }
             },
             help: "The user's name, a template.",
             example: "rota"
@@ -224,7 +224,7 @@ private struct WrittenCredentials: Document {
         ),
     ]
 
-    private static func isOfOneKind(_ members: Members<Self>) -> Bool {
+    private static func isOfOneKind(_ members: MappingMembers<Self>) -> Bool {
         members.has(\.user) == members.has(\.password)
             && members.has(\.user) != members.has(\.token)
     }
@@ -259,9 +259,9 @@ extension Format<String> {
             .checked { url, place in
                 let authority = authority(of: url) ?? ""
                 if authority.utf8.contains(UInt8(ascii: "{")), authority.contains("{{") {
-                    place.fault(Reasons.tasks.hostVaries())
+                    place.report(Reasons.tasks.hostVaries())
                 } else if authority.utf8.contains(UInt8(ascii: "@")) {
-                    place.fault(Reasons.tasks.credentialsInURL())
+                    place.report(Reasons.tasks.credentialsInURL())
                 }
                 place.checkPublicTemplate(url)
             }
@@ -285,7 +285,7 @@ extension Format<String> {
         let words = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
         return text(bytes: 32).described(as: .word(words)).checked { method, place in
             guard !words.contains(method) else { return }
-            place.wrong(.string(method), write: words.joined(separator: ", "))
+            place.reportInvalid(.string(method), write: words.joined(separator: ", "))
         }
     }
 }
@@ -304,7 +304,7 @@ extension Format<ClosedRange<Int>> {
                 all.contains(high), value.integer != nil || ends.count == 2
             else {
                 let codes = "a whole number from \(all.lowerBound) to \(all.upperBound)"
-                place.wrong(value, write: #"\#(codes), or a range such as "200-299""#)
+                place.reportInvalid(value, write: #"\#(codes), or a range such as "200-299""#)
                 return nil
             }
             return low...high

@@ -6,25 +6,25 @@ internal import Vocabulary
 
 extension JobSpec {
     /// Parses the `sql` field of a message job as the query that supplies the message's rows.
-    static func readQuery(_ spec: inout Self, _ members: Members<Self>) {
+    static func readQuery(_ spec: inout Self, _ members: MappingMembers<Self>) {
         let name = TaskKind.sql.rawValue
         guard var task = spec.task.messageTask, let value = members[name] else { return }
-        task.query = SQLTask.format.read(value, members.place[name])
+        task.query = SQLTask.format.read(value, members.location[name])
         spec.task = .message(task)
     }
 
     /// Records faults for job fields that the task needs but lacks, or that conflict with it.
-    static func checkTask(_ spec: Self, _ members: Members<Self>) {
+    static func checkTask(_ spec: Self, _ members: MappingMembers<Self>) {
         switch spec.task {
         case .message(let task):
             if task.needsRows, !members.has(\.task.sqlTask) {
-                members.fault(
+                members.report(
                     \.task.sqlTask,
                     Reasons.faults.fieldMissing("where the message's rows come from")
                 )
             }
             if task.query?.once == true {
-                members.fault(
+                members.report(
                     \.task.sqlTask,
                     Reasons.tasks.onceWithMessage()
                 )

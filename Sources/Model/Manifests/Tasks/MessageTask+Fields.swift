@@ -50,12 +50,12 @@ extension MessageTask: Document {
             help: "Whether the log of messages leaves its text out."
         ),
     ])
-    .demanding([\.channel, \.template])
+    .requiring([\.channel, \.template])
     .checked { task, members in
         guard let name = task.names.first(where: MessageTemplate.alertNames.contains) else {
             return
         }
-        members.fault(\.template, Reasons.tasks.nameOfAlerts(name))
+        members.report(\.template, Reasons.tasks.nameOfAlerts(name))
     }
 
     /// The task's format, which returns even an incomplete task, so that related job fields are
@@ -78,7 +78,7 @@ extension MessageTask: Document {
 
     private static func checkFileName(_ name: String, at place: Place) {
         guard !name.hasSuffix(".xlsx"), !name.hasSuffix(".csv") else { return }
-        place.wrong(.string(name), write: "a name that ends in .xlsx or .csv")
+        place.reportInvalid(.string(name), write: "a name that ends in .xlsx or .csv")
     }
 }
 
@@ -89,7 +89,7 @@ extension ApprovalTask: Document {
         Field(
             "by",
             \.approvers,
-            .texts(count: 100, bytes: Limits.tagBytes),
+            .strings(count: 100, bytes: Limits.tagBytes),
             help: """
                 The users and tokens that may answer, and start the jobs after it by hand. If not \
                 given: every operator.
@@ -102,6 +102,6 @@ extension ApprovalTask: Document {
             .duration(in: Limits.flowWait),
             help: "How long it waits for an answer."
         ),
-        Field("otherwise", \.otherwise, .word, help: "What counts if nobody has answered by then."),
+        Field("otherwise", \.otherwise, .enumeration, help: "What counts if nobody has answered by then."),
     ])
 }

@@ -47,7 +47,7 @@ extension PodTask: Document {
         .checked { task, members in
             guard let name = task.container, !task.containerNames.contains(name) else { return }
             let names = task.containerNames.map(\.plain).joined(separator: ", ").cut(to: 200)
-            members.fault(\.container, Reasons.tasks.noSuchContainer(names))
+            members.report(\.container, Reasons.tasks.noSuchContainer(names))
         },
         Field(
             "start_within",
@@ -80,17 +80,17 @@ extension PodTask: Document {
     /// the Pod.
     private static func check(_ spec: Value, at place: Place) {
         let size = JSON.bytes(spec).count
-        if size > specBytes { place.fault(Reasons.fields.tooManyBytes(size, specBytes)) }
+        if size > specBytes { place.report(Reasons.fields.tooManyBytes(size, specBytes)) }
         // `rota job set` produces such keys from a path like `containers[0].image`.
         for name in (spec.object ?? [:]).keys.sorted() where name.contains("[") {
-            place[name].fault(Reasons.tasks.podFieldIndexed())
+            place[name].report(Reasons.tasks.podFieldIndexed())
         }
         let names = spec.items("containers").map { $0.text("name") }
         if names.isEmpty || !names.allSatisfy(PodSite.isName) {
-            place.fault(Reasons.tasks.podWithoutContainers())
+            place.report(Reasons.tasks.podWithoutContainers())
         }
-        if spec["restartPolicy"] ?? "Never" != "Never" { place.fault(Reasons.tasks.podRestarts()) }
-        if !spec.text("nodeName").isEmpty { place.fault(Reasons.tasks.podHasNode()) }
+        if spec["restartPolicy"] ?? "Never" != "Never" { place.report(Reasons.tasks.podRestarts()) }
+        if !spec.text("nodeName").isEmpty { place.report(Reasons.tasks.podHasNode()) }
     }
 }
 

@@ -83,7 +83,7 @@ extension Format<[Int]> {
     /// The format of successful exit codes, where `[0]` is the same as omitting the field.
     fileprivate static var successCodes: Self {
         exitCodes.inspected { value, place in
-            if value == [] { place.fault(Reasons.tasks.noSuccessfulExit()) }
+            if value == [] { place.report(Reasons.tasks.noSuccessfulExit()) }
         }
         .converted { codes, _ in
             codes == [0] ? [] : codes

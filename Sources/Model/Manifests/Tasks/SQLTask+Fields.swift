@@ -70,7 +70,7 @@ extension SQLTask: Document {
         )
         .checked { task, members in
             guard task.once, !task.isTransaction else { return }
-            members.fault(
+            members.report(
                 \.once,
                 Reasons.tasks.onceWithoutTransaction()
             )
@@ -85,7 +85,7 @@ extension SQLTask: Document {
         Field(
             "skip",
             \.skip,
-            .word(advice: { $0.joined() }),
+            .enumeration(advice: { $0.joined() }),
             help: "With this, a run whose statement finds and changes no row counts as skipped."
         ),
     ]
@@ -105,7 +105,7 @@ extension SQLTask: Document {
         do throws(ConnectionString.ValidationError) {
             _ = try ConnectionString(template: connection)
         } catch {
-            place.fault(.relaying(error.detail))
+            place.report(.relaying(error.detail))
         }
     }
 }
@@ -117,11 +117,11 @@ extension Format<String?> {
         return Self(.oneOf([.scalar(bytes: limit), .null])) { value, place in
             guard value != .null else { return .some(nil) }
             guard let text = value.scalarText else {
-                place.wrong(value, write: "text, a number, true, false or null")
+                place.reportInvalid(value, write: "text, a number, true, false or null")
                 return nil
             }
             guard text.utf8.count <= limit, !text.utf8.contains(0) else {
-                place.fault(Reasons.tasks.sqlValueTooLong(limit))
+                place.report(Reasons.tasks.sqlValueTooLong(limit))
                 return nil
             }
             place.checkTemplate(text)

@@ -9,7 +9,7 @@ extension ShellTask: Document {
 
     package static let table = FieldTable<Self>(whatRuns, surroundings, ends)
         .choosing(for: "task") {
-            $0.fault(\.command, Reasons.faults.fieldMissing("a command, argv or a script"))
+            $0.report(\.command, Reasons.faults.fieldMissing("a command, argv or a script"))
         }
 
     /// The task's format: a mapping, or just the command if no other field is set.
@@ -58,7 +58,7 @@ extension ShellTask: Document {
                 """,
             example: ["conf/app.ini": "level = 3\n"]
         )
-        .checked { task, members in task.checkAttachedSize(at: members.place(of: \.files)) },
+        .checked { task, members in task.checkAttachedSize(at: members.location(of: \.files)) },
         Field(
             "shell",
             \.shell,
@@ -67,13 +67,13 @@ extension ShellTask: Document {
             example: "/bin/bash"
         )
         .read { !$0.has(\.program) && ($0.isRead(\.command) || !$0.has(\.command)) }
-        .written { $0.command != nil && $0.shell != blank.shell }
+        .encoded { $0.command != nil && $0.shell != blank.shell }
         .checked { _, members in
             guard members.has(\.shell), !members.has(\.command) else { return }
             if members.has(\.program) {
-                members.fault(\.shell, Reasons.tasks.shellWithArgv())
+                members.report(\.shell, Reasons.tasks.shellWithArgv())
             } else if members.has(\.script) {
-                members.fault(\.shell, Reasons.tasks.shellWithScript())
+                members.report(\.shell, Reasons.tasks.shellWithScript())
             }
         },
     ]
@@ -117,7 +117,7 @@ extension ShellTask: Document {
         Field(
             "leftovers",
             \.leftovers,
-            .word,
+            .enumeration,
             help: """
                 What becomes of processes that are still there when the command has ended. They \
                 are ended (`end`), waited for (`wait`), or go on by themselves (`leave`).
@@ -211,7 +211,7 @@ extension Format<[String]> {
             read: { value, place in
                 guard let items = value.array, !items.isEmpty else {
                     let example = #"["/usr/bin/rsync", "-a", "/srv", "backup:"]"#
-                    place.wrong(value, write: "a list of texts such as \(example)")
+                    place.reportInvalid(value, write: "a list of texts such as \(example)")
                     return nil
                 }
                 guard let words = list.read(value, place), words.count == items.count else {
@@ -219,11 +219,11 @@ extension Format<[String]> {
                 }
                 let bytes = words.reduce(0) { $0 + $1.utf8.count + 1 }
                 let isTaken =
-                    place.demand(
+                    place.require(
                         bytes <= limit,
                         Reasons.tasks.commandTooLong(limit)
                     )
-                    && place[0].demand(
+                    && place[0].require(
                         words[0].hasPrefix("/"),
                         of: items[0],
                         write: "a path that starts with /"

@@ -13,7 +13,7 @@ extension Format<TaskFile> {
         }
         .refined { script, place in
             let validationError = script.errorAsScript
-            return place.demand(validationError == nil, .relaying(validationError ?? ""))
+            return place.require(validationError == nil, .relaying(validationError ?? ""))
         }
     }
 }
@@ -29,7 +29,7 @@ extension Format<[TaskFile]> {
                 let steps = TaskFile.steps(of: name)
                 let folders = steps.indices.map { steps[..<$0].joined(separator: "/") }
                 guard let file = folders.first(where: { texts[$0] != nil }) else { continue }
-                place[file].fault(Reasons.tasks.fileIsFolder(name.showingTheInvisible))
+                place[file].report(Reasons.tasks.fileIsFolder(name.showingTheInvisible))
             }
         }
         .converted { texts, _ in
@@ -51,7 +51,7 @@ extension ShellTask {
             $0 + $1.name.utf8.count + $1.text.utf8.count
         }
         guard bytes > TaskFile.Limits.bytes else { return }
-        place.fault(
+        place.report(
             Reasons.tasks.filesTooLarge(bytes, TaskFile.Limits.bytes)
         )
     }

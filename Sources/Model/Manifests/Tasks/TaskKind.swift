@@ -50,7 +50,7 @@ package enum TaskKind: String, CaseIterable, Sendable {
 
     private func field<Task: Document>(
         _ path: Field<JobSpec>.Path<Task?>,
-        _ traits: Set<Trait> = [.writableInApp],
+        _ traits: Set<FieldTrait> = [.writableInApp],
         unless other: Self? = nil,
         help: String
     ) -> Field<JobSpec> {

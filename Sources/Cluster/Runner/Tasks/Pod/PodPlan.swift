@@ -57,7 +57,7 @@ struct PodPlan: Sendable {
         terms.startWithin = task.startWithin
         terms.successCodes = task.successCodes
         terms.skipCodes = task.skipCodes
-        return String(decoding: JSON.bytes(terms.written), as: UTF8.self)
+        return String(decoding: JSON.bytes(terms.encoded), as: UTF8.self)
     }
 
     private static func spec(of task: PodTask, container: String, for order: RunOrder) -> Value {

@@ -4,12 +4,12 @@ package import CronEval
 package import Vocabulary
 
 /// The context for validating one document, and the errors collected so far.
-package final class Reading {
+package final class DecodingContext {
     /// The catalogue of time zones; `nil` for a document that was validated when it was stored.
     package let zones: ZoneCatalog?
     /// Whether to accept every value of the right type, even out of bounds, and report no errors.
     package let isLenient: Bool
-    package private(set) var faults: [DocumentFault] = []
+    package private(set) var errors: [DocumentFault] = []
 
     package init(zones: ZoneCatalog? = nil) {
         self.zones = zones
@@ -22,16 +22,16 @@ package final class Reading {
     }
 
     /// A decoding pass that reports no errors.
-    package static var lenient: Reading { Reading(lenient: ()) }
+    package static var lenient: DecodingContext { DecodingContext(lenient: ()) }
 
     /// Whether the document was validated when stored, so checks that need time zones are skipped.
     package var isStored: Bool { zones == nil }
 
     /// Whether to look for more errors; a response reports only a limited number.
-    package var wantsFaults: Bool { !isLenient && faults.count <= Problem.faultLimit }
+    package var collectsErrors: Bool { !isLenient && errors.count <= Problem.faultLimit }
 
     func add(_ reason: Reason, at pointer: String, span: Range<Int>?) {
-        faults.append(
+        errors.append(
             DocumentFault(
                 pointer: pointer.cut(to: Problem.textBytes),
                 reason.cut(to: Problem.textBytes),
@@ -48,9 +48,9 @@ package final class Reading {
         at pointer: String,
         of read: (Place) -> Result?
     ) throws(DocumentFaults) -> Result {
-        let reading = Reading(zones: zones)
-        let result = read(Place(pointer, in: reading))
-        guard let result, reading.faults.isEmpty else { throw DocumentFaults(reading.faults) }
+        let context = DecodingContext(zones: zones)
+        let result = read(Place(pointer, in: context))
+        guard let result, context.errors.isEmpty else { throw DocumentFaults(context.errors) }
         return result
     }
 }

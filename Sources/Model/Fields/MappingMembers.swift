@@ -6,21 +6,21 @@ package import Vocabulary
 ///
 /// Fields are identified by key path, so that each name is spelt only in its table. A lookup takes
 /// O(fields), so a rule that runs for every stored job should check the decoded document first.
-package struct Members<Owner: Document> {
-    package let place: Place
+package struct MappingMembers<Owner: Document> {
+    package let location: Place
     private let given: [String: Value]
     /// The names of the members that are present but were not decoded.
     var unread: [String] = []
 
-    init(_ given: [String: Value], at place: Place) {
+    init(_ given: [String: Value], at location: Place) {
         self.given = given
-        self.place = place
+        self.location = location
     }
 
     /// Reuses the members of `other`, whose type has its fields in the same mapping.
-    package init<Other>(_ other: Members<Other>) {
+    package init<Other>(_ other: MappingMembers<Other>) {
         given = other.given
-        place = other.place
+        location = other.location
         unread = other.unread
     }
 
@@ -44,19 +44,19 @@ package struct Members<Owner: Document> {
     package func isRead(_ name: String) -> Bool { self[name] != nil && !unread.contains(name) }
 
     /// Returns the location of a field, whether or not it is present.
-    package func place(of path: PartialKeyPath<Owner>) -> Place { place[Owner.name(of: path)] }
+    package func location(of path: PartialKeyPath<Owner>) -> Place { location[Owner.name(of: path)] }
 
     /// Reports an error in the field at `path`.
-    package func fault(_ path: PartialKeyPath<Owner>, _ reason: Reason) {
-        place(of: path).fault(reason)
+    package func report(_ path: PartialKeyPath<Owner>, _ reason: Reason) {
+        location(of: path).report(reason)
     }
 
     /// Reports an error for each of these fields that is absent or empty.
-    package func demand(_ paths: [PartialKeyPath<Owner>]) { demand(names: paths.map(Owner.name)) }
+    package func require(_ paths: [PartialKeyPath<Owner>]) { require(names: paths.map(Owner.name)) }
 
-    func demand(names: [String]) {
+    func require(names: [String]) {
         for name in names where [nil, "", []].contains(self[name]) {
-            place[name].fault(Reasons.faults.fieldMissing(names.joined(separator: ", ")))
+            location[name].report(Reasons.faults.fieldMissing(names.joined(separator: ", ")))
         }
     }
 }
