@@ -7,7 +7,7 @@ private let me = Member(
     name: NodeName("n0"),
     role: .node,
     address: PeerAddress("10.0.0.1:1"),
-    standing: Standing(bootEpoch: 5, incarnation: 0, state: .alive)
+    version: MemberVersion(bootEpoch: 5, incarnation: 0, state: .alive)
 )
 
 /// A machine that has started; a value, so that each input has a fresh one.
@@ -37,5 +37,5 @@ func fuzzPackets(_ bytes: [UInt8]) {
         }
         _ = machine.handle(.wake, at: now.advanced(by: .milliseconds(300)))
     }
-    check(machine.gauges.rumours <= machine.gauges.members + 1, "\(machine.gauges)")
+    check(machine.gauges.broadcasts <= machine.gauges.members + 1, "\(machine.gauges)")
 }

@@ -15,60 +15,60 @@ package struct RowDigest: Equatable, Sendable {
     }
 }
 
-package enum AuditQuestion: Equatable, Sendable {
+package enum ReplicaAuditRequest: Equatable, Sendable {
     /// Asks whether the peer's replica has this root digest at this position.
     case root(Digest, at: Position)
     /// Asks for the peer's row digests in these buckets.
-    case marks([Int])
+    case rowDigests([Int])
 }
 
-package enum AuditAnswer: Equatable, Sendable {
+package enum ReplicaAuditResponse: Equatable, Sendable {
     case same
     /// The replica is at another position, or changed during the read; retry when both are idle.
-    case elsewhere(Position)
+    case otherPosition(Position)
     /// The digests differ; carries all bucket checksums, which only replica managers decode.
-    case sums([UInt8])
-    case marks([RowDigest], at: Position)
+    case checksums([UInt8])
+    case rowDigests([RowDigest], at: Position)
 }
 
 extension ByteWriter {
-    mutating func question(_ value: AuditQuestion) {
+    mutating func auditRequest(_ value: ReplicaAuditRequest) {
         switch value {
         case .root(let root, let position):
             byte(1)
             digest(root)
             self.position(position)
-        case .marks(let buckets):
+        case .rowDigests(let buckets):
             byte(2)
             number(buckets.count)
             for bucket in buckets { number(bucket) }
         }
     }
 
-    mutating func answer(_ value: AuditAnswer) {
+    mutating func auditResponse(_ value: ReplicaAuditResponse) {
         switch value {
         case .same: byte(1)
-        case .elsewhere(let position):
+        case .otherPosition(let position):
             byte(2)
             self.position(position)
-        case .sums(let bytes):
+        case .checksums(let bytes):
             byte(3)
             block(bytes)
-        case .marks(let marks, let position):
+        case .rowDigests(let rowDigests, let position):
             byte(4)
             self.position(position)
-            number(marks.count)
-            for mark in marks {
-                key(mark.key)
-                revision(mark.revision)
-                digest(mark.digest)
+            number(rowDigests.count)
+            for row in rowDigests {
+                key(row.key)
+                revision(row.revision)
+                digest(row.digest)
             }
         }
     }
 
     mutating func chunk(_ value: SnapshotChunk) {
         position(value.position)
-        revision(value.tombFloor)
+        revision(value.tombstoneCutoff)
         byte(value.isLast ? 1 : 0)
         number(value.count)
         digest(value.digest)
@@ -76,13 +76,13 @@ extension ByteWriter {
     }
 
     private mutating func digest(_ value: Digest) {
-        word(value.high)
-        word(value.low)
+        uint64(value.high)
+        uint64(value.low)
     }
 }
 
 extension ByteReader {
-    mutating func question() throws(GossipCodecError) -> AuditQuestion {
+    mutating func auditRequest() throws(GossipCodecError) -> ReplicaAuditRequest {
         let code = try byte()
         switch code {
         case 1: return .root(try digest(), at: try position())
@@ -91,27 +91,27 @@ extension ByteReader {
             for _ in 0..<(try count("buckets", upTo: WireLimit.buckets)) {
                 buckets.append(Int(try number("a bucket", upTo: UInt64(WireLimit.buckets - 1))))
             }
-            return .marks(buckets)
-        case _: throw fault(.outOfRange("a question", value: "\(code)"))
+            return .rowDigests(buckets)
+        case _: throw makeError(.outOfRange("a question", value: "\(code)"))
         }
     }
 
-    mutating func answer() throws(GossipCodecError) -> AuditAnswer {
+    mutating func auditResponse() throws(GossipCodecError) -> ReplicaAuditResponse {
         let code = try byte()
         switch code {
         case 1: return .same
-        case 2: return .elsewhere(try position())
-        case 3: return .sums(try block("sums", upTo: WireLimit.buckets * 24))
+        case 2: return .otherPosition(try position())
+        case 3: return .checksums(try block("sums", upTo: WireLimit.buckets * 24))
         case 4:
             let position = try position()
-            var marks: [RowDigest] = []
+            var rowDigests: [RowDigest] = []
             for _ in 0..<(try count("rows", upTo: WireLimit.records)) {
-                marks.append(
+                rowDigests.append(
                     RowDigest(key: try key(), revision: try revision(), digest: try digest())
                 )
             }
-            return .marks(marks, at: position)
-        case _: throw fault(.outOfRange("an answer", value: "\(code)"))
+            return .rowDigests(rowDigests, at: position)
+        case _: throw makeError(.outOfRange("an answer", value: "\(code)"))
         }
     }
 
@@ -123,7 +123,7 @@ extension ByteReader {
         let digest = try digest()
         return SnapshotChunk(
             position: position,
-            tombFloor: tombFloor,
+            tombstoneCutoff: tombFloor,
             count: count,
             isLast: isLast,
             digest: digest,

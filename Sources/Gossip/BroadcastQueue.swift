@@ -33,7 +33,7 @@ struct BroadcastQueue: Equatable, Sendable {
     }
 
     /// How many updates that do not fit may be skipped while filling a packet.
-    private static let misfitLimit = 3
+    private static let skipLimit = 3
 
     /// Two queues per transmit count, the urgent one first.
     private var lanes: [Lane] = []
@@ -53,38 +53,39 @@ struct BroadcastQueue: Equatable, Sendable {
     mutating func add(_ name: NodeName, by accuser: NodeName, isUrgent: Bool) {
         lastSerial += 1
         serials[name] = lastSerial
-        put(
+        enqueue(
             Broadcast(about: name, accuser: accuser, serial: lastSerial, isUrgent: isUrgent),
-            timesTold: 0
+            transmitCount: 0
         )
-        if entries > 2 * serials.count + 64 { dropVoid() }
+        if entries > 2 * serials.count + 64 { dropSuperseded() }
     }
 
     /// Discards all updates, for when there is no member to send them to.
-    mutating func forgetAll() {
+    mutating func removeAll() {
         lanes = []
         serials = [:]
         entries = 0
     }
 
-    /// Returns the frames that fit `room`, least sent first, and drops those sent `limit` times.
+    /// Returns the frames that fit `capacity`, least sent first, and drops those sent `limit`
+    /// times.
     ///
     /// `frame` builds a member's update, or returns `nil` if it is obsolete. An update larger than
-    /// `most` is dropped, and reaches the others through roster comparison.
+    /// `maxFrameSize` is dropped, and reaches the others through roster comparison.
     ///
     /// - Complexity: O(frames returned).
     mutating func nextFrames(
-        room: Int,
-        most: Int,
+        capacity: Int,
+        maxFrameSize: Int,
         limit: Int,
         frame: (_ about: NodeName, _ accuser: NodeName) -> Frame?
     ) -> [Frame] {
-        var left = room
+        var left = capacity
         var frames: [Frame] = []
-        var told: [(Broadcast, Int)] = []
-        var misfits = 0
-        for lane in lanes.indices where left > 32 && misfits < Self.misfitLimit {
-            for _ in 0..<lanes[lane].count where left > 32 && misfits < Self.misfitLimit {
+        var dequeued: [(Broadcast, Int)] = []
+        var skipped = 0
+        for lane in lanes.indices where left > 32 && skipped < Self.skipLimit {
+            for _ in 0..<lanes[lane].count where left > 32 && skipped < Self.skipLimit {
                 guard let broadcast = lanes[lane].takeFirst() else { break }
                 entries -= 1
                 guard serials[broadcast.about] == broadcast.serial else { continue }
@@ -93,23 +94,23 @@ struct BroadcastQueue: Equatable, Sendable {
                     continue
                 }
                 let size = PacketCodec.size(of: frame)
-                guard size <= most else {
+                guard size <= maxFrameSize else {
                     serials[broadcast.about] = nil
                     continue
                 }
                 guard size <= left else {
-                    misfits += 1
-                    told.append((broadcast, lane / 2))
+                    skipped += 1
+                    dequeued.append((broadcast, lane / 2))
                     continue
                 }
                 left -= size
                 frames.append(frame)
-                told.append((broadcast, lane / 2 + 1))
+                dequeued.append((broadcast, lane / 2 + 1))
             }
         }
-        for (broadcast, times) in told {
+        for (broadcast, times) in dequeued {
             if times < limit {
-                put(broadcast, timesTold: times)
+                enqueue(broadcast, transmitCount: times)
             } else {
                 serials[broadcast.about] = nil
             }
@@ -117,14 +118,14 @@ struct BroadcastQueue: Equatable, Sendable {
         return frames
     }
 
-    private mutating func put(_ broadcast: Broadcast, timesTold: Int) {
-        let lane = 2 * timesTold + (broadcast.isUrgent ? 0 : 1)
+    private mutating func enqueue(_ broadcast: Broadcast, transmitCount: Int) {
+        let lane = 2 * transmitCount + (broadcast.isUrgent ? 0 : 1)
         while lanes.count <= lane { lanes.append(Lane()) }
         lanes[lane].broadcasts.append(broadcast)
         entries += 1
     }
 
-    private mutating func dropVoid() {
+    private mutating func dropSuperseded() {
         entries = 0
         for lane in lanes.indices {
             let valid = lanes[lane].broadcasts.dropFirst(lanes[lane].first)

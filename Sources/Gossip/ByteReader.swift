@@ -22,7 +22,7 @@ struct ByteReader {
     }
 
     /// Skips a length-prefixed block and returns a reader for it, without copying.
-    mutating func inner(
+    mutating func nestedReader(
         _ what: StaticString,
         upTo limit: Int
     ) throws(GossipCodecError) -> ByteReader {
@@ -35,9 +35,9 @@ struct ByteReader {
     ) throws(GossipCodecError) -> Range<Int> {
         let length = try number(what)
         guard length <= UInt64(limit) else {
-            throw fault(.outOfRange("\(what)", value: "\(length) bytes"))
+            throw makeError(.outOfRange("\(what)", value: "\(length) bytes"))
         }
-        guard length <= UInt64(remaining) else { throw fault(.truncated) }
+        guard length <= UInt64(remaining) else { throw makeError(.truncated) }
         defer { offset += Int(length) }
         return offset..<offset + Int(length)
     }
@@ -45,7 +45,7 @@ struct ByteReader {
     var remaining: Int { end - offset }
 
     mutating func byte() throws(GossipCodecError) -> UInt8 {
-        guard offset < end else { throw fault(.truncated) }
+        guard offset < end else { throw makeError(.truncated) }
         defer { offset += 1 }
         return bytes[offset]
     }
@@ -61,20 +61,20 @@ struct ByteReader {
             let next = try byte()
             let part = UInt64(next & 0x7F)
             guard shift < 64, (part << shift) >> shift == part else {
-                throw fault(.outOfRange("\(what)", value: "more than 64 bits"))
+                throw makeError(.outOfRange("\(what)", value: "more than 64 bits"))
             }
             value |= part << shift
             if next & 0x80 == 0 { break }
             shift += 7
         }
-        guard value <= limit else { throw fault(.outOfRange("\(what)", value: "\(value)")) }
+        guard value <= limit else { throw makeError(.outOfRange("\(what)", value: "\(value)")) }
         return value
     }
 
     /// Reads a count of items of at least one byte each, so it cannot exceed the remaining bytes.
     mutating func count(_ what: StaticString, upTo limit: Int) throws(GossipCodecError) -> Int {
         let value = try number(what, upTo: UInt64(limit))
-        guard value <= UInt64(remaining) else { throw fault(.truncated) }
+        guard value <= UInt64(remaining) else { throw makeError(.truncated) }
         return Int(value)
     }
 
@@ -85,16 +85,16 @@ struct ByteReader {
         let raw = try number(what)
         let value = Int64(bitPattern: raw >> 1) ^ -Int64(bitPattern: raw & 1)
         guard value <= bound, value >= -bound else {
-            throw fault(.outOfRange("\(what)", value: "\(value)"))
+            throw makeError(.outOfRange("\(what)", value: "\(value)"))
         }
         return value
     }
 
-    mutating func word() throws(GossipCodecError) -> UInt64 {
-        guard remaining >= 8 else { throw fault(.truncated) }
+    mutating func uint64() throws(GossipCodecError) -> UInt64 {
+        guard remaining >= 8 else { throw makeError(.truncated) }
         defer { offset += 8 }
         var value: UInt64 = 0
-        for place in offset..<offset + 8 { value = value << 8 | UInt64(bytes[place]) }
+        for index in offset..<offset + 8 { value = value << 8 | UInt64(bytes[index]) }
         return value
     }
 
@@ -111,19 +111,19 @@ struct ByteReader {
     ) throws(GossipCodecError) -> String {
         let range = try range(what, upTo: limit)
         guard let text = String(validating: bytes[range], as: UTF8.self) else {
-            throw fault(.outOfRange("\(what)", value: "bytes that are no UTF-8"))
+            throw makeError(.outOfRange("\(what)", value: "bytes that are no UTF-8"))
         }
         return text
     }
 
-    func fault(_ problem: GossipCodecError.Problem) -> GossipCodecError {
-        GossipCodecError(offset: offset, problem: problem)
+    func makeError(_ kind: GossipCodecError.Kind) -> GossipCodecError {
+        GossipCodecError(offset: offset, kind: kind)
     }
 }
 
 /// An error in decoding a peer's message.
 package struct GossipCodecError: Error, Equatable, Sendable {
-    package enum Problem: Equatable, Sendable {
+    package enum Kind: Equatable, Sendable {
         case truncated
         case outOfRange(String, value: String)
         case unknownVersion(UInt8)
@@ -133,12 +133,12 @@ package struct GossipCodecError: Error, Equatable, Sendable {
 
     /// Where reading stopped, in bytes from the start of the message.
     package let offset: Int
-    package let problem: Problem
+    package let kind: Kind
 }
 
 extension GossipCodecError: CustomStringConvertible {
     package var description: String {
-        switch problem {
+        switch kind {
         case .truncated: "message, byte \(offset): it ends too early"
         case .outOfRange(let what, let value): "message, byte \(offset): \(what) is \(value)"
         case .unknownVersion(let version):

@@ -32,7 +32,7 @@ struct ByteWriter {
     }
 
     /// Eight bytes, the highest first.
-    mutating func word(_ value: UInt64) {
+    mutating func uint64(_ value: UInt64) {
         for shift in stride(from: 56, through: 0, by: -8) {
             bytes.append(UInt8(truncatingIfNeeded: value >> UInt64(shift)))
         }

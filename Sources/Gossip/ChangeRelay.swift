@@ -9,12 +9,12 @@ struct ChangeRelay: Equatable, Sendable {
         /// A batch is missing, but a push may still deliver it.
         case waiting(until: MonotonicInstant, prefer: PeerAddress?)
         /// Changes were requested by datagram when the replica was at `before`.
-        case wanting(from: PeerAddress, before: Revision, until: MonotonicInstant)
+        case requesting(from: PeerAddress, before: Revision, until: MonotonicInstant)
         case fetching
         /// A snapshot is replacing the replica.
         case installing
         /// The fetched batches are being applied.
-        case settling(from: PeerAddress, before: Revision)
+        case applying(from: PeerAddress, before: Revision)
     }
 
     struct Held: Equatable, Sendable {
@@ -23,7 +23,7 @@ struct ChangeRelay: Equatable, Sendable {
     }
 
     /// The peers that requested the changes after one revision.
-    struct Want: Equatable, Sendable {
+    struct ChangeRequest: Equatable, Sendable {
         let revision: Revision
         var addresses: [PeerAddress]
     }
@@ -34,9 +34,9 @@ struct ChangeRelay: Equatable, Sendable {
         let source: PeerAddress?
     }
 
-    static let heldCount = 4_096
-    static let applyCount = 1_000
-    static let poisonedCount = 64
+    static let maxHeldBatches = 4_096
+    static let maxBatchesPerApply = 1_000
+    static let maxQuarantined = 64
 
     var applied: Position
     /// Received and not applied yet, in order of revision.
@@ -46,19 +46,19 @@ struct ChangeRelay: Equatable, Sendable {
     var applyingThrough: Revision?
     var repair = Repair.idle
     /// Whether the current event delivered a batch that may be applicable.
-    var hasFresh = false
+    var hasNewBatches = false
     /// The requests for changes received during the current event.
-    var wants: [Want] = []
+    var requests: [ChangeRequest] = []
     /// The number of consecutive peers that were asked and had no changes for this member.
     var emptyResponseCount = 0
     /// A peer that does not respond to datagram requests for changes.
-    var mute: PeerAddress?
+    var unresponsivePeer: PeerAddress?
     /// The peer that failed to help in the last repair.
-    var avoided: PeerAddress?
+    var avoidedPeer: PeerAddress?
     /// Where the last batches came from.
     var source: PeerAddress?
     /// The time before which fetching is pointless, because writing the replica failed.
-    var pause: MonotonicInstant?
+    var pausedUntil: MonotonicInstant?
     /// The frames waiting to be pushed.
     private(set) var outgoing: [Outgoing] = []
     private(set) var outgoingBytes = 0
@@ -69,7 +69,7 @@ struct ChangeRelay: Equatable, Sendable {
     /// The interval between pushes, which grows with the volume of changes.
     private(set) var window = Duration.milliseconds(2)
     /// When the last push or announcement was sent.
-    var turnedAt: MonotonicInstant?
+    var lastSentAt: MonotonicInstant?
     /// When to announce the head, unless the batches up to it are pushed first.
     var announceDue: MonotonicInstant?
     /// Whether to announce the head regardless of pushes, because there was too much to push.
@@ -79,16 +79,16 @@ struct ChangeRelay: Equatable, Sendable {
     /// The number of consecutive failures.
     var failures = 0
     /// Sorted revisions beyond `applied` that are accepted only from the store, not from members.
-    var poisoned: [Revision] = []
+    var quarantined: [Revision] = []
     /// When to query the store directly, unless a member supplies the changes first.
     var storeDue: MonotonicInstant?
     /// The number of consecutive store queries without progress.
-    var storeAsked = 0
+    var storeQueryCount = 0
     /// The number of remaining announcements of this member's head.
     var tailLeft = 0
     var tailDue: MonotonicInstant?
     /// The last head whose history was reported as a problem.
-    var complaint: Position?
+    var reportedHead: Position?
 
     init(applied: Position) {
         self.applied = applied
@@ -98,42 +98,42 @@ struct ChangeRelay: Equatable, Sendable {
     var isApplying: Bool { applyingThrough != nil }
 
     var nextDue: MonotonicInstant? {
-        var dues: [MonotonicInstant] = []
+        var deadlines: [MonotonicInstant] = []
         switch repair {
-        case .waiting(let until, _), .wanting(_, _, let until): dues.append(until)
-        case .idle, .fetching, .installing, .settling: break
+        case .waiting(let until, _), .requesting(_, _, let until): deadlines.append(until)
+        case .idle, .fetching, .installing, .applying: break
         }
-        if let tailDue { dues.append(tailDue) }
-        if let pushDue { dues.append(pushDue) }
-        if let announceDue { dues.append(announceDue) }
-        if let storeDue { dues.append(storeDue) }
-        return dues.min()
+        if let tailDue { deadlines.append(tailDue) }
+        if let pushDue { deadlines.append(pushDue) }
+        if let announceDue { deadlines.append(announceDue) }
+        if let storeDue { deadlines.append(storeDue) }
+        return deadlines.min()
     }
 
     /// Whether the next changes must come from the store.
-    var isPoisoned: Bool { !poisoned.isEmpty }
+    var hasQuarantined: Bool { !quarantined.isEmpty }
 
-    mutating func poison(_ revision: Revision) {
-        guard revision > applied.revision, !poisoned.contains(revision) else { return }
-        poisoned.append(revision)
-        poisoned.sort()
-        if poisoned.count > Self.poisonedCount { poisoned.removeLast() }
+    mutating func quarantine(_ revision: Revision) {
+        guard revision > applied.revision, !quarantined.contains(revision) else { return }
+        quarantined.append(revision)
+        quarantined.sort()
+        if quarantined.count > Self.maxQuarantined { quarantined.removeLast() }
     }
 
     /// Whether a batch of this revision is neither applied, nor waiting, nor set aside.
     func isNew(_ revision: Revision) -> Bool {
-        guard revision > applied.revision, !poisoned.contains(revision) else { return false }
-        let place = place(of: revision)
-        return place == held.count || held[place].batch.position.revision != revision
+        guard revision > applied.revision, !quarantined.contains(revision) else { return false }
+        let index = index(of: revision)
+        return index == held.count || held[index].batch.position.revision != revision
     }
 
     mutating func hold(_ batch: ChangeBatch, size: Int) {
-        held.insert(Held(batch: batch, size: size), at: place(of: batch.position.revision))
+        held.insert(Held(batch: batch, size: size), at: index(of: batch.position.revision))
         heldBytes += size
     }
 
     mutating func dropApplied() {
-        poisoned.removeAll { $0 <= applied.revision }
+        quarantined.removeAll { $0 <= applied.revision }
         let count = held.prefix { $0.batch.position.revision <= applied.revision }.count
         guard count > 0 else { return }
         for held in held[..<count] { heldBytes -= held.size }
@@ -142,13 +142,13 @@ struct ChangeRelay: Equatable, Sendable {
 
     /// Discards the held batches from `revision` on.
     mutating func dropHeld(from revision: Revision = .zero) {
-        let place = place(of: revision)
-        for held in held[place...] { heldBytes -= held.size }
-        held.removeSubrange(place...)
+        let index = index(of: revision)
+        for held in held[index...] { heldBytes -= held.size }
+        held.removeSubrange(index...)
     }
 
     /// The first index in `held` whose revision is at least `revision`.
-    private func place(of revision: Revision) -> Int {
+    private func index(of revision: Revision) -> Int {
         var (low, high) = (0, held.count)
         while low < high {
             let middle = (low + high) / 2
@@ -168,7 +168,7 @@ struct ChangeRelay: Equatable, Sendable {
     func applicable() -> [ChangeBatch] {
         var chain: [ChangeBatch] = []
         var end = applied.revision
-        for held in held.prefix(Self.applyCount) {
+        for held in held.prefix(Self.maxBatchesPerApply) {
             guard held.batch.previous.revision <= end else { break }
             chain.append(held.batch)
             end = held.batch.position.revision
@@ -182,19 +182,19 @@ struct ChangeRelay: Equatable, Sendable {
     mutating func push(_ item: Outgoing, at now: MonotonicInstant) {
         outgoing.append(item)
         outgoingBytes += item.size
-        pushDue = pushDue ?? nextTurn(after: now)
+        pushDue = pushDue ?? nextSendTime(after: now)
     }
 
-    func nextTurn(after now: MonotonicInstant) -> MonotonicInstant {
-        turnedAt.map { max(now, $0 + window) } ?? now
+    func nextSendTime(after now: MonotonicInstant) -> MonotonicInstant {
+        lastSentAt.map { max(now, $0 + window) } ?? now
     }
 
-    /// Dequeues the waiting frames as packets of at most `room` bytes.
+    /// Dequeues the waiting frames as packets of at most `capacity` bytes.
     ///
     /// Under sustained load the window widens, because members that handle every change separately
     /// slow down the writer.
     mutating func takeOutgoing(
-        room: Int,
+        capacity: Int,
         _ tuning: GossipTuning,
         at now: MonotonicInstant
     ) -> [[Frame]] {
@@ -203,29 +203,29 @@ struct ChangeRelay: Equatable, Sendable {
         for item in outgoing {
             if item.size > left {
                 packets.append([])
-                left = room
+                left = capacity
             }
             packets[packets.count - 1].append(item.frame)
             left -= item.size
         }
-        let isSoon = turnedAt.map { $0.duration(to: now) < tuning.streamPause } ?? false
+        let isSoon = lastSentAt.map { $0.duration(to: now) < tuning.burstThreshold } ?? false
         let isStream = isSoon || outgoing.count > 1
         window =
             isStream
             ? min(tuning.longestPushWindow, window * 2) : max(tuning.pushWindow, window / 2)
-        turnedAt = now
+        lastSentAt = now
         dropOutgoing()
         return packets
     }
 
     /// Drops the queued pushes and announces the head instead, when there is too much to push.
-    mutating func turnToAnnouncing(_ tuning: GossipTuning) {
+    mutating func switchToAnnouncing(_ tuning: GossipTuning) {
         dropOutgoing()
-        widen(tuning)
+        widenWindow(tuning)
         mustAnnounce = true
     }
 
-    private mutating func widen(_ tuning: GossipTuning) {
+    private mutating func widenWindow(_ tuning: GossipTuning) {
         window = min(tuning.longestAnnounceWindow, window * 2)
     }
 

@@ -9,7 +9,7 @@ struct ClockSkew: Equatable, Sendable {
     /// The number of probe responses whose median is a member's clock offset.
     static let samplesPerMember = 5
     private static let sampleLimit = 15
-    private static let leastSamples = 3
+    private static let minSamples = 3
     /// The threshold for a clock step; less is slewing, or the delay between two readings.
     private static let stepTolerance = Duration.milliseconds(20)
 
@@ -22,7 +22,7 @@ struct ClockSkew: Equatable, Sendable {
     }
 
     var median: Duration? {
-        samples.count < Self.leastSamples ? nil : Self.median(of: samples)
+        samples.count < Self.minSamples ? nil : Self.median(of: samples)
     }
 
     mutating func add(_ offset: Duration) {
@@ -46,13 +46,13 @@ struct ClockSkew: Equatable, Sendable {
 }
 
 extension GossipMachine {
-    mutating func noticeStep(to wallClock: Instant?, at now: MonotonicInstant) {
+    mutating func detectClockStep(to wallClock: Instant?, at now: MonotonicInstant) {
         self.wallClock = wallClock
         guard let wallClock, let step = skew.read(wallClock, at: now) else { return }
         roster.shiftClocks(by: step)
         // The in-flight probe's timestamp predates the step.
         prober.probe?.wallClock = nil
-        outbox.append(.note(.clockStepped(step)))
+        outbox.append(.report(.clockStepped(step)))
     }
 
     /// Records the round-trip time to a member, and its clock offset at the midpoint.
@@ -64,8 +64,8 @@ extension GossipMachine {
         let roundTrip = max(.zero, probe.sent.duration(to: now))
         prober.recordRoundTrip(roundTrip)
         var offset: Duration?
-        if let asked = probe.wallClock, let answered = sender.vitals.wallClock {
-            let apart = asked.duration(to: answered) - roundTrip / 2
+        if let sentAt = probe.wallClock, let repliedAt = sender.health.wallClock {
+            let apart = sentAt.duration(to: repliedAt) - roundTrip / 2
             skew.add(apart)
             offset = apart
         }

@@ -32,7 +32,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     /// Claims obey a tenant's quotas, and skips may have them as their reason.
     case runQuotas
     /// Edits and messages obey the quotas of channels, users, messages and the like.
-    case laterQuotas
+    case extendedQuotas
     /// Chains, shards, pools, parameters, approvals, and runs that end as skipped.
     case flows
     /// `{{json.NAME}}` in the templates of jobs.
@@ -40,7 +40,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     /// The `script` and `files` of shell tasks.
     case attachedFiles
     /// A tenant cannot see the data of a removed tenant with the same name.
-    case remadeTenants
+    case recreatedTenants
     /// Objects name the set of manifests that they were applied with.
     case applySets
     /// The job list has objects of the kind `secret`.
@@ -48,11 +48,11 @@ package enum ClusterFeature: CaseIterable, Sendable {
     /// A channel's `authorities` and `replicas`, a sender's name, and domains beyond ASCII.
     case channelFields
     /// Policies may name the incident kinds introduced with the unified incident list.
-    case troubleKinds
+    case incidentKinds
     /// Chains that run one scheduled time at a time, and the results of all shards of a job.
     case serialChains
     /// Pauses and silences that begin later.
-    case plannedQuiet
+    case scheduledPauses
     /// Timers, webhooks, and the rates of pools.
     case timers
     /// The `fallbacks` of HTTP tasks.
@@ -60,9 +60,9 @@ package enum ClusterFeature: CaseIterable, Sendable {
     /// `first_day`, `last_day` and `cooldown`.
     case boundsAndCooldowns
     /// `\b` and `*?` in patterns.
-    case laterPatterns
+    case extendedPatterns
     /// Executors added by a script, which need not register.
-    case executorsByHand
+    case manualExecutors
     /// Tasks of the kinds `container` and `pod`.
     case containers
     /// Pauses are stored with their parts and owners, and eras record if they keep their delay.
@@ -74,21 +74,21 @@ package enum ClusterFeature: CaseIterable, Sendable {
     /// A job keeps its uid when it is renamed.
     case renames
     /// `fill_names`, the local time in templates, and a timer's key and payload in messages.
-    case laterNames
+    case extendedPlaceholders
     /// Numbers beyond 64 bits and lone surrogates in a timer's payload.
     case exactPayloads
     /// The `#!` line of a command is obeyed.
-    case pastedScripts
+    case shebangs
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
-        case .jsonNames, .laterQuotas, .attachedFiles, .remadeTenants, .applySets, .storedSecrets,
-            .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks,
-            .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers:
+        case .jsonNames, .extendedQuotas, .attachedFiles, .recreatedTenants, .applySets, .storedSecrets,
+            .channelFields, .incidentKinds, .serialChains, .scheduledPauses, .timers, .fallbacks,
+            .boundsAndCooldowns, .extendedPatterns, .manualExecutors, .containers:
             Release(0, 3, 0)
-        case .pauseOwners, .outageGrace, .cycles, .renames, .laterNames, .exactPayloads,
-            .pastedScripts:
+        case .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
+            .shebangs:
             Release(0, 4, 0)
         }
     }
@@ -96,14 +96,14 @@ package enum ClusterFeature: CaseIterable, Sendable {
     /// Whether using the feature makes the job list unreadable to an old member.
     ///
     /// Such a member would continue with its stale jobs and tokens.
-    package var blindsOldMembers: Bool {
+    package var breaksOldMembers: Bool {
         switch self {
         case .storedSecrets: true
-        case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .attachedFiles,
-            .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
-            .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers,
-            .pauseOwners, .outageGrace, .cycles, .renames, .laterNames, .exactPayloads,
-            .pastedScripts:
+        case .runEvents, .runQuotas, .flows, .jsonNames, .extendedQuotas, .attachedFiles,
+            .recreatedTenants, .applySets, .channelFields, .incidentKinds, .serialChains, .scheduledPauses,
+            .timers, .fallbacks, .boundsAndCooldowns, .extendedPatterns, .manualExecutors, .containers,
+            .pauseOwners, .outageGrace, .cycles, .renames, .extendedPlaceholders, .exactPayloads,
+            .shebangs:
             false
         }
     }
@@ -116,7 +116,7 @@ extension [Member] {
     /// feature would make the job list unreadable to them.
     package func lacking(_ feature: ClusterFeature) -> [Member] {
         filter { member in
-            (member.isPresent || feature.blindsOldMembers)
+            (member.isPresent || feature.breaksOldMembers)
                 && Release(member.release).map { $0 < feature.since } == true
         }
     }

@@ -7,26 +7,26 @@ package struct Sender: Equatable, Sendable {
     package var name: NodeName
     package var bootEpoch: UInt64
     package var position: Position
-    package var vitals: Vitals
+    package var health: PeerHealth
 
     package init(
         name: NodeName,
         bootEpoch: UInt64,
         position: Position,
-        vitals: Vitals = Vitals()
+        health: PeerHealth = PeerHealth()
     ) {
         self.name = name
         self.bootEpoch = bootEpoch
         self.position = position
-        self.vitals = vitals
+        self.health = health
     }
 }
 
 /// A peer's current health, piggybacked on its own messages and never relayed by others.
-package struct Vitals: Equatable, Sendable {
+package struct PeerHealth: Equatable, Sendable {
     package var load: MemberLoad
     /// The peer's local health score, from 0 (healthy) to 8.
-    package var burden: UInt8
+    package var healthScore: UInt8
     /// A digest of the members it considers present; equal on peers with the same view.
     package var rosterDigest: UInt64
     /// The wall clock time of a response, in whole milliseconds; `nil` in other messages.
@@ -34,12 +34,12 @@ package struct Vitals: Equatable, Sendable {
 
     package init(
         load: MemberLoad = MemberLoad(),
-        burden: UInt8 = 0,
+        healthScore: UInt8 = 0,
         rosterDigest: UInt64 = 0,
         wallClock: Instant? = nil
     ) {
         self.load = load
-        self.burden = burden
+        self.healthScore = healthScore
         self.rosterDigest = rosterDigest
         self.wallClock = wallClock
     }
@@ -75,11 +75,11 @@ package enum Frame: Equatable, Sendable {
     case have(Sender)
     /// Requests the changes after a revision, as many as fit in a few datagrams.
     ///
-    /// The response is one ``given(_:)`` per change, followed by ``gaveAll(_:)``.
+    /// The response is one ``requestedBatch(_:)`` per change, followed by ``endOfBatches(_:)``.
     case want(after: Revision)
     /// A requested change, which the receiver does not push on to others.
-    case given(ChangeBatch)
-    case gaveAll(Sender)
+    case requestedBatch(ChangeBatch)
+    case endOfBatches(Sender)
     /// A signal, which requests a ``signalAck(_:)`` if its number is not 0.
     case signal(UInt64, Signal, from: NodeName)
     case signalAck(UInt64)
@@ -87,12 +87,12 @@ package enum Frame: Equatable, Sendable {
 
 extension Frame {
     /// The sender's name, if the frame carries a `Sender`.
-    package var speaker: NodeName? {
+    package var senderName: NodeName? {
         switch self {
         case .ping(_, target: _, from: let sender), .ack(_, from: let sender), .have(let sender),
-            .gaveAll(let sender):
+            .endOfBatches(let sender):
             sender.name
-        case .pingRequest, .nack, .statement, .batch, .want, .given, .signal, .signalAck: nil
+        case .pingRequest, .nack, .statement, .batch, .want, .requestedBatch, .signal, .signalAck: nil
         }
     }
 }
@@ -115,12 +115,12 @@ package struct RosterDigest: Equatable, Sendable {
     package var sender: Sender
     /// The sender's statement about itself, since the receiver may not know it yet.
     package var statement: Statement
-    package var marks: [UInt64]
+    package var hashes: [UInt64]
 
-    package init(sender: Sender, statement: Statement, marks: [UInt64]) {
+    package init(sender: Sender, statement: Statement, hashes: [UInt64]) {
         self.sender = sender
         self.statement = statement
-        self.marks = marks
+        self.hashes = hashes
     }
 }
 
@@ -136,7 +136,7 @@ package enum StreamRequest: Equatable, Sendable {
     ///
     /// If `base` is given, only a replica with that position in its history may serve it.
     case snapshot(after: ObjectKey?, base: Position?)
-    case audit(AuditQuestion)
+    case audit(ReplicaAuditRequest)
     /// Checks that `target` is alive, as a fallback when datagrams are lost.
     case ping(target: NodeName)
 }
@@ -145,16 +145,16 @@ package enum StreamRequest: Equatable, Sendable {
 package enum StreamReply: Equatable, Sendable {
     /// The statements that the requester lacks, and its hashes that the responder does not know.
     case difference(RosterSnapshot, wanted: [UInt64])
-    case sheet(RosterSnapshot)
+    case roster(RosterSnapshot)
     case batches([ChangeBatch])
-    /// The peer no longer has the changes before `floor`; request a snapshot instead.
-    case compacted(floor: Revision)
+    /// The peer no longer has the changes before `oldest`; request a snapshot instead.
+    case compacted(oldest: Revision)
     case chunk(SnapshotChunk)
     /// The peer is at its concurrency limit; try another peer, or retry later.
     case busy
     /// The batch of this revision does not fit in a response, and must be read from the store.
     case tooLarge(Revision)
-    case audit(AuditAnswer)
+    case audit(ReplicaAuditResponse)
     case pong(Sender)
     case refused(String)
 }

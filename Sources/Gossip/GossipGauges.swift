@@ -6,16 +6,16 @@ package struct GossipGauges: Equatable, Sendable {
     package var members: Int
     package var suspects: Int
     /// Queued membership updates: at most one per member, and one for this peer.
-    package var rumours: Int
+    package var broadcasts: Int
     /// Newcomers that have not answered yet.
-    package var guests: Int
+    package var newcomers: Int
     /// Indirect probes being relayed for other peers.
     package var relays: Int
     /// Stream requests still in progress.
     package var exchanges: Int
     /// Kills not acknowledged yet.
-    package var orders: Int
+    package var pendingSignals: Int
     package var contacts: Int
     /// This peer's local health score, from 0 (healthy) to 8.
-    package var burden: Int
+    package var healthScore: Int
 }

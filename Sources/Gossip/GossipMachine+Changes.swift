@@ -5,10 +5,10 @@ package import Vocabulary
 extension GossipMachine {
     private static let shortPause = Duration.milliseconds(10)
     /// The number of consecutive peers without the missing changes before a longer pause.
-    private static let turnLimit = 4
+    private static let peerSwitchLimit = 4
 
     /// How long to wait before repairing a gap, since a peer may be about to push the batch.
-    private var gapPatience: Duration { Self.shortPause + changes.window }
+    private var gapRepairDelay: Duration { Self.shortPause + changes.window }
 
     // Receiving.
 
@@ -17,25 +17,25 @@ extension GossipMachine {
         from address: PeerAddress,
         at now: MonotonicInstant
     ) {
-        guard changes.isNew(batch.position.revision), !changes.isPoisoned else { return }
+        guard changes.isNew(batch.position.revision), !changes.hasQuarantined else { return }
         let size = PacketCodec.size(of: .batch(batch))
         push(batch, size: size, from: address, at: now)
         // A batch that does not fit in the buffer is fetched later.
-        if changes.held.count < ChangeRelay.heldCount,
+        if changes.held.count < ChangeRelay.maxHeldBatches,
             changes.heldBytes + size <= tuning.heldLimit
         {
             changes.hold(batch, size: size)
         }
         changes.source = address
-        changes.hasFresh = true
+        changes.hasNewBatches = true
     }
 
     /// Applies together all batches that arrived in the current event.
-    mutating func applyFresh(at now: MonotonicInstant) {
-        guard changes.hasFresh else { return }
-        changes.hasFresh = false
+    mutating func applyNewBatches(at now: MonotonicInstant) {
+        guard changes.hasNewBatches else { return }
+        changes.hasNewBatches = false
         applyNext()
-        if !changes.isApplying { wantRepair(gapPatience, from: changes.source, at: now) }
+        if !changes.isApplying { scheduleRepair(gapRepairDelay, from: changes.source, at: now) }
     }
 
     mutating func applyNext() {
@@ -47,53 +47,53 @@ extension GossipMachine {
         outbox.append(.apply(chain))
     }
 
-    mutating func applied(_ outcome: ListOutcome, at now: MonotonicInstant) {
+    mutating func handleApplied(_ outcome: ReplicaApplyResult, at now: MonotonicInstant) {
         changes.applyingThrough = nil
         switch outcome {
-        case .applied(let position): reach(position)
-        case .gap(let position): reach(position)
+        case .applied(let position): recordProgress(position)
+        case .gap(let position): recordProgress(position)
         case .diverged(let position):
             let theirs = changes.applicable().last?.position ?? position
-            reach(position)
+            recordProgress(position)
             changes.dropHeld()
-            outbox.append(.note(.historiesDiffer(mine: position, theirs: theirs)))
+            outbox.append(.report(.historiesDiffer(mine: position, theirs: theirs)))
             return install(at: now)
         case .refused(let position, let revision):
-            reach(position)
-            setAside(revision, at: now)
+            recordProgress(position)
+            quarantine(revision, at: now)
             return
         case .failed(let position):
-            reach(position)
+            recordProgress(position)
             changes.dropHeld()
             changes.failures += 1
             let pause = backoff(after: changes.failures)
-            changes.pause = now + pause
-            changes.avoided = changes.source
+            changes.pausedUntil = now + pause
+            changes.avoidedPeer = changes.source
             changes.repair = .waiting(until: now + pause, prefer: nil)
             return
         }
         changes.failures = 0
-        if case .settling(let source, let before) = changes.repair {
-            settle(from: source, before: before, at: now)
+        if case .applying(let source, let before) = changes.repair {
+            continueRepair(from: source, before: before, at: now)
         }
         applyNext()
         if !changes.isApplying, !changes.held.isEmpty {
-            wantRepair(gapPatience, from: changes.source, at: now)
+            scheduleRepair(gapRepairDelay, from: changes.source, at: now)
         }
     }
 
     /// After fetched batches are applied, decides whether to fetch more, stop or switch peers.
-    mutating func settle(
+    mutating func continueRepair(
         from source: PeerAddress,
         before: Revision,
         at now: MonotonicInstant
     ) {
-        guard changes.applied.revision > before else { return turn(from: source, at: now) }
-        changes.avoided = nil
+        guard changes.applied.revision > before else { return switchPeer(from: source, at: now) }
+        changes.avoidedPeer = nil
         changes.emptyResponseCount = 0
         applyNext()
         if changes.isApplying {
-            changes.repair = .settling(from: source, before: changes.applied.revision)
+            changes.repair = .applying(from: source, before: changes.applied.revision)
         } else if isBehind {
             changes.repair = .waiting(until: now, prefer: isAhead(source) ? source : nil)
         } else {
@@ -103,21 +103,21 @@ extension GossipMachine {
     }
 
     /// Switches to another peer that is ahead, after `source` had no applicable batches.
-    private mutating func turn(from source: PeerAddress, at now: MonotonicInstant) {
+    private mutating func switchPeer(from source: PeerAddress, at now: MonotonicInstant) {
         guard isBehind else {
             changes.repair = .idle
             return
         }
         changes.emptyResponseCount += 1
-        guard changes.emptyResponseCount <= Self.turnLimit else {
+        guard changes.emptyResponseCount <= Self.peerSwitchLimit else {
             return retry(without: source, at: now)
         }
-        changes.avoided = source
+        changes.avoidedPeer = source
         let until = now + jitter(below: Self.shortPause)
         changes.repair = .waiting(until: until, prefer: nil)
     }
 
-    private mutating func reach(_ position: Position) {
+    private mutating func recordProgress(_ position: Position) {
         // The result may be outdated by a batch that the local replica received first.
         guard position.revision > changes.applied.revision else { return }
         move(to: position)
@@ -129,40 +129,40 @@ extension GossipMachine {
         me.position = position
         changes.dropApplied()
         // Any progress gives the members more time before the store is queried.
-        changes.storeAsked = 0
+        changes.storeQueryCount = 0
         changes.emptyResponseCount = 0
-        if !changes.isPoisoned { changes.storeDue = nil }
+        if !changes.hasQuarantined { changes.storeDue = nil }
     }
 
     // Falling back to the store.
 
     /// Quarantines `revision`: no member's copy is accepted, and later batches must wait for it.
-    private mutating func setAside(_ revision: Revision, at now: MonotonicInstant) {
-        changes.poison(revision)
+    private mutating func quarantine(_ revision: Revision, at now: MonotonicInstant) {
+        changes.quarantine(revision)
         changes.dropHeld(from: revision)
         changes.repair = .idle
-        outbox.append(.note(.quarantined(revision)))
+        outbox.append(.report(.quarantined(revision)))
         let soon = now + jitter(below: tuning.storeJitter)
         changes.storeDue = min(changes.storeDue ?? soon, soon)
     }
 
-    /// Schedules a store query after `patience` plus jitter, unless one is already scheduled.
+    /// Schedules a store query after `delay` plus jitter, unless one is already scheduled.
     ///
     /// The jitter prevents a thundering herd when the whole cluster is behind.
-    private mutating func wantStore(after patience: Duration, at now: MonotonicInstant) {
+    private mutating func scheduleStoreQuery(after delay: Duration, at now: MonotonicInstant) {
         guard changes.storeDue == nil else { return }
-        changes.storeDue = now + patience + jitter(below: tuning.storeJitter)
+        changes.storeDue = now + delay + jitter(below: tuning.storeJitter)
     }
 
-    mutating func askStoreIfDue(at now: MonotonicInstant) {
+    mutating func queryStoreIfDue(at now: MonotonicInstant) {
         guard let due = changes.storeDue, due <= now else { return }
         changes.storeDue = nil
-        guard isBehind || changes.isPoisoned else { return }
-        changes.storeAsked += 1
-        wantStore(after: backoff(after: changes.storeAsked + 1), at: now)
+        guard isBehind || changes.hasQuarantined else { return }
+        changes.storeQueryCount += 1
+        scheduleStoreQuery(after: backoff(after: changes.storeQueryCount + 1), at: now)
         // A snapshot in transit from a member is progress, and the store would send the same.
         guard changes.repair != .installing else { return }
-        outbox.append(.askStore)
+        outbox.append(.queryStore)
     }
 
     /// 1 s, 2 s, 4 s and so on, at most a minute.
@@ -194,50 +194,50 @@ extension GossipMachine {
         roster.member(at: source).map { $0.position.revision > changes.applied.revision } ?? true
     }
 
-    mutating func noteHead(
+    mutating func recordHead(
         _ head: Position,
         at address: PeerAddress,
         _ now: MonotonicInstant,
         isAnnouncement: Bool
     ) {
         if head.revision == changes.applied.revision, head != changes.applied {
-            guard changes.complaint != head else { return }
-            changes.complaint = head
-            outbox.append(.note(.historiesDiffer(mine: changes.applied, theirs: head)))
+            guard changes.reportedHead != head else { return }
+            changes.reportedHead = head
+            outbox.append(.report(.historiesDiffer(mine: changes.applied, theirs: head)))
         }
         guard head.revision > changes.applied.revision else { return }
-        let patience = isAnnouncement ? gapPatience : tuning.headPatience
-        wantRepair(patience, from: address, at: now)
+        let delay = isAnnouncement ? gapRepairDelay : tuning.headFetchDelay
+        scheduleRepair(delay, from: address, at: now)
     }
 
-    /// Schedules a fetch of the missing batches after about `patience`, unless they arrive first.
-    private mutating func wantRepair(
-        _ patience: Duration,
+    /// Schedules a fetch of the missing batches after about `delay`, unless they arrive first.
+    private mutating func scheduleRepair(
+        _ delay: Duration,
         from address: PeerAddress?,
         at now: MonotonicInstant
     ) {
-        if let pause = changes.pause, pause > now { return }
-        wantStore(after: tuning.storePatience, at: now)
-        guard !changes.isPoisoned else { return }
-        let until = now + patience + jitter(below: Self.shortPause)
+        if let pause = changes.pausedUntil, pause > now { return }
+        scheduleStoreQuery(after: tuning.storeQueryDelay, at: now)
+        guard !changes.hasQuarantined else { return }
+        let until = now + delay + jitter(below: Self.shortPause)
         switch changes.repair {
         case .idle:
             changes.repair = .waiting(until: until, prefer: address)
         case .waiting(let planned, _):
-            guard until < planned, address != changes.avoided else { return }
+            guard until < planned, address != changes.avoidedPeer else { return }
             changes.repair = .waiting(until: until, prefer: address)
-        case .wanting, .fetching, .installing, .settling: break
+        case .requesting, .fetching, .installing, .applying: break
         }
     }
 
     mutating func repairIfDue(at now: MonotonicInstant) {
-        if case .wanting(let source, _, let until) = changes.repair, until <= now {
-            return giveUpWanting(from: source)
+        if case .requesting(let source, _, let until) = changes.repair, until <= now {
+            return fallBackToStream(from: source)
         }
         guard case .waiting(let until, let preferred) = changes.repair, until <= now else {
             return
         }
-        guard isBehind, !changes.isPoisoned else {
+        guard isBehind, !changes.hasQuarantined else {
             changes.repair = .idle
             return
         }
@@ -245,11 +245,11 @@ extension GossipMachine {
             changes.repair = .waiting(until: now + Self.shortPause, prefer: preferred)
             return
         }
-        guard let source = helper(preferring: preferred) else {
+        guard let source = repairSource(preferring: preferred) else {
             changes.repair = .waiting(until: now + tuning.repairRetry, prefer: nil)
             return
         }
-        if canWant(from: source) { want(from: source, at: now) } else { fetch(from: source) }
+        if canRequestChanges(from: source) { requestChanges(from: source, at: now) } else { fetch(from: source) }
     }
 
     mutating func fetch(from source: PeerAddress) {
@@ -262,27 +262,27 @@ extension GossipMachine {
     }
 
     /// Picks a peer that is likely to have the missing batches.
-    private mutating func helper(preferring preferred: PeerAddress?) -> PeerAddress? {
-        if let preferred, preferred != changes.avoided { return preferred }
+    private mutating func repairSource(preferring preferred: PeerAddress?) -> PeerAddress? {
+        if let preferred, preferred != changes.avoidedPeer { return preferred }
         let present = roster.present
         let ahead = present.filter { $0.position.revision > changes.applied.revision }
-        let able = (ahead.isEmpty ? present : ahead).map(\.address)
-        let others = able.filter { $0 != changes.avoided }
-        return sample(1, of: others.isEmpty ? able : others).first
+        let candidates = (ahead.isEmpty ? present : ahead).map(\.address)
+        let others = candidates.filter { $0 != changes.avoidedPeer }
+        return sample(1, of: others.isEmpty ? candidates : others).first
     }
 
     mutating func receive(_ reply: StreamReply, to number: UInt64, at now: MonotonicInstant) {
         guard let purpose = purposes.removeValue(forKey: number) else { return }
         switch (purpose, reply) {
-        case (.pushPull(let address), .sheet(let theirs)):
+        case (.pushPull(let address), .roster(let theirs)):
             mergeRoster(theirs, from: address, at: now)
         case (.pushPull(let address), .difference(let theirs, let wanted)):
             mergeRoster(theirs, wanted: wanted, from: address, at: now)
-        case (.probe(let probe), .pong(let answerer)):
-            hear(answerer, from: prober.probe?.address ?? me.address, at: now)
-            receiveAck(probe, from: answerer, at: nil, now: now)
-        case (.knock(let guest), .pong(let answerer)):
-            guestAnswered(guest, answerer, onStream: true, at: now)
+        case (.probe(let probe), .pong(let responder)):
+            recordContact(responder, from: prober.probe?.address ?? me.address, at: now)
+            receiveAck(probe, from: responder, at: nil, now: now)
+        case (.verifyNewcomer(let guest), .pong(let responder)):
+            handleNewcomerReply(guest, responder, onStream: true, at: now)
         case (.pull(let source), .batches(let batches)):
             acceptFetched(batches, from: source, at: now)
         case (.pull(let source), .compacted):
@@ -290,16 +290,16 @@ extension GossipMachine {
             install(at: now)
         case (.pull, .tooLarge(let revision)):
             // No peer can send this batch; those that applied it read it from the store.
-            setAside(revision, at: now)
+            quarantine(revision, at: now)
         case (.pull(let source), _), (.install(let source), _): retry(without: source, at: now)
-        case (.pushPull, _), (.probe, _), (.knock, _): break
+        case (.pushPull, _), (.probe, _), (.verifyNewcomer, _): break
         }
     }
 
     mutating func exchangeFailed(_ number: UInt64, at now: MonotonicInstant) {
         switch purposes.removeValue(forKey: number) {
         case .pull(let source), .install(let source): retry(without: source, at: now)
-        case .pushPull, .probe, .knock, nil: break
+        case .pushPull, .probe, .verifyNewcomer, nil: break
         }
     }
 
@@ -313,7 +313,7 @@ extension GossipMachine {
         for batch in batches where changes.isNew(batch.position.revision) {
             changes.hold(batch, size: StreamCodec.size(of: batch))
         }
-        changes.repair = .settling(from: source, before: changes.applied.revision)
+        changes.repair = .applying(from: source, before: changes.applied.revision)
         applyNext()
         guard !changes.isApplying else { return }
         // None of the batches is applicable, or a push delivered them in the meantime.
@@ -321,7 +321,7 @@ extension GossipMachine {
     }
 
     private mutating func retry(without source: PeerAddress, at now: MonotonicInstant) {
-        changes.avoided = source
+        changes.avoidedPeer = source
         let until = now + tuning.repairRetry + jitter(below: tuning.repairJitter)
         changes.repair = .waiting(until: until, prefer: nil)
         applyNext()
@@ -329,7 +329,7 @@ extension GossipMachine {
 
     /// Requests a snapshot from a peer whose history differs or is too far ahead.
     private mutating func install(at now: MonotonicInstant) {
-        guard let source = changes.source ?? helper(preferring: nil) else {
+        guard let source = changes.source ?? repairSource(preferring: nil) else {
             changes.repair = .idle
             return
         }
@@ -339,12 +339,12 @@ extension GossipMachine {
         outbox.append(.install(number, from: source, above: changes.applied.revision))
     }
 
-    mutating func installed(_ number: UInt64, _ position: Position, at now: MonotonicInstant) {
+    mutating func handleInstalled(_ number: UInt64, _ position: Position, at now: MonotonicInstant) {
         guard case .install(let source)? = purposes.removeValue(forKey: number) else { return }
         let before = changes.applied.revision
-        reach(position)
-        changes.repair = .settling(from: source, before: before)
-        settle(from: source, before: before, at: now)
+        recordProgress(position)
+        changes.repair = .applying(from: source, before: before)
+        continueRepair(from: source, before: before, at: now)
         applyNext()
     }
 }

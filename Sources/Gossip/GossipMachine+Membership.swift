@@ -4,43 +4,43 @@ internal import Vocabulary
 
 extension GossipMachine {
     private static let correctionLimit = 4
-    private static let lastEpoch: UInt64 = 1 << 61
+    private static let maxEpoch: UInt64 = 1 << 61
 
     mutating func receive(
         _ frames: [Frame],
         from address: PeerAddress,
         at now: MonotonicInstant
     ) {
-        prober.heard = now
+        prober.lastReceivedAt = now
         var corrections: [Frame] = []
         for frame in frames {
             switch frame {
-            case .ping(let number, let target, let asker):
-                guard isOther(asker, at: address, now) else { continue }
+            case .ping(let number, let target, let requester):
+                guard isOther(requester, at: address, now) else { continue }
                 guard target == nil || target == me.name else { continue }
-                hear(asker, from: address, at: now)
-                send([.ack(number, from: answerer)], to: address)
-            case .ack(let number, let answerer):
-                guard isOther(answerer, at: address, now) else { continue }
-                hear(answerer, from: address, at: now)
-                receiveAck(number, from: answerer, at: address, now: now)
-                guestAnswered(number, answerer, onStream: false, at: now)
-                countFarewell(number, at: now)
-            case .pingRequest(let number, let target, let place):
-                passOn(number, target: target, at: place, for: address, now: now)
+                recordContact(requester, from: address, at: now)
+                send([.ack(number, from: responseSender)], to: address)
+            case .ack(let number, let responder):
+                guard isOther(responder, at: address, now) else { continue }
+                recordContact(responder, from: address, at: now)
+                receiveAck(number, from: responder, at: address, now: now)
+                handleNewcomerReply(number, responder, onStream: false, at: now)
+                recordLeaveAck(number, at: now)
+            case .pingRequest(let number, let target, let targetAddress):
+                relayProbe(number, target: target, at: targetAddress, for: address, now: now)
             case .nack(let number): prober.receiveNack(number)
             case .statement(let statement):
-                guard let better = weigh(statement, at: now) else { continue }
-                if corrections.count < Self.correctionLimit { corrections.append(better) }
+                guard let correction = merge(statement, at: now) else { continue }
+                if corrections.count < Self.correctionLimit { corrections.append(correction) }
             case .batch(let batch): receive(batch, from: address, at: now)
-            case .have(let haver): hear(haver, from: address, at: now, isAnnouncement: true)
-            case .want(let revision): receiveWant(after: revision, from: address)
-            case .given(let batch): receive(given: batch, from: address, at: now)
-            case .gaveAll(let giver):
-                hear(giver, from: address, at: now, isAnnouncement: true)
+            case .have(let haver): recordContact(haver, from: address, at: now, isAnnouncement: true)
+            case .want(let revision): queueChangeRequest(after: revision, from: address)
+            case .requestedBatch(let batch): receive(requested: batch, from: address, at: now)
+            case .endOfBatches(let giver):
+                recordContact(giver, from: address, at: now, isAnnouncement: true)
                 receiveEnd(from: address, at: now)
-            case .signal(let number, let signal, let teller):
-                receive(signal, number: number, by: teller, from: address)
+            case .signal(let number, let signal, let origin):
+                receive(signal, number: number, by: origin, from: address)
             case .signalAck(let number): orders.close(number)
             }
         }
@@ -55,23 +55,23 @@ extension GossipMachine {
     ) -> Bool {
         guard sender.name == me.name else { return true }
         if address != me.address, sender.bootEpoch != me.bootEpoch {
-            complain(about: address, at: now)
+            reportNameConflict(about: address, at: now)
         }
         return false
     }
 
     /// Records that `sender` is alive, along with its replica position.
-    mutating func hear(
+    mutating func recordContact(
         _ sender: Sender,
         from address: PeerAddress,
         at now: MonotonicInstant,
         isAnnouncement: Bool = false
     ) {
         guard sender.name != me.name else { return }
-        prober.noteLife(of: sender.name)
-        roster.recordSignOfLife(sender)
+        prober.clearSilence(of: sender.name)
+        roster.recordStatus(sender)
         let record = roster[sender.name]
-        noteHead(
+        recordHead(
             sender.position,
             at: record?.member.address ?? address,
             now,
@@ -83,8 +83,8 @@ extension GossipMachine {
         {
             return compareIfDifferent(sender, at: record.member.address, now)
         }
-        if let greeting = calendar.greeting, greeting > now { return }
-        calendar.greeting = now + tuning.probeInterval
+        if let greeting = deadlines.unknownSenderSync, greeting > now { return }
+        deadlines.unknownSenderSync = now + tuning.probeInterval
         pushPull(with: address, at: now)
     }
 
@@ -92,28 +92,28 @@ extension GossipMachine {
     ///
     /// A join learned from a roster comparison is not rebroadcast: other peers compare too, and a
     /// cluster starting all at once would send every update to every member.
-    mutating func weigh(
+    mutating func merge(
         _ statement: Statement,
         at now: MonotonicInstant,
-        isRumour: Bool = true
+        isBroadcast: Bool = true
     ) -> Frame? {
         let name = statement.member.name
-        guard name != me.name else { return hearAboutMyself(statement.member, at: now) }
-        if isUnproved(statement) {
-            knock(statement, at: now)
+        guard name != me.name else { return handleUpdateAboutSelf(statement.member, at: now) }
+        if isUnverified(statement) {
+            verifyNewcomer(statement, at: now)
             return nil
         }
-        guard mayDoubt(statement, at: now) else { return nil }
+        guard acceptsSuspicion(statement, at: now) else { return nil }
         let isAlive = statement.member.state == .alive
-        switch roster.weigh(statement, at: now) {
+        switch roster.merge(statement, at: now) {
         case .known: return nil
-        case .news(let isAppearance):
+        case .accepted(let isAppearance):
             // A peer that relays an alive statement vouches for it.
             let accuser = isAlive ? me.name : statement.accuser
-            if isRumour || !isAppearance {
+            if isBroadcast || !isAppearance {
                 broadcasts.add(name, by: accuser, isUrgent: !isAppearance)
             }
-            hasNews = true
+            hasMemberChanges = true
             // The new member may need many updates, and its own probe may be seconds away.
             if isAppearance { queueForProbe(name) }
             if statement.member.state == .suspect { confirmSoon(name) }
@@ -121,7 +121,7 @@ extension GossipMachine {
         case .confirmed:
             broadcasts.add(name, by: statement.accuser, isUrgent: true)
             return nil
-        case .outdated(let better): return held(better, at: now)
+        case .outdated(let correction): return statementFrame(correction, at: now)
         }
     }
 
@@ -130,71 +130,71 @@ extension GossipMachine {
     /// A live process with the same name elsewhere is not refuted, but reported to operators. The
     /// later boot epoch, or else the process that a member saw first, keeps the name until it is
     /// gone.
-    private mutating func hearAboutMyself(
+    private mutating func handleUpdateAboutSelf(
         _ claimed: Member,
         at now: MonotonicInstant
     ) -> Frame? {
         let isElsewhere = claimed.address != me.address
         if claimed.bootEpoch > me.bootEpoch {
             // An epoch near the encodable maximum cannot have come from a clock.
-            guard !isElsewhere || !claimed.isPresent, claimed.bootEpoch < Self.lastEpoch else {
-                complain(about: claimed.address, at: now)
+            guard !isElsewhere || !claimed.isPresent, claimed.bootEpoch < Self.maxEpoch else {
+                reportNameConflict(about: claimed.address, at: now)
                 return nil
             }
             // Our previous process had a clock that was ahead, and its last epoch was not saved.
-            me.standing.bootEpoch = claimed.bootEpoch + 1
-            me.standing.incarnation = 0
+            me.version.bootEpoch = claimed.bootEpoch + 1
+            me.version.incarnation = 0
             outbox.append(.adoptBootEpoch(me.bootEpoch))
-            return object()
+            return announceSelf()
         }
         if claimed.bootEpoch < me.bootEpoch {
             return .statement(Statement(me, by: me.name))
         }
         if isElsewhere, claimed.state == .alive {
-            complain(about: claimed.address, at: now)
+            reportNameConflict(about: claimed.address, at: now)
             return nil
         }
-        guard claimed.standing > me.standing else { return nil }
-        if claimed.state != .alive, !isElsewhere { prober.doubtMyself(by: 1, at: now) }
+        guard claimed.version > me.version else { return nil }
+        if claimed.state != .alive, !isElsewhere { prober.degradeHealth(by: 1, at: now) }
         raiseIncarnation(above: claimed.incarnation)
-        return object()
+        return announceSelf()
     }
 
     /// Advances past `incarnation`, starting a new boot epoch if the counter would overflow.
     private mutating func raiseIncarnation(above incarnation: UInt32) {
         guard incarnation == .max else {
-            me.standing.incarnation = incarnation + 1
+            me.version.incarnation = incarnation + 1
             return
         }
-        me.standing.bootEpoch += 1
-        me.standing.incarnation = 0
+        me.version.bootEpoch += 1
+        me.version.incarnation = 0
         outbox.append(.adoptBootEpoch(me.bootEpoch))
     }
 
-    private mutating func object() -> Frame {
+    private mutating func announceSelf() -> Frame {
         broadcasts.add(me.name, by: me.name, isUrgent: true)
-        hasNews = true
+        hasMemberChanges = true
         return .statement(Statement(me, by: me.name))
     }
 
-    private mutating func complain(about address: PeerAddress, at now: MonotonicInstant) {
-        if let complaint = calendar.complaint, complaint > now { return }
-        calendar.complaint = now + tuning.redialInterval
-        outbox.append(.note(.nameTaken(by: address)))
+    private mutating func reportNameConflict(about address: PeerAddress, at now: MonotonicInstant) {
+        if let complaint = deadlines.nameConflictReport, complaint > now { return }
+        deadlines.nameConflictReport = now + tuning.redialInterval
+        outbox.append(.report(.nameTaken(by: address)))
     }
 
     /// Broadcasts that a failed member has left; if it is actually alive, it refutes this.
-    mutating func dismiss(_ name: NodeName, at now: MonotonicInstant) {
+    mutating func markLeft(_ name: NodeName, at now: MonotonicInstant) {
         guard var member = roster[name]?.member, member.state == .failed else { return }
-        member.standing.state = .left
-        _ = weigh(Statement(member, by: me.name), at: now)
+        member.version.state = .left
+        _ = merge(Statement(member, by: me.name), at: now)
     }
 
     mutating func failOverdue(at now: MonotonicInstant) {
         guard roster.suspectCount > 0 else { return }
         for name in roster.failOverdue(at: now) {
             broadcasts.add(name, by: me.name, isUrgent: true)
-            hasNews = true
+            hasMemberChanges = true
         }
     }
 
@@ -202,30 +202,30 @@ extension GossipMachine {
         guard me.flags != flags else { return }
         me.flags = flags
         raiseIncarnation(above: me.incarnation)
-        _ = object()
+        _ = announceSelf()
     }
 
     mutating func setZoneData(_ release: String, missing: [String]) {
-        let told = Array(missing.sorted().prefix(WireLimit.zones))
-        guard me.zoneData != release || me.missingZones != told else { return }
+        let advertised = Array(missing.sorted().prefix(WireLimit.zones))
+        guard me.zoneData != release || me.missingZones != advertised else { return }
         me.zoneData = release
-        me.missingZones = told
+        me.missingZones = advertised
         raiseIncarnation(above: me.incarnation)
-        _ = object()
+        _ = announceSelf()
     }
 
     mutating func setTags(_ tags: [String: String]) {
         guard me.tags != tags, tags.count <= WireLimit.tags else { return }
         me.tags = tags
         raiseIncarnation(above: me.incarnation)
-        _ = object()
+        _ = announceSelf()
     }
 
     mutating func gossipIfDue(at now: MonotonicInstant) {
         guard !broadcasts.isEmpty else { return }
-        if let due = calendar.gossip, due > now { return }
-        calendar.gossip = now + tuning.gossipInterval
-        guard roster.presentCount > 0 else { return broadcasts.forgetAll() }
-        for address in somePeers(tuning.gossipFanOut) { send([], to: address) }
+        if let due = deadlines.gossip, due > now { return }
+        deadlines.gossip = now + tuning.gossipInterval
+        guard roster.presentCount > 0 else { return broadcasts.removeAll() }
+        for address in randomPeers(tuning.gossipFanOut) { send([], to: address) }
     }
 }

@@ -16,10 +16,10 @@ extension GossipMachine {
     mutating func advance(to position: Position, at now: MonotonicInstant) {
         guard position.revision > changes.applied.revision else { return }
         // The batches being applied were already forwarded when they arrived.
-        let isNews = changes.applyingThrough.map { position.revision > $0 } ?? true
+        let needsAnnouncement = changes.applyingThrough.map { position.revision > $0 } ?? true
         move(to: position)
         // Delay the announcement, since the batch's source may be about to publish it.
-        if isNews { oweAnnouncement(by: now + tuning.announceDelay) }
+        if needsAnnouncement { scheduleAnnouncement(by: now + tuning.announceDelay) }
         applyNext()
     }
 
@@ -34,8 +34,8 @@ extension GossipMachine {
         guard !changes.mustAnnounce else { return }
         guard size <= tuning.payloadLimit, changes.outgoingBytes + size <= tuning.pushLimit else {
             // Peers that lack the batch will fetch it, along with all earlier ones.
-            changes.turnToAnnouncing(tuning)
-            return oweAnnouncement(by: changes.nextTurn(after: now))
+            changes.switchToAnnouncing(tuning)
+            return scheduleAnnouncement(by: changes.nextSendTime(after: now))
         }
         changes.push(.init(frame: .batch(batch), size: size, source: source), at: now)
         changes.pushedThrough = max(changes.pushedThrough, batch.position.revision)
@@ -45,8 +45,8 @@ extension GossipMachine {
         guard let due = changes.pushDue, due <= now else { return }
         let source = changes.outgoing.first?.source
         let isOneSource = changes.outgoing.allSatisfy { $0.source == source }
-        let targets = pushTargets(but: isOneSource ? source : nil)
-        for frames in changes.takeOutgoing(room: tuning.packetLimit - 1, tuning, at: now) {
+        let targets = pushTargets(excluding: isOneSource ? source : nil)
+        for frames in changes.takeOutgoing(capacity: tuning.packetLimit - 1, tuning, at: now) {
             send(frames, to: targets)
         }
         startTail(at: now)
@@ -55,10 +55,10 @@ extension GossipMachine {
     /// Picks random peers for speed, plus the next member by name, which forms a ring of all.
     ///
     /// Three random peers alone would miss one member in twenty; the ring covers those.
-    private mutating func pushTargets(but source: PeerAddress?) -> [PeerAddress] {
+    private mutating func pushTargets(excluding source: PeerAddress?) -> [PeerAddress] {
         let next = roster.successor(of: me.name)?.address
         let count = max(3, RoughLogarithm.naturalCeiling(roster.presentCount + 1) - 1)
-        var targets = somePeers(count) { $0.address != source && $0.address != next }
+        var targets = randomPeers(count) { $0.address != source && $0.address != next }
         if let next, next != source { targets.append(next) }
         return targets
     }
@@ -66,24 +66,24 @@ extension GossipMachine {
     // Announcing.
 
     /// Schedules an announcement of the head no later than `due`.
-    mutating func oweAnnouncement(by due: MonotonicInstant) {
+    mutating func scheduleAnnouncement(by due: MonotonicInstant) {
         changes.announceDue = min(changes.announceDue ?? due, due)
     }
 
     mutating func announceIfDue(at now: MonotonicInstant) {
         guard let due = changes.announceDue, due <= now else { return }
         // Batches that are being pushed need no announcement.
-        let isNews = changes.mustAnnounce || changes.pushedThrough < changes.applied.revision
-        let isMore = changes.applied.revision > changes.announcedThrough
-        if isNews, isMore { announce(at: now) }
-        changes.turnedAt = now
+        let needsAnnouncement = changes.mustAnnounce || changes.pushedThrough < changes.applied.revision
+        let hasAdvanced = changes.applied.revision > changes.announcedThrough
+        if needsAnnouncement, hasAdvanced { announce(at: now) }
+        changes.lastSentAt = now
         // A batch dropped from the pushes but not yet applied is announced once it is applied.
         changes.mustAnnounce = changes.mustAnnounce && changes.isApplying
         changes.announceDue = changes.mustAnnounce ? now + changes.window : nil
     }
 
     mutating func announce(at now: MonotonicInstant) {
-        let targets = somePeers(fanOut)
+        let targets = randomPeers(fanOut)
         send([.have(sender)], to: targets)
         changes.announcedThrough = changes.applied.revision
         startTail(at: now)
@@ -100,7 +100,7 @@ extension GossipMachine {
 
     mutating func announceTailIfDue(at now: MonotonicInstant) {
         guard let due = changes.tailDue, due <= now else { return }
-        let targets = somePeers(tuning.tailFanOut)
+        let targets = randomPeers(tuning.tailFanOut)
         send([.have(sender)], to: targets)
         changes.tailLeft -= 1
         changes.tailDue = changes.tailLeft > 0 ? now + tuning.tailInterval : nil

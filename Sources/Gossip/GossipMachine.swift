@@ -13,16 +13,16 @@ package enum GossipEvent: Equatable, Sendable {
     /// Several datagrams in order, whose resulting messages are sent together.
     case packets([ReceivedPacket])
     /// A peer sent statements to compare; the response uses the same request number.
-    case sheet(RosterSnapshot, request: UInt64)
+    case snapshot(RosterSnapshot, request: UInt64)
     /// A peer asks how the rosters differ; the response uses the same request number.
-    case marks(RosterDigest, request: UInt64)
-    case answered(UInt64, StreamReply)
+    case digest(RosterDigest, request: UInt64)
+    case responded(UInt64, StreamReply)
     /// The other host accepted the connection, which does not prove that its process is running.
     case connected(UInt64)
     /// A stream request failed, and no response will arrive.
     case exchangeFailed(UInt64)
     /// The result of ``GossipAction/apply(_:)``.
-    case applied(ListOutcome)
+    case applied(ReplicaApplyResult)
     /// The result of ``GossipAction/install(_:from:above:)``, with the replica's new position.
     case installed(UInt64, Position)
     /// The local replica was the first to receive this batch, and has already applied it.
@@ -30,7 +30,7 @@ package enum GossipEvent: Equatable, Sendable {
     /// The local replica advanced by means other than gossip.
     case advanced(Position)
     /// Sends a signal to the member `to`, or to all present members.
-    case tell(Signal, to: NodeName?)
+    case sendSignal(Signal, to: NodeName?)
     /// Sets the flags that this peer advertises.
     case flags(MemberFlags)
     /// Sets this peer's load, which is piggybacked on its next messages.
@@ -40,9 +40,9 @@ package enum GossipEvent: Equatable, Sendable {
     /// All tags of this member, at most 32.
     case tags([String: String])
     /// Adds addresses at which other members may be found.
-    case meet([PeerAddress])
+    case addContacts([PeerAddress])
     /// Marks a permanently failed member as having left.
-    case dismiss(NodeName)
+    case markLeft(NodeName)
     case leave
 }
 
@@ -58,7 +58,7 @@ package struct ReceivedPacket: Equatable, Sendable {
 }
 
 /// The result of applying batches to the replica.
-package enum ListOutcome: Equatable, Sendable {
+package enum ReplicaApplyResult: Equatable, Sendable {
     /// All applied or known already.
     case applied(Position)
     /// An earlier batch is missing.
@@ -74,32 +74,32 @@ package enum ListOutcome: Equatable, Sendable {
 /// An output of the gossip state machine, for its driver to perform.
 package enum GossipAction: Equatable, Sendable {
     case send([Frame], to: PeerAddress)
-    /// Send a stream request; report ``GossipEvent/answered(_:_:)`` or a failure within seconds.
+    /// Send a stream request; report ``GossipEvent/responded(_:_:)`` or a failure within seconds.
     case exchange(UInt64, StreamRequest, with: PeerAddress)
-    case answer(UInt64, StreamReply)
+    case respond(UInt64, StreamReply)
     /// Apply the batches to the replica and report the result; at most one is outstanding.
     case apply([ChangeBatch])
-    /// Send each address the ``GossipMachine/gift(of:)`` packets for the immediately available
-    /// changes after a revision, up to ``GossipMachine/giftCount``.
+    /// Send each address the ``GossipMachine/responsePackets(of:)`` packets for the immediately
+    /// available changes after a revision, up to ``GossipMachine/maxResponseBatches``.
     case supply(after: Revision, to: [PeerAddress])
     /// Fetch a full snapshot and replace the replica, if the peer's revision exceeds `above`.
     case install(UInt64, from: PeerAddress, above: Revision)
     /// Catch up with the store itself, and report by ``GossipEvent/advanced(_:)``.
-    case askStore
+    case queryStore
     case deliver(Signal, from: NodeName)
     /// The replica has reached this position.
     case advanced(Position)
     case membersChanged
     /// Persist this boot epoch, raised because a peer knows of a later process with our name.
     case adoptBootEpoch(UInt64)
-    case note(GossipNote)
+    case report(GossipNotice)
     /// Leaving is complete: enough peers have acknowledged it, or none will.
     case left
     case wake(at: MonotonicInstant)
 }
 
 /// A gossip event that an operator should see.
-package enum GossipNote: Equatable, Sendable {
+package enum GossipNotice: Equatable, Sendable {
     /// Another live process uses this peer's name.
     case nameTaken(by: PeerAddress)
     /// We were not running for this long.
@@ -113,7 +113,7 @@ package enum GossipNote: Equatable, Sendable {
     /// This revision's batch is no longer accepted from members, only from the store.
     case quarantined(Revision)
     /// A kill was not acknowledged; the store still has it.
-    case killUnanswered(RunID, by: NodeName)
+    case killUnacknowledged(RunID, by: NodeName)
 }
 
 /// One peer's pure gossip state machine for membership, change dissemination and signals.
@@ -127,14 +127,14 @@ package struct GossipMachine: Sendable {
         case pull(from: PeerAddress)
         case install(from: PeerAddress)
         /// Verifies the newcomer that was probed with this number.
-        case knock(UInt64)
+        case verifyNewcomer(UInt64)
     }
 
     let tuning: GossipTuning
     var me: Member
     /// Configured addresses and those known to the previous process, dialed until a peer responds.
     var contacts: [PeerAddress]
-    var chance: SeededGenerator
+    var generator: SeededGenerator
     var roster: Roster
     var broadcasts = BroadcastQueue()
     var prober = Prober()
@@ -144,13 +144,13 @@ package struct GossipMachine: Sendable {
     var budget = SuspicionBudget()
     /// The number of entries at the end of `contacts` that come from reaped members.
     var reapedContacts = 0
-    var calendar = Calendar()
+    var deadlines = Deadlines()
     var purposes: [UInt64: Purpose] = [:]
     var lastNumber: UInt64
     var isLeaving = false
     var outbox: [GossipAction] = []
     /// Whether membership changed; reported once per event, however many members are affected.
-    var hasNews = false
+    var hasMemberChanges = false
     /// The wall clock time of the current event.
     var wallClock: Instant?
     var load = MemberLoad()
@@ -158,21 +158,21 @@ package struct GossipMachine: Sendable {
     private var wakeDue: MonotonicInstant?
 
     /// When recurring work is due.
-    struct Calendar: Equatable, Sendable {
+    struct Deadlines: Equatable, Sendable {
         var joins: [MonotonicInstant] = []
         var pushPull: MonotonicInstant?
         var gossip: MonotonicInstant?
         var redial: MonotonicInstant?
         var reap: MonotonicInstant?
         var leave: MonotonicInstant?
-        var farewell: MonotonicInstant?
+        var leaveResend: MonotonicInstant?
         /// When we last compared rosters because digests differed, and what ours was.
         var compared: MonotonicInstant?
         var comparedDigest: UInt64 = 0
         /// The earliest time for the next roster comparison with an unexpected sender.
-        var greeting: MonotonicInstant?
+        var unknownSenderSync: MonotonicInstant?
         /// The earliest time for the next report of a name conflict.
-        var complaint: MonotonicInstant?
+        var nameConflictReport: MonotonicInstant?
 
         var next: MonotonicInstant? {
             var next = joins.first
@@ -185,7 +185,7 @@ package struct GossipMachine: Sendable {
             consider(redial)
             consider(reap)
             consider(leave)
-            consider(farewell)
+            consider(leaveResend)
             return next
         }
     }
@@ -211,17 +211,17 @@ package struct GossipMachine: Sendable {
             addresses.append(contact)
         }
         self.contacts = addresses
-        chance = SeededGenerator(seed: seed)
+        generator = SeededGenerator(seed: seed)
         roster = Roster(tuning: tuning)
         changes = ChangeRelay(applied: position)
-        lastNumber = chance.next() >> 16
+        lastNumber = generator.next() >> 16
     }
 
     /// All known members, including this peer, sorted by name.
     package var members: [Member] {
         var mine = me
         mine.load = load
-        mine.burden = UInt8(prober.burden)
+        mine.healthScore = UInt8(prober.healthScore)
         return (roster.records.map(\.member) + [mine]).sorted { $0.name < $1.name }
     }
 
@@ -232,13 +232,13 @@ package struct GossipMachine: Sendable {
         GossipGauges(
             members: roster.records.count,
             suspects: roster.suspectCount,
-            rumours: broadcasts.count,
-            guests: newcomers.guests.count,
+            broadcasts: broadcasts.count,
+            newcomers: newcomers.pending.count,
             relays: prober.relays.count,
             exchanges: purposes.count,
-            orders: orders.open.count,
+            pendingSignals: orders.open.count,
             contacts: contacts.count,
-            burden: prober.burden
+            healthScore: prober.healthScore
         )
     }
 
@@ -267,85 +267,85 @@ package struct GossipMachine: Sendable {
         at now: MonotonicInstant,
         wallClock: Instant? = nil
     ) -> [GossipAction] {
-        noticeStep(to: wallClock, at: now)
-        noticeStall(at: now)
+        detectClockStep(to: wallClock, at: now)
+        detectStall(at: now)
         switch event {
         case .start: start(at: now)
-        case .wake: noticeEarlyWake(at: now)
+        case .wake: handleEarlyWake(at: now)
         case .packet(let frames, let address):
             receive(frames, from: address, at: now)
-            applyFresh(at: now)
+            applyNewBatches(at: now)
         case .packets(let packets):
             for packet in packets { receive(packet.frames, from: packet.address, at: now) }
-            applyFresh(at: now)
-        case .sheet(let sheet, let request): answer(sheet, request: request, at: now)
-        case .marks(let marks, let request): answer(marks, request: request, at: now)
-        case .answered(let number, let reply): receive(reply, to: number, at: now)
-        case .connected(let number): noteConnection(number)
+            applyNewBatches(at: now)
+        case .snapshot(let snapshot, let request): respond(snapshot, request: request, at: now)
+        case .digest(let digest, let request): respond(digest, request: request, at: now)
+        case .responded(let number, let reply): receive(reply, to: number, at: now)
+        case .connected(let number): recordConnection(number)
         case .exchangeFailed(let number): exchangeFailed(number, at: now)
-        case .applied(let outcome): applied(outcome, at: now)
-        case .installed(let number, let position): installed(number, position, at: now)
+        case .applied(let outcome): handleApplied(outcome, at: now)
+        case .installed(let number, let position): handleInstalled(number, position, at: now)
         case .published(let batch): publish(batch, at: now)
         case .advanced(let position): advance(to: position, at: now)
-        case .tell(let signal, let name): tell(signal, to: name, at: now)
+        case .sendSignal(let signal, let name): sendSignal(signal, to: name, at: now)
         case .flags(let flags): setFlags(flags)
         case .load(let load): self.load = load
         case .zoneData(let release, let missing): setZoneData(release, missing: missing)
         case .tags(let tags): setTags(tags)
-        case .meet(let addresses): meet(addresses, at: now)
-        case .dismiss(let name): dismiss(name, at: now)
+        case .addContacts(let addresses): addContacts(addresses, at: now)
+        case .markLeft(let name): markLeft(name, at: now)
         case .leave: leave(at: now)
         }
-        doWhatIsDue(at: now)
-        if hasNews { outbox.append(.membersChanged) }
-        hasNews = false
-        askToBeWoken(at: now)
+        runDueWork(at: now)
+        if hasMemberChanges { outbox.append(.membersChanged) }
+        hasMemberChanges = false
+        scheduleWake(at: now)
         defer { outbox = [] }
         return outbox
     }
 
     /// Rearms the timer if it fired slightly early from rounding, since no other wake-up would
     /// come.
-    private mutating func noticeEarlyWake(at now: MonotonicInstant) {
+    private mutating func handleEarlyWake(at now: MonotonicInstant) {
         guard let due = wakeDue, due > now, now.duration(to: due) < .milliseconds(1) else { return }
         wakeDue = nil
     }
 
     /// Detects a stall of this process, so that peers are not blamed for silence during it.
-    private mutating func noticeStall(at now: MonotonicInstant) {
+    private mutating func detectStall(at now: MonotonicInstant) {
         guard let due = wakeDue else { return }
         let delay = due.duration(to: now)
         guard delay > tuning.stallTolerance else {
-            if delay > tuning.lagTolerance { prober.noticeLag(at: now, tuning.probeInterval) }
+            if delay > tuning.lagTolerance { prober.recordLag(at: now, tuning.probeInterval) }
             return
         }
         wakeDue = nil
         roster.postpone(by: delay, atLeastTo: now + tuning.probeInterval)
-        prober.forgive(at: now, next: now + tuning.probeInterval)
-        outbox.append(.note(.stalled(delay)))
+        prober.resetAfterStall(at: now, next: now + tuning.probeInterval)
+        outbox.append(.report(.stalled(delay)))
     }
 
-    private mutating func doWhatIsDue(at now: MonotonicInstant) {
-        guard calendar.pushPull != nil else { return }
+    private mutating func runDueWork(at now: MonotonicInstant) {
+        guard deadlines.pushPull != nil else { return }
         finishLeaving(at: now)
         probeIfDue(at: now)
         failOverdue(at: now)
         joinIfDue(at: now)
         redialIfDue(at: now)
         reapIfDue(at: now)
-        knockIfDue(at: now)
+        probeNewcomersIfDue(at: now)
         repairIfDue(at: now)
-        answerWants()
+        serveChangeRequests()
         pushIfDue(at: now)
         announceIfDue(at: now)
-        askStoreIfDue(at: now)
+        queryStoreIfDue(at: now)
         announceTailIfDue(at: now)
-        repeatOrdersIfDue(at: now)
+        resendKillsIfDue(at: now)
         gossipIfDue(at: now)
     }
 
-    private mutating func askToBeWoken(at now: MonotonicInstant) {
-        var first = calendar.next
+    private mutating func scheduleWake(at now: MonotonicInstant) {
+        var first = deadlines.next
         func consider(_ due: MonotonicInstant?) {
             guard let due else { return }
             if let known = first, known <= due { return }
@@ -355,7 +355,7 @@ package struct GossipMachine: Sendable {
         consider(roster.nextDeadline)
         consider(changes.nextDue)
         consider(orders.nextDue(tuning))
-        if !broadcasts.isEmpty { consider(calendar.gossip) }
+        if !broadcasts.isEmpty { consider(deadlines.gossip) }
         consider(newcomers.nextDue)
         guard let next = first?.roundedUp else { return }
         if let wakeDue, wakeDue > now, wakeDue <= next { return }
@@ -371,19 +371,19 @@ package struct GossipMachine: Sendable {
             name: me.name,
             bootEpoch: me.bootEpoch,
             position: changes.applied,
-            vitals: Vitals(
+            health: PeerHealth(
                 load: load,
-                burden: UInt8(prober.burden),
+                healthScore: UInt8(prober.healthScore),
                 rosterDigest: rosterDigest
             )
         )
     }
 
     /// The `sender` value for responses, which includes the wall clock time.
-    var answerer: Sender {
-        var answerer = sender
-        answerer.vitals.wallClock = wallClock
-        return answerer
+    var responseSender: Sender {
+        var responseSender = sender
+        responseSender.health.wallClock = wallClock
+        return responseSender
     }
 
     mutating func nextNumber() -> UInt64 {
@@ -406,24 +406,24 @@ package struct GossipMachine: Sendable {
         }
         for address in addresses {
             guard used <= tuning.packetLimit else {
-                sendApart(frames, to: address)
+                sendSeparately(frames, to: address)
                 continue
             }
-            let told = rumoursBeside(used)
-            guard !frames.isEmpty || !told.isEmpty else { continue }
-            outbox.append(.send(told.isEmpty ? frames : frames + told, to: address))
+            let piggybacked = piggybackFrames(used)
+            guard !frames.isEmpty || !piggybacked.isEmpty else { continue }
+            outbox.append(.send(piggybacked.isEmpty ? frames : frames + piggybacked, to: address))
         }
     }
 
     /// Returns the broadcasts that fit in a packet that already holds `used` bytes.
-    private mutating func rumoursBeside(_ used: Int) -> [Frame] {
+    private mutating func piggybackFrames(_ used: Int) -> [Frame] {
         guard !broadcasts.isEmpty else { return [] }
         let roster = self.roster
         let me = self.me
         return broadcasts.nextFrames(
-            room: tuning.packetLimit - used,
-            most: tuning.packetLimit - 1,
-            limit: timesTold
+            capacity: tuning.packetLimit - used,
+            maxFrameSize: tuning.packetLimit - 1,
+            limit: transmitLimit
         ) { (name, accuser) in
             let member = name == me.name ? me : roster[name]?.member
             return member.map { .statement(Statement($0, by: accuser)) }
@@ -431,7 +431,7 @@ package struct GossipMachine: Sendable {
     }
 
     /// Sends each frame in its own packet, dropping any that is too large even alone.
-    private mutating func sendApart(_ frames: [Frame], to address: PeerAddress) {
+    private mutating func sendSeparately(_ frames: [Frame], to address: PeerAddress) {
         for frame in frames where 1 + PacketCodec.size(of: frame) <= tuning.packetLimit {
             outbox.append(.send([frame], to: address))
         }
@@ -446,22 +446,22 @@ package struct GossipMachine: Sendable {
     /// The addresses of up to `count` random present members that satisfy `isWanted`.
     ///
     /// - Complexity: O(`count`) if most members qualify, O(members) if few do.
-    mutating func somePeers(
+    mutating func randomPeers(
         _ count: Int,
         where isWanted: (Member) -> Bool = { _ in true }
     ) -> [PeerAddress] {
-        let places = roster.presentPlaces
-        if places.count > 4 * count {
+        let candidates = roster.presentSlots
+        if candidates.count > 4 * count {
             var chosen: [Int] = []
             for _ in 0..<4 * count where chosen.count < count {
-                let place = places[Int.random(in: places.indices, using: &chance)]
-                if !chosen.contains(place), isWanted(roster.records[place].member) {
-                    chosen.append(place)
+                let index = candidates[Int.random(in: candidates.indices, using: &generator)]
+                if !chosen.contains(index), isWanted(roster.records[index].member) {
+                    chosen.append(index)
                 }
             }
             if chosen.count == count { return chosen.map { roster.records[$0].member.address } }
         }
-        let wanted = places.filter { isWanted(roster.records[$0].member) }
+        let wanted = candidates.filter { isWanted(roster.records[$0].member) }
         return sample(count, of: wanted).map { roster.records[$0].member.address }
     }
 
@@ -469,19 +469,19 @@ package struct GossipMachine: Sendable {
     mutating func sample<Item>(_ count: Int, of items: [Item]) -> [Item] {
         var rest = items
         let wanted = min(count, rest.count)
-        for place in 0..<wanted {
-            rest.swapAt(place, Int.random(in: place..<rest.count, using: &chance))
+        for index in 0..<wanted {
+            rest.swapAt(index, Int.random(in: index..<rest.count, using: &generator))
         }
         return Array(rest.prefix(wanted))
     }
 
     /// Returns a random duration below `limit`.
     mutating func jitter(below limit: Duration) -> Duration {
-        .microseconds(Int64.random(in: 0..<max(1, limit.milliseconds * 1_000), using: &chance))
+        .microseconds(Int64.random(in: 0..<max(1, limit.milliseconds * 1_000), using: &generator))
     }
 
     /// The number of times each membership update is transmitted.
-    private var timesTold: Int {
+    private var transmitLimit: Int {
         RoughLogarithm.naturalCeiling(roster.presentCount + 2) + 4
     }
 }

@@ -11,13 +11,13 @@ package struct GossipTuning: Equatable, Sendable {
     package var longestTimeout = Duration.milliseconds(250)
     /// The extra time given to a silent member whose host still accepts connections, since its
     /// process is suspended rather than dead.
-    package var stopPatience = Duration.seconds(3)
+    package var suspendedGrace = Duration.seconds(3)
     /// The number of peers asked to probe indirectly.
     package var indirectProbes = 3
     /// A suspect has at least this × max(1, log10 of the members) × `probeInterval` to refute.
     package var suspicionFactor = 4
     /// The factor by which the suspicion timeout grows if no other member confirms it.
-    package var suspicionStretch = 6
+    package var suspicionMaxFactor = 6
     /// The interval between gossip rounds while membership updates are queued.
     package var gossipInterval = Duration.milliseconds(100)
     /// The number of members contacted in each gossip round.
@@ -26,11 +26,11 @@ package struct GossipTuning: Equatable, Sendable {
     /// comparisons of differing rosters when nothing has changed.
     package var pushPullInterval = Duration.seconds(5)
     /// The minimum interval between roster comparisons after a change.
-    package var comparePause = Duration.milliseconds(500)
+    package var minCompareInterval = Duration.milliseconds(500)
     /// Whether newcomers are probed at their advertised address before being announced.
-    package var knocks = true
+    package var probesNewcomers = true
     /// The timeout for each of a newcomer's five probes.
-    package var knockInterval = Duration.milliseconds(400)
+    package var newcomerProbeTimeout = Duration.milliseconds(400)
     /// The times of a new peer's join attempts, measured from its start.
     package var joinDelays: [Duration] = [.zero, .seconds(1), .seconds(3), .seconds(10)]
     /// The interval at which the addresses of missing members are redialed, indefinitely.
@@ -38,9 +38,9 @@ package struct GossipTuning: Equatable, Sendable {
     /// The time per redialed address, which bounds the shorter interval of small clusters.
     package var redialPause = Duration.seconds(4)
     /// How long a failed member is remembered and redialled.
-    package var failedKept = Duration.seconds(72 * 3_600)
+    package var failedRetention = Duration.seconds(72 * 3_600)
     /// How long a member that left is remembered.
-    package var leftKept = Duration.seconds(24 * 3_600)
+    package var leftRetention = Duration.seconds(24 * 3_600)
     /// The most failed or departed members kept, or twice the present count if that is more.
     package var goneLimit = 64
     /// The largest packet before encryption: 1,232 bytes (IPv6's minimum MTU less its headers),
@@ -53,7 +53,7 @@ package struct GossipTuning: Equatable, Sendable {
     /// The interval between pushes under sustained load.
     package var longestPushWindow = Duration.milliseconds(30)
     /// Pushes closer together than this, or with more than one change, indicate sustained load.
-    package var streamPause = Duration.milliseconds(15)
+    package var burstThreshold = Duration.milliseconds(15)
     /// The longest interval between announcements, used when there is too much to push.
     package var longestAnnounceWindow = Duration.milliseconds(50)
     /// The most encoded bytes pushed per window; anything more is announced and fetched.
@@ -62,14 +62,14 @@ package struct GossipTuning: Equatable, Sendable {
     /// announced.
     package var announceDelay = Duration.milliseconds(5)
     /// The delay before fetching from a peer that is ahead, since a push may be on its way.
-    package var headPatience = Duration.milliseconds(50)
+    package var headFetchDelay = Duration.milliseconds(50)
     /// How soon a repair without progress is tried with another peer.
     package var repairRetry = Duration.seconds(1)
     /// The maximum jitter added to `repairRetry`, to avoid a thundering herd.
     package var repairJitter = Duration.milliseconds(200)
     /// How long to wait for members to supply missing changes before querying the store.
-    package var storePatience = Duration.seconds(2)
-    /// The maximum jitter added to `storePatience`.
+    package var storeQueryDelay = Duration.seconds(2)
+    /// The maximum jitter added to `storeQueryDelay`.
     package var storeJitter = Duration.seconds(2)
     /// The most encoded bytes of batches buffered while an earlier one is missing.
     package var heldLimit = 4 << 20
@@ -88,7 +88,7 @@ package struct GossipTuning: Equatable, Sendable {
     /// The wake-up delay that indicates that this process is overloaded.
     package var lagTolerance = Duration.milliseconds(80)
     /// How long a leaving peer waits for three others to acknowledge.
-    package var leaveLimit = Duration.seconds(2)
+    package var leaveTimeout = Duration.seconds(2)
 
     package init() {}
 }

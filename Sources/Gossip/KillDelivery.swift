@@ -13,21 +13,21 @@ struct KillDelivery: Equatable, Sendable {
         var resends = 0
     }
 
-    private struct Heard: Equatable, Sendable {
+    private struct ReceivedOrder: Equatable, Sendable {
         let number: UInt64
-        let teller: NodeName
+        let origin: NodeName
     }
 
-    private static let heardLimit = 1_024
+    private static let receivedLimit = 1_024
 
     var open: [Order] = []
-    private var heard: [Heard] = []
+    private var received: [ReceivedOrder] = []
     /// The leave messages sent by number, the peers that acknowledged, and how many must.
-    var farewells: [UInt64: PeerAddress] = [:]
-    var answered: [PeerAddress] = []
-    var farewellsWanted = 0
+    var leaveMessages: [UInt64: PeerAddress] = [:]
+    var leaveAcks: [PeerAddress] = []
+    var requiredLeaveAcks = 0
 
-    func hasAnswered(_ address: PeerAddress) -> Bool { answered.contains(address) }
+    func hasAckedLeave(_ address: PeerAddress) -> Bool { leaveAcks.contains(address) }
 
     func due(_ order: Order, _ tuning: GossipTuning) -> MonotonicInstant {
         let delays = tuning.killResends
@@ -44,11 +44,11 @@ struct KillDelivery: Equatable, Sendable {
     }
 
     /// Records an order, and returns whether this is the first time it was received.
-    mutating func isFirst(_ number: UInt64, by teller: NodeName) -> Bool {
-        let order = Heard(number: number, teller: teller)
-        guard !heard.contains(order) else { return false }
-        if heard.count >= Self.heardLimit { heard.removeFirst() }
-        heard.append(order)
+    mutating func recordIfNew(_ number: UInt64, by origin: NodeName) -> Bool {
+        let order = ReceivedOrder(number: number, origin: origin)
+        guard !received.contains(order) else { return false }
+        if received.count >= Self.receivedLimit { received.removeFirst() }
+        received.append(order)
         return true
     }
 }
@@ -58,7 +58,7 @@ extension GossipMachine {
     /// The number of last-node entries per frame, each with two names and a number.
     private static let lastNodesPerFrame = 10
 
-    mutating func tell(_ signal: Signal, to name: NodeName?, at now: MonotonicInstant) {
+    mutating func sendSignal(_ signal: Signal, to name: NodeName?, at now: MonotonicInstant) {
         if name == me.name { return outbox.append(.deliver(signal, from: me.name)) }
         let known = name.flatMap { roster[$0]?.member }
         let targets = known.map { [$0] } ?? roster.present
@@ -66,28 +66,28 @@ extension GossipMachine {
         case .kill(let order):
             for target in targets { dispatch(order, to: target, at: now) }
         case .settled(let shards):
-            tell(shards, inPartsOf: Self.settledPerFrame, targets) { .settled($0) }
+            sendSignal(shards, inChunksOf: Self.settledPerFrame, targets) { .settled($0) }
         case .passed(let shards):
-            tell(shards, inPartsOf: Self.settledPerFrame, targets) { .passed($0) }
+            sendSignal(shards, inChunksOf: Self.settledPerFrame, targets) { .passed($0) }
         case .ran(let lastNodes):
-            tell(lastNodes, inPartsOf: Self.lastNodesPerFrame, targets) { .ran($0) }
-        case .triggers, .post, .timers:
+            sendSignal(lastNodes, inChunksOf: Self.lastNodesPerFrame, targets) { .ran($0) }
+        case .triggers, .notifier, .timers:
             for target in targets {
                 send([.signal(0, signal, from: me.name)], to: target.address)
             }
         }
     }
 
-    private mutating func tell<Item>(
+    private mutating func sendSignal<Item>(
         _ items: [Item],
-        inPartsOf size: Int,
+        inChunksOf size: Int,
         _ targets: [Member],
         _ signal: ([Item]) -> Signal
     ) {
         for start in stride(from: 0, to: items.count, by: size) {
-            let part = Array(items[start..<min(start + size, items.count)])
+            let chunk = Array(items[start..<min(start + size, items.count)])
             for target in targets {
-                send([.signal(0, signal(part), from: me.name)], to: target.address)
+                send([.signal(0, signal(chunk), from: me.name)], to: target.address)
             }
         }
     }
@@ -99,7 +99,7 @@ extension GossipMachine {
     ) {
         if orders.open.count >= tuning.killLimit {
             let oldest = orders.open.removeFirst()
-            outbox.append(.note(.killUnanswered(oldest.kill.run, by: oldest.target)))
+            outbox.append(.report(.killUnacknowledged(oldest.kill.run, by: oldest.target)))
         }
         let number = nextNumber()
         orders.open.append(
@@ -114,15 +114,15 @@ extension GossipMachine {
         send([.signal(number, .kill(kill), from: me.name)], to: target.address)
     }
 
-    mutating func repeatOrdersIfDue(at now: MonotonicInstant) {
+    mutating func resendKillsIfDue(at now: MonotonicInstant) {
         for order in orders.open where orders.due(order, tuning) <= now {
             guard order.resends < tuning.killResends.count else {
                 orders.close(order.number)
-                outbox.append(.note(.killUnanswered(order.kill.run, by: order.target)))
+                outbox.append(.report(.killUnacknowledged(order.kill.run, by: order.target)))
                 continue
             }
-            guard let place = orders.open.firstIndex(of: order) else { continue }
-            orders.open[place].resends += 1
+            guard let index = orders.open.firstIndex(of: order) else { continue }
+            orders.open[index].resends += 1
             // The target's address may have changed.
             let address = roster[order.target]?.member.address ?? order.address
             send([.signal(order.number, .kill(order.kill), from: me.name)], to: address)
@@ -132,14 +132,14 @@ extension GossipMachine {
     mutating func receive(
         _ signal: Signal,
         number: UInt64,
-        by teller: NodeName,
+        by origin: NodeName,
         from address: PeerAddress
     ) {
-        guard teller != me.name else { return }
+        guard origin != me.name else { return }
         if number != 0 {
             send([.signalAck(number)], to: address)
-            guard orders.isFirst(number, by: teller) else { return }
+            guard orders.recordIfNew(number, by: origin) else { return }
         }
-        outbox.append(.deliver(signal, from: teller))
+        outbox.append(.deliver(signal, from: origin))
     }
 }

@@ -5,5 +5,5 @@ extension Member {
     package static let transientTag = "rota.transient"
 
     /// Whether listings and checks omit this member; a failed one is still reported.
-    package var isForgotten: Bool { state == .left && tags[Self.transientTag] != nil }
+    package var isHidden: Bool { state == .left && tags[Self.transientTag] != nil }
 }

@@ -39,7 +39,7 @@ package enum MemberState: UInt8, CaseIterable, Comparable, Sendable {
 ///
 /// - SeeAlso: Das, Gupta and Motivala, "SWIM", 2002, section 4.2; Rota adds the boot epoch, so that
 ///   a restarted process overrides every suspicion of its previous process.
-package struct Standing: Hashable, Comparable, Sendable, CustomStringConvertible {
+package struct MemberVersion: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// A number that increases with each new process of this member.
     package var bootEpoch: UInt64
     /// A counter that only the member raises, to refute a suspicion or publish new metadata.
@@ -57,7 +57,7 @@ package struct Standing: Hashable, Comparable, Sendable, CustomStringConvertible
     }
 
     /// Whether this version has newer member metadata than `other`, not just a different state.
-    package func isNewerDescription(than other: Self) -> Bool {
+    package func hasNewerMetadata(than other: Self) -> Bool {
         (bootEpoch, incarnation) > (other.bootEpoch, other.incarnation)
     }
 
@@ -87,11 +87,11 @@ package struct Member: Equatable, Sendable {
     /// The member's tags: at most 32, and at most 480 bytes in total including keys.
     package var tags: [String: String]
     package var flags: MemberFlags
-    package var standing: Standing
+    package var version: MemberVersion
     /// The replica position in the member's last direct message; not included in statements.
     package var position: Position
     /// Whether the member's current process is known only indirectly, so ``position`` is unknown.
-    package var isHearsay = false
+    package var isKnownIndirectly = false
     /// The member's software release, in human-readable form.
     package var release: String
     /// The newest wire format it reads.
@@ -103,7 +103,7 @@ package struct Member: Equatable, Sendable {
     /// The load in the member's last direct message; not included in statements.
     package var load = MemberLoad()
     /// The local health score in the member's last direct message, from 0 (healthy) to 8.
-    package var burden: UInt8 = 0
+    package var healthScore: UInt8 = 0
     /// How far its wall clock is ahead of ours: the median of our last probes of it.
     ///
     /// Good to about half of ``roundTrip`` and a millisecond; `nil` before the first answer.
@@ -118,7 +118,7 @@ package struct Member: Equatable, Sendable {
         httpAddress: String = "",
         tags: [String: String] = [:],
         flags: MemberFlags = [],
-        standing: Standing,
+        version: MemberVersion,
         position: Position = .start,
         release: String = "",
         wireVersion: UInt8 = PacketCodec.version,
@@ -130,16 +130,16 @@ package struct Member: Equatable, Sendable {
         self.httpAddress = httpAddress
         self.tags = tags
         self.flags = flags
-        self.standing = standing
+        self.version = version
         self.position = position
         self.release = release
         self.wireVersion = wireVersion
         self.zoneData = zoneData
     }
 
-    package var state: MemberState { standing.state }
-    package var bootEpoch: UInt64 { standing.bootEpoch }
-    package var incarnation: UInt32 { standing.incarnation }
+    package var state: MemberState { version.state }
+    package var bootEpoch: UInt64 { version.bootEpoch }
+    package var incarnation: UInt32 { version.incarnation }
 
     /// Whether the member is alive, or suspect but not yet declared failed.
     package var isPresent: Bool {

@@ -9,13 +9,13 @@ package struct MemberFlags: OptionSet, Sendable {
     /// The member's replica is too stale to base decisions on.
     package static let stale = Self(rawValue: 2)
     /// The member's wall clock skew exceeds the limit.
-    package static let clockOff = Self(rawValue: 4)
+    package static let clockSkewed = Self(rawValue: 4)
     /// The member's disk has no room left for output.
     package static let diskFull = Self(rawValue: 8)
     /// The member has finished runs that the store has not recorded for a while.
-    package static let endsLate = Self(rawValue: 16)
+    package static let resultsDelayed = Self(rawValue: 16)
     /// The member's runner is unresponsive, so it cannot start runs.
-    package static let runnerSilent = Self(rawValue: 32)
+    package static let runnerUnresponsive = Self(rawValue: 32)
     /// The store has not renewed the member's session for a while, so it starts no runs.
     package static let sessionLost = Self(rawValue: 64)
 

@@ -6,12 +6,12 @@ internal import Vocabulary
 ///
 /// A peer that can send but not receive would be suspected and refute it forever.
 struct NewcomerProbes: Equatable, Sendable {
-    struct Guest: Equatable, Sendable {
+    struct Newcomer: Equatable, Sendable {
         let statement: Statement
         /// The number shared by the newcomer's datagram probe and stream probe.
         let number: UInt64
-        var hasAnswered = false
-        var hasAnsweredStream = false
+        var hasRepliedByDatagram = false
+        var hasRepliedByStream = false
         var triesLeft: Int
         var due: MonotonicInstant
     }
@@ -20,96 +20,96 @@ struct NewcomerProbes: Equatable, Sendable {
     static let limit = 512
     static let tries = 5
 
-    var guests: [Guest] = []
+    var pending: [Newcomer] = []
 
-    var nextDue: MonotonicInstant? { guests.lazy.map(\.due).min() }
+    var nextDue: MonotonicInstant? { pending.lazy.map(\.due).min() }
 
-    func place(of number: UInt64) -> Int? { guests.firstIndex { $0.number == number } }
+    func index(of number: UInt64) -> Int? { pending.firstIndex { $0.number == number } }
 }
 
 extension GossipMachine {
     /// Whether `statement` is a member's own claim to be new or to have a new address.
-    func isUnproved(_ statement: Statement) -> Bool {
-        guard tuning.knocks, statement.accuser == statement.member.name,
+    func isUnverified(_ statement: Statement) -> Bool {
+        guard tuning.probesNewcomers, statement.accuser == statement.member.name,
             statement.member.isPresent
         else { return false }
         guard let held = roster[statement.member.name]?.member else { return true }
         return held.address != statement.member.address
-            && statement.member.standing > held.standing
+            && statement.member.version > held.version
     }
 
     /// Probes a newcomer's advertised address by datagram and stream, unless already doing so.
-    mutating func knock(_ statement: Statement, at now: MonotonicInstant) {
-        if let place = newcomers.guests.firstIndex(where: {
+    mutating func verifyNewcomer(_ statement: Statement, at now: MonotonicInstant) {
+        if let index = newcomers.pending.firstIndex(where: {
             $0.statement.member.name == statement.member.name
         }) {
-            guard newcomers.guests[place].statement.member.standing < statement.member.standing
+            guard newcomers.pending[index].statement.member.version < statement.member.version
             else {
                 return
             }
-            newcomers.guests.remove(at: place)
+            newcomers.pending.remove(at: index)
         }
-        guard newcomers.guests.count < NewcomerProbes.limit else { return }
-        newcomers.guests.append(
-            NewcomerProbes.Guest(
+        guard newcomers.pending.count < NewcomerProbes.limit else { return }
+        newcomers.pending.append(
+            NewcomerProbes.Newcomer(
                 statement: statement,
                 number: nextNumber(),
                 triesLeft: NewcomerProbes.tries,
-                due: now + tuning.knockInterval
+                due: now + tuning.newcomerProbeTimeout
             )
         )
-        askGuest(newcomers.guests.count - 1)
+        probeNewcomer(newcomers.pending.count - 1)
     }
 
-    private mutating func askGuest(_ place: Int) {
-        let guest = newcomers.guests[place]
-        let (name, address) = (guest.statement.member.name, guest.statement.member.address)
-        if !guest.hasAnswered {
-            send([.ping(guest.number, target: name, from: sender)], to: address)
+    private mutating func probeNewcomer(_ index: Int) {
+        let newcomer = newcomers.pending[index]
+        let (name, address) = (newcomer.statement.member.name, newcomer.statement.member.address)
+        if !newcomer.hasRepliedByDatagram {
+            send([.ping(newcomer.number, target: name, from: sender)], to: address)
         }
-        guard !guest.hasAnsweredStream, !purposes.values.contains(.knock(guest.number)) else {
+        guard !newcomer.hasRepliedByStream, !purposes.values.contains(.verifyNewcomer(newcomer.number)) else {
             return
         }
-        exchange(.ping(target: name), with: address, for: .knock(guest.number))
+        exchange(.ping(target: name), with: address, for: .verifyNewcomer(newcomer.number))
     }
 
-    mutating func knockIfDue(at now: MonotonicInstant) {
-        for guest in newcomers.guests where guest.due <= now {
-            guard let place = newcomers.place(of: guest.number) else { continue }
-            guard guest.triesLeft > 1 else {
-                newcomers.guests.remove(at: place)
-                let member = guest.statement.member
-                outbox.append(.note(.unreachable(member.name, at: member.address)))
+    mutating func probeNewcomersIfDue(at now: MonotonicInstant) {
+        for newcomer in newcomers.pending where newcomer.due <= now {
+            guard let index = newcomers.index(of: newcomer.number) else { continue }
+            guard newcomer.triesLeft > 1 else {
+                newcomers.pending.remove(at: index)
+                let member = newcomer.statement.member
+                outbox.append(.report(.unreachable(member.name, at: member.address)))
                 continue
             }
-            newcomers.guests[place].triesLeft -= 1
-            newcomers.guests[place].due = now + tuning.knockInterval
-            askGuest(place)
+            newcomers.pending[index].triesLeft -= 1
+            newcomers.pending[index].due = now + tuning.newcomerProbeTimeout
+            probeNewcomer(index)
         }
     }
 
     /// Records a newcomer's response, and admits it once both probes have succeeded.
-    mutating func guestAnswered(
+    mutating func handleNewcomerReply(
         _ number: UInt64,
-        _ answerer: Sender,
+        _ responder: Sender,
         onStream isStream: Bool,
         at now: MonotonicInstant
     ) {
-        guard let place = newcomers.place(of: number) else { return }
-        let statement = newcomers.guests[place].statement
-        guard answerer.name == statement.member.name else { return }
+        guard let index = newcomers.index(of: number) else { return }
+        let statement = newcomers.pending[index].statement
+        guard responder.name == statement.member.name else { return }
         if isStream {
-            newcomers.guests[place].hasAnsweredStream = true
+            newcomers.pending[index].hasRepliedByStream = true
         } else {
-            newcomers.guests[place].hasAnswered = true
+            newcomers.pending[index].hasRepliedByDatagram = true
         }
-        guard newcomers.guests[place].hasAnswered, newcomers.guests[place].hasAnsweredStream else {
+        guard newcomers.pending[index].hasRepliedByDatagram, newcomers.pending[index].hasRepliedByStream else {
             return
         }
-        newcomers.guests.remove(at: place)
-        var proved = statement
-        proved.accuser = me.name
-        _ = weigh(proved, at: now)
-        roster.recordSignOfLife(answerer)
+        newcomers.pending.remove(at: index)
+        var verified = statement
+        verified.accuser = me.name
+        _ = merge(verified, at: now)
+        roster.recordStatus(responder)
     }
 }

@@ -21,8 +21,8 @@ package enum PacketCodec {
         case batch = 0x20
         case have = 0x21
         case want = 0x22
-        case given = 0x23
-        case gaveAll = 0x24
+        case requestedBatch = 0x23
+        case endOfBatches = 0x24
         case signal = 0x30
         case signalAck = 0x31
     }
@@ -43,27 +43,27 @@ package enum PacketCodec {
 
     /// Decodes the frames of a datagram; safe for arbitrary input.
     ///
-    /// Batches that fail `isNews` are skipped without decoding their records, since many peers push
+    /// Batches that fail `isNew` are skipped without decoding their records, since many peers push
     /// the same batch and only the first copy is needed.
     package static func decode(
         _ bytes: [UInt8],
-        news isNews: (Revision) -> Bool = { _ in true }
+        keeping isNew: (Revision) -> Bool = { _ in true }
     ) throws(GossipCodecError) -> [Frame] {
         var reader = ByteReader(bytes)
         let version = try reader.byte()
-        guard version == Self.version else { throw reader.fault(.unknownVersion(version)) }
+        guard version == Self.version else { throw reader.makeError(.unknownVersion(version)) }
         var frames: [Frame] = []
         while reader.remaining > 0 {
             guard frames.count < frameLimit else {
-                throw reader.fault(.outOfRange("frames", value: "more than \(frameLimit)"))
+                throw reader.makeError(.outOfRange("frames", value: "more than \(frameLimit)"))
             }
             let code = try reader.byte()
-            var inner = try reader.inner("a frame", upTo: 65_535)
+            var inner = try reader.nestedReader("a frame", upTo: 65_535)
             guard let type = FrameType(rawValue: code) else {
-                guard code & 0x80 == 0 else { throw reader.fault(.unknownFrame(code)) }
+                guard code & 0x80 == 0 else { throw reader.makeError(.unknownFrame(code)) }
                 continue
             }
-            if type == .batch || type == .given, !isNews(try inner.batchRevision()) { continue }
+            if type == .batch || type == .requestedBatch, !isNew(try inner.batchRevision()) { continue }
             if let frame = try read(type, from: &inner) { frames.append(frame) }
         }
         return frames
@@ -102,11 +102,11 @@ package enum PacketCodec {
         case .want(let revision):
             type = .want
             writer.revision(revision)
-        case .given(let batch):
-            type = .given
+        case .requestedBatch(let batch):
+            type = .requestedBatch
             writer.batch(batch)
-        case .gaveAll(let sender):
-            type = .gaveAll
+        case .endOfBatches(let sender):
+            type = .endOfBatches
             writer.sender(sender)
         case .signal(let number, let signal, let sender):
             type = .signal
@@ -146,8 +146,8 @@ package enum PacketCodec {
         case .batch: return .batch(try body.batch())
         case .have: return .have(try body.sender())
         case .want: return .want(after: try body.revision())
-        case .given: return .given(try body.batch())
-        case .gaveAll: return .gaveAll(try body.sender())
+        case .requestedBatch: return .requestedBatch(try body.batch())
+        case .endOfBatches: return .endOfBatches(try body.sender())
         case .signal:
             let number = try body.number("a number")
             let sender = try body.nodeName()
@@ -164,7 +164,7 @@ private enum SignalCode {
     static let triggers: UInt8 = 3
     static let passed: UInt8 = 4
     static let ran: UInt8 = 5
-    static let post: UInt8 = 6
+    static let notifier: UInt8 = 6
     static let timers: UInt8 = 7
 }
 
@@ -194,8 +194,8 @@ extension ByteWriter {
             }
         case .triggers:
             byte(SignalCode.triggers)
-        case .post:
-            byte(SignalCode.post)
+        case .notifier:
+            byte(SignalCode.notifier)
         case .timers(let hint):
             byte(SignalCode.timers)
             text(hint.job.text)
@@ -237,7 +237,7 @@ extension ByteReader {
         case SignalCode.passed: return .passed(try settledShards())
         case SignalCode.ran: return .ran(try lastNodes())
         case SignalCode.triggers: return .triggers
-        case SignalCode.post: return .post
+        case SignalCode.notifier: return .notifier
         case SignalCode.timers:
             let job = UID(try text("a job", upTo: WireLimit.name))
             let at = try instant()

@@ -22,113 +22,113 @@ struct Prober: Sendable {
     /// Another member's indirect probe, forwarded under one of our own numbers.
     struct Relay: Equatable, Sendable {
         let number: UInt64
-        let asker: PeerAddress
-        let askersNumber: UInt64
+        let requester: PeerAddress
+        let requesterNumber: UInt64
         /// When to send the requester a nack; `nil` once it has been sent.
         var nackDue: MonotonicInstant?
     }
 
     static let relayLimit = 64
-    static let mostBurden = 8
+    static let maxHealthScore = 8
     /// The local health score at or above which a member may not suspect others.
-    static let burdenWithoutVote = 4
-    private static let tripCount = 64
-    private static let leastTrips = 8
+    static let unhealthyScore = 4
+    private static let maxRoundTrips = 64
+    private static let minRoundTrips = 8
 
     var probe: Probe?
     var queue: [NodeName] = []
     var due: MonotonicInstant?
     var relays: [Relay] = []
     /// When the last datagram came in.
-    var heard = MonotonicInstant(sinceBoot: .zero)
+    var lastReceivedAt = MonotonicInstant(sinceBoot: .zero)
     /// The local health score; higher values slow our probes and lengthen their timeouts.
     ///
     /// - SeeAlso: Lifeguard, section IV-A.
-    private(set) var burden = 0
+    private(set) var healthScore = 0
     /// The last round trips, the oldest first.
-    private var trips: [Duration] = []
+    private var roundTrips: [Duration] = []
     private var longestTrip = Duration.zero
     /// When each member with a reachable host went silent, and when to probe it again.
-    private var stopped: [NodeName: MonotonicInstant] = [:]
+    private var silentSince: [NodeName: MonotonicInstant] = [:]
     private var rechecks: [(name: NodeName, due: MonotonicInstant)] = []
     private var lagNoticed: MonotonicInstant?
-    /// When `burden` last increased or decayed.
-    private var doubted = MonotonicInstant(sinceBoot: .zero)
-    private static let doubtFades = Duration.seconds(3)
+    /// When `healthScore` last increased or decayed.
+    private var scoreChangedAt = MonotonicInstant(sinceBoot: .zero)
+    private static let scoreDecayInterval = Duration.seconds(3)
 
     /// The timeout before indirect probes start: four times the longest recent round trip (about
     /// the 99th percentile), within bounds.
     func timeout(_ tuning: GossipTuning) -> Duration {
-        guard trips.count >= Self.leastTrips else { return tuning.probeTimeout }
+        guard roundTrips.count >= Self.minRoundTrips else { return tuning.probeTimeout }
         return min(tuning.longestTimeout, max(tuning.shortestTimeout, longestTrip * 4))
     }
 
     /// When to start indirect probes for the probe in flight.
-    func helpDue(_ tuning: GossipTuning) -> MonotonicInstant? {
+    func indirectProbeDue(_ tuning: GossipTuning) -> MonotonicInstant? {
         guard let probe, !probe.isIndirect else { return nil }
-        return probe.sent + timeout(tuning) * (burden + 1)
+        return probe.sent + timeout(tuning) * (healthScore + 1)
     }
 
     func nextDue(_ tuning: GossipTuning) -> MonotonicInstant? {
         var next = due
-        for other in [helpDue(tuning), relays.lazy.compactMap(\.nackDue).min()] {
+        for other in [indirectProbeDue(tuning), relays.lazy.compactMap(\.nackDue).min()] {
             if let other { next = next.map { min($0, other) } ?? other }
         }
         return next
     }
 
     /// Discards the probe in flight after a local stall, which makes its result meaningless.
-    mutating func forgive(at now: MonotonicInstant, next: MonotonicInstant) {
+    mutating func resetAfterStall(at now: MonotonicInstant, next: MonotonicInstant) {
         probe = nil
         if due != nil { due = next }
-        doubtMyself(by: 2, at: now)
+        degradeHealth(by: 2, at: now)
     }
 
-    /// Raises `burden` after a late wake-up short of a stall, at most once per `interval`.
-    mutating func noticeLag(at now: MonotonicInstant, _ interval: Duration) {
+    /// Raises `healthScore` after a late wake-up short of a stall, at most once per `interval`.
+    mutating func recordLag(at now: MonotonicInstant, _ interval: Duration) {
         if let lagNoticed, lagNoticed.duration(to: now) < interval { return }
         lagNoticed = now
-        doubtMyself(by: 1, at: now)
+        degradeHealth(by: 1, at: now)
     }
 
-    mutating func doubtMyself(by more: Int, at now: MonotonicInstant) {
-        burden = min(Self.mostBurden, burden + more)
-        doubted = now
+    mutating func degradeHealth(by more: Int, at now: MonotonicInstant) {
+        healthScore = min(Self.maxHealthScore, healthScore + more)
+        scoreChangedAt = now
     }
 
-    /// Decays `burden` over time even without responses, so that a sole survivor can still declare
-    /// the others failed.
+    /// Decays `healthScore` over time even without responses, so that a sole survivor can still
+    /// declare the others failed.
     mutating func recover(at now: MonotonicInstant) {
-        guard burden > 0, doubted.duration(to: now) >= Self.doubtFades else { return }
-        burden -= 1
-        doubted = now
+        guard healthScore > 0, scoreChangedAt.duration(to: now) >= Self.scoreDecayInterval else { return }
+        healthScore -= 1
+        scoreChangedAt = now
     }
 
-    mutating func succeed() {
+    mutating func recordSuccess() {
         probe = nil
-        burden = max(0, burden - 1)
+        healthScore = max(0, healthScore - 1)
     }
 
     mutating func recordRoundTrip(_ trip: Duration) {
-        trips.append(trip)
+        roundTrips.append(trip)
         longestTrip = max(longestTrip, trip)
-        guard trips.count > Self.tripCount else { return }
-        if trips.removeFirst() == longestTrip { longestTrip = trips.max() ?? .zero }
+        guard roundTrips.count > Self.maxRoundTrips else { return }
+        if roundTrips.removeFirst() == longestTrip { longestTrip = roundTrips.max() ?? .zero }
     }
 
     /// Whether a silent member with a reachable host may be suspected; if not, schedules a recheck.
-    mutating func mayAccuse(
+    mutating func maySuspect(
         _ name: NodeName,
         silentSince sent: MonotonicInstant,
         at now: MonotonicInstant,
-        _ patience: Duration
+        _ grace: Duration
     ) -> Bool {
-        let since = stopped[name] ?? sent
-        guard since.duration(to: now) < patience else { return true }
-        if stopped[name] == nil, rechecks.count < Self.relayLimit {
-            rechecks.append((name, now + patience))
+        let since = silentSince[name] ?? sent
+        guard since.duration(to: now) < grace else { return true }
+        if silentSince[name] == nil, rechecks.count < Self.relayLimit {
+            rechecks.append((name, now + grace))
         }
-        stopped[name] = since
+        silentSince[name] = since
         return false
     }
 
@@ -137,8 +137,8 @@ struct Prober: Sendable {
         return rechecks.removeFirst().name
     }
 
-    mutating func noteLife(of name: NodeName) {
-        if !stopped.isEmpty { stopped[name] = nil }
+    mutating func clearSilence(of name: NodeName) {
+        if !silentSince.isEmpty { silentSince[name] = nil }
     }
 
     mutating func receiveNack(_ number: UInt64) {
@@ -149,12 +149,12 @@ struct Prober: Sendable {
 
 extension GossipMachine {
     mutating func probeIfDue(at now: MonotonicInstant) {
-        if let helpDue = prober.helpDue(tuning), helpDue <= now { askForHelp() }
+        if let indirectProbeDue = prober.indirectProbeDue(tuning), indirectProbeDue <= now { probeIndirectly() }
         nackIfDue(at: now)
         guard let due = prober.due, due <= now, !isLeaving else { return }
         prober.recover(at: now)
-        if let silent = prober.probe { giveUp(silent, at: now) }
-        prober.due = now + tuning.probeInterval * (prober.burden + 1)
+        if let silent = prober.probe { handleProbeTimeout(silent, at: now) }
+        prober.due = now + tuning.probeInterval * (prober.healthScore + 1)
         guard let target = nextTarget(at: now) else { return }
         let number = nextNumber()
         prober.probe = Prober.Probe(
@@ -166,26 +166,26 @@ extension GossipMachine {
         )
         var frames = [Frame.ping(number, target: target.name, from: sender)]
         // Send a suspect its suspicion directly, so that it can refute it to us.
-        if target.state != .alive { frames.insert(held(target, at: now), at: 0) }
+        if target.state != .alive { frames.insert(statementFrame(target, at: now), at: 0) }
         send(frames, to: target.address)
     }
 
     /// Handles a probe that timed out both directly and indirectly.
-    private mutating func giveUp(_ silent: Prober.Probe, at now: MonotonicInstant) {
+    private mutating func handleProbeTimeout(_ silent: Prober.Probe, at now: MonotonicInstant) {
         prober.probe = nil
         // Missing nacks suggest that the fault is ours, unless any datagram arrived meanwhile.
         // Without that exception, a crash of most members would make the rest doubt themselves.
-        if silent.helpers > 0, 2 * silent.nacks < silent.helpers, prober.heard < silent.sent {
-            prober.doubtMyself(by: 1, at: now)
+        if silent.helpers > 0, 2 * silent.nacks < silent.helpers, prober.lastReceivedAt < silent.sent {
+            prober.degradeHealth(by: 1, at: now)
         }
-        guard prober.burden < Prober.burdenWithoutVote else { return }
+        guard prober.healthScore < Prober.unhealthyScore else { return }
         if silent.isConnected {
             guard
-                prober.mayAccuse(
+                prober.maySuspect(
                     silent.target,
                     silentSince: silent.sent,
                     at: now,
-                    tuning.stopPatience
+                    tuning.suspendedGrace
                 )
             else { return }
         }
@@ -196,14 +196,14 @@ extension GossipMachine {
         }
         guard roster.suspect(silent.target, by: me.name, at: now) else { return }
         broadcasts.add(silent.target, by: me.name, isUrgent: true)
-        hasNews = true
+        hasMemberChanges = true
     }
 
     /// Requests indirect probes of the silent target, and also pings it over a stream.
-    private mutating func askForHelp() {
+    private mutating func probeIndirectly() {
         guard var probe = prober.probe else { return }
         let target = probe.target
-        let helpers = somePeers(tuning.indirectProbes) { $0.name != target && $0.state == .alive }
+        let helpers = randomPeers(tuning.indirectProbes) { $0.name != target && $0.state == .alive }
         probe.isIndirect = true
         probe.helpers = helpers.count
         prober.probe = probe
@@ -213,7 +213,7 @@ extension GossipMachine {
         exchange(.ping(target: target), with: probe.address, for: .probe(probe.number))
     }
 
-    mutating func noteConnection(_ number: UInt64) {
+    mutating func recordConnection(_ number: UInt64) {
         guard case .probe(let probe)? = purposes[number], prober.probe?.number == probe else {
             return
         }
@@ -230,7 +230,7 @@ extension GossipMachine {
             while let name = prober.queue.popLast() {
                 if let member = roster[name]?.member, member.isPresent { return member }
             }
-            let names = roster.presentPlaces.map { roster.records[$0].member.name }
+            let names = roster.presentSlots.map { roster.records[$0].member.name }
             prober.queue = sample(names.count, of: names)
         }
         return nil
@@ -238,8 +238,8 @@ extension GossipMachine {
 
     /// Makes a random few of the members probe a new suspect soon, to refute or confirm it.
     mutating func confirmSoon(_ name: NodeName) {
-        let lot = Int.random(in: 0..<max(1, roster.presentCount), using: &chance)
-        guard lot < tuning.indirectProbes + 1, prober.queue.last != name else { return }
+        let draw = Int.random(in: 0..<max(1, roster.presentCount), using: &generator)
+        guard draw < tuning.indirectProbes + 1, prober.queue.last != name else { return }
         prober.queue.append(name)
     }
 
@@ -247,14 +247,14 @@ extension GossipMachine {
     mutating func queueForProbe(_ name: NodeName) {
         prober.queue.append(name)
         let last = prober.queue.count - 1
-        prober.queue.swapAt(last, Int.random(in: 0...last, using: &chance))
+        prober.queue.swapAt(last, Int.random(in: 0...last, using: &generator))
     }
 
-    mutating func passOn(
+    mutating func relayProbe(
         _ number: UInt64,
         target: NodeName,
         at address: PeerAddress,
-        for asker: PeerAddress,
+        for requester: PeerAddress,
         now: MonotonicInstant
     ) {
         let ours = nextNumber()
@@ -262,8 +262,8 @@ extension GossipMachine {
         prober.relays.append(
             Prober.Relay(
                 number: ours,
-                asker: asker,
-                askersNumber: number,
+                requester: requester,
+                requesterNumber: number,
                 nackDue: now + prober.timeout(tuning) * 4 / 5
             )
         )
@@ -271,11 +271,11 @@ extension GossipMachine {
     }
 
     private mutating func nackIfDue(at now: MonotonicInstant) {
-        for place in prober.relays.indices {
-            guard let due = prober.relays[place].nackDue, due <= now else { continue }
-            prober.relays[place].nackDue = nil
-            let relay = prober.relays[place]
-            send([.nack(relay.askersNumber)], to: relay.asker)
+        for index in prober.relays.indices {
+            guard let due = prober.relays[index].nackDue, due <= now else { continue }
+            prober.relays[index].nackDue = nil
+            let relay = prober.relays[index]
+            send([.nack(relay.requesterNumber)], to: relay.requester)
         }
     }
 
@@ -293,16 +293,16 @@ extension GossipMachine {
         if let probe = prober.probe, probe.number == number, probe.target == sender.name {
             // A relayed ack does not measure the direct path.
             if address == probe.address { measure(probe, answeredBy: sender, at: now) }
-            prober.succeed()
+            prober.recordSuccess()
         }
-        if let place = prober.relays.firstIndex(where: { $0.number == number }) {
-            let relay = prober.relays.remove(at: place)
-            send([.ack(relay.askersNumber, from: sender)], to: relay.asker)
+        if let index = prober.relays.firstIndex(where: { $0.number == number }) {
+            let relay = prober.relays.remove(at: index)
+            send([.ack(relay.requesterNumber, from: sender)], to: relay.requester)
         }
     }
 
     /// Returns a statement frame with our current view of `member`.
-    func held(_ member: Member, at now: MonotonicInstant) -> Frame {
+    func statementFrame(_ member: Member, at now: MonotonicInstant) -> Frame {
         guard let record = roster[member.name] else {
             return .statement(Statement(member, by: me.name))
         }

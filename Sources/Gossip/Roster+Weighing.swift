@@ -4,11 +4,11 @@ internal import Vocabulary
 
 extension Roster {
     /// The effect of a statement on the roster.
-    enum Verdict: Equatable {
+    enum MergeResult: Equatable {
         /// The statement contains nothing new.
         case known
         /// The statement was accepted; `isAppearance` if the member was not present before.
-        case news(isAppearance: Bool)
+        case accepted(isAppearance: Bool)
         /// An additional member confirmed an existing suspicion.
         case confirmed
         /// The statement is outdated, and its sender should receive this newer state.
@@ -19,41 +19,41 @@ extension Roster {
     ///
     /// A failure statement only makes an alive member suspect: after a partition both sides hold
     /// such statements, and the member needs time to refute them.
-    mutating func weigh(_ statement: Statement, at now: MonotonicInstant) -> Verdict {
-        let claimed = statement.member.standing
-        guard let place = place(of: statement.member.name) else {
-            return meet(statement, at: now)
+    mutating func merge(_ statement: Statement, at now: MonotonicInstant) -> MergeResult {
+        let claimed = statement.member.version
+        guard let slot = index(of: statement.member.name) else {
+            return addMember(statement, at: now)
         }
-        let held = records[place].member
-        if claimed == held.standing {
-            return confirm(place, by: statement.accuser, at: now)
+        let held = records[slot].member
+        if claimed == held.version {
+            return confirm(slot, by: statement.accuser, at: now)
         }
-        if claimed < held.standing {
+        if claimed < held.version {
             let isPresentClaimed = statement.member.isPresent
             return held.isPresent == isPresentClaimed ? .known : .outdated(held)
         }
         if claimed.state == .failed, held.isPresent {
-            return doubt(place, statement, at: now)
+            return downgradeToSuspect(slot, statement, at: now)
         }
         let suspicion =
             claimed.state == .suspect ? suspicion(by: statement.accuser, at: now) : nil
-        adopt(statement, at: place, since: now - statement.age, suspicion: suspicion)
-        return .news(isAppearance: !held.isPresent && records[place].member.isPresent)
+        adopt(statement, at: slot, since: now - statement.age, suspicion: suspicion)
+        return .accepted(isAppearance: !held.isPresent && records[slot].member.isPresent)
     }
 
     /// Suspects a member that did not respond to our probe; returns whether that changed anything.
     mutating func suspect(_ name: NodeName, by me: NodeName, at now: MonotonicInstant) -> Bool {
-        guard let place = place(of: name) else { return false }
-        switch records[place].member.state {
+        guard let slot = index(of: name) else { return false }
+        switch records[slot].member.state {
         case .alive:
             let doubt = suspicion(by: me, at: now)
-            update(place) { record in
-                record.member.standing.state = .suspect
+            update(slot) { record in
+                record.member.version.state = .suspect
                 record.since = now
                 record.suspicion = doubt
             }
             return true
-        case .suspect: return confirm(place, by: me, at: now) == .confirmed
+        case .suspect: return confirm(slot, by: me, at: now) == .confirmed
         case .failed, .left: return false
         }
     }
@@ -64,19 +64,19 @@ extension Roster {
     mutating func reap(at now: MonotonicInstant) -> [Member] {
         var reaped = gone.filter { member in
             guard let since = self[member.name]?.since else { return false }
-            let kept = member.state == .left ? tuning.leftKept : tuning.failedKept
+            let kept = member.state == .left ? tuning.leftRetention : tuning.failedRetention
             return since.duration(to: now) >= kept
         }
-        let excess = gonePlaces.count - reaped.count - goneLimit
+        let excess = goneSlots.count - reaped.count - goneLimit
         if excess > 0 {
             let names = Set(reaped.map(\.name))
-            let oldest = gonePlaces.map { records[$0] }
+            let oldest = goneSlots.map { records[$0] }
                 .filter { !names.contains($0.member.name) }
                 .sorted { ($0.since, $0.member.name) < ($1.since, $1.member.name) }
             reaped += oldest.prefix(excess).map(\.member)
         }
         for member in reaped {
-            if let place = place(of: member.name) { remove(place) }
+            if let slot = index(of: member.name) { remove(slot) }
         }
         return reaped
     }
@@ -84,89 +84,89 @@ extension Roster {
     /// The maximum number of failed or departed members to keep.
     var goneLimit: Int { max(tuning.goneLimit, 2 * presentCount) }
 
-    private mutating func meet(_ statement: Statement, at now: MonotonicInstant) -> Verdict {
-        guard records.count < RosterSnapshot.limit, !isForgotten(statement) else { return .known }
+    private mutating func addMember(_ statement: Statement, at now: MonotonicInstant) -> MergeResult {
+        guard records.count < RosterSnapshot.limit, !isExpired(statement) else { return .known }
         // A peer that reports many departed members must not fill our memory before the next reap.
-        guard statement.member.isPresent || gonePlaces.count < 2 * goneLimit else {
+        guard statement.member.isPresent || goneSlots.count < 2 * goneLimit else {
             return .known
         }
         var record = Record(statement.member, since: now - statement.age)
         record.member.position = .start
-        record.member.isHearsay = true
+        record.member.isKnownIndirectly = true
         if statement.member.state == .suspect {
             record.suspicion = suspicion(by: statement.accuser, at: now)
         }
         insert(record)
-        return .news(isAppearance: statement.member.isPresent)
+        return .accepted(isAppearance: statement.member.isPresent)
     }
 
     /// Whether `statement` is past retention; accepting it would let two peers revive it forever.
-    private func isForgotten(_ statement: Statement) -> Bool {
+    private func isExpired(_ statement: Statement) -> Bool {
         switch statement.member.state {
         case .alive, .suspect: false
-        case .failed: statement.age >= tuning.failedKept
-        case .left: statement.age >= tuning.leftKept
+        case .failed: statement.age >= tuning.failedRetention
+        case .left: statement.age >= tuning.leftRetention
         }
     }
 
     private mutating func confirm(
-        _ place: Int,
+        _ slot: Int,
         by accuser: NodeName,
         at now: MonotonicInstant
-    ) -> Verdict {
-        guard var suspicion = records[place].suspicion, suspicion.accusers.count < 3,
+    ) -> MergeResult {
+        guard var suspicion = records[slot].suspicion, suspicion.accusers.count < 3,
             !suspicion.accusers.contains(accuser)
         else { return .known }
         suspicion.accusers.append(accuser)
         suspicion.deadline = min(
             suspicion.deadline,
-            suspicion.started + patience(confirmations: suspicion.accusers.count - 1)
+            suspicion.started + suspicionTimeout(confirmations: suspicion.accusers.count - 1)
         )
-        update(place) { $0.suspicion = suspicion }
+        update(slot) { $0.suspicion = suspicion }
         return .confirmed
     }
 
     /// Handles a statement that a member we consider present has failed.
-    private mutating func doubt(
-        _ place: Int,
+    private mutating func downgradeToSuspect(
+        _ slot: Int,
         _ statement: Statement,
         at now: MonotonicInstant
-    ) -> Verdict {
-        let held = records[place]
+    ) -> MergeResult {
+        let held = records[slot]
         if held.member.state == .suspect,
-            !statement.member.standing.isNewerDescription(than: held.member.standing)
+            !statement.member.version.hasNewerMetadata(than: held.member.version)
         {
             guard var suspicion = held.suspicion else { return .known }
-            let soon = suspicion.started + patience(confirmations: 2)
+            let soon = suspicion.started + suspicionTimeout(confirmations: 2)
             suspicion.deadline = min(suspicion.deadline, soon)
-            update(place) { $0.suspicion = suspicion }
+            update(slot) { $0.suspicion = suspicion }
             return .known
         }
-        var doubted = statement
-        doubted.member.standing.state = .suspect
+        var suspected = statement
+        suspected.member.version.state = .suspect
         var suspicion = suspicion(by: statement.accuser, at: now)
-        suspicion.deadline = now + patience(confirmations: 2)
-        adopt(doubted, at: place, since: now, suspicion: suspicion)
-        return .news(isAppearance: false)
+        suspicion.deadline = now + suspicionTimeout(confirmations: 2)
+        adopt(suspected, at: slot, since: now, suspicion: suspicion)
+        return .accepted(isAppearance: false)
     }
 
     private mutating func adopt(
         _ statement: Statement,
-        at place: Int,
+        at slot: Int,
         since: MonotonicInstant,
         suspicion: Suspicion?
     ) {
-        update(place) { record in
+        update(slot) { record in
             let held = record.member
             record.member = statement.member
             if held.bootEpoch == statement.member.bootEpoch {
                 record.member.position = held.position
-                record.member.isHearsay = held.isHearsay
+                record.member.isKnownIndirectly = held.isKnownIndirectly
                 record.member.load = held.load
-                record.member.burden = held.burden
+                record.member.healthScore = held.healthScore
             } else {
                 record.member.position = .start
-                record.member.isHearsay = true
+                record.member.isKnownIndirectly = true
             }
             record.member.clockOffset = held.clockOffset
             record.member.roundTrip = held.roundTrip
@@ -178,7 +178,7 @@ extension Roster {
     private func suspicion(by accuser: NodeName, at now: MonotonicInstant) -> Suspicion {
         Suspicion(
             started: now,
-            deadline: now + patience(confirmations: 0),
+            deadline: now + suspicionTimeout(confirmations: 0),
             accusers: [accuser]
         )
     }
@@ -187,16 +187,16 @@ extension Roster {
     ///
     /// - SeeAlso: Dadgar, Phillips and Currey, "Lifeguard", 2017, section IV-B; their formula for
     ///   two expected confirmations gives the three factors.
-    private func patience(confirmations: Int) -> Duration {
+    private func suspicionTimeout(confirmations: Int) -> Duration {
         let count = presentCount + 1
-        let least =
+        let shortest =
             tuning.probeInterval * Double(tuning.suspicionFactor)
             * max(1, RoughLogarithm.decimal(count))
         // Confirmations need at least two members besides us and the suspect.
-        guard count >= 4 else { return least }
+        guard count >= 4 else { return shortest }
         let used = [0, 0.631, 1][min(confirmations, 2)]
-        let most = least * Double(tuning.suspicionStretch)
-        return most - (most - least) * used
+        let longest = shortest * Double(tuning.suspicionMaxFactor)
+        return longest - (longest - shortest) * used
     }
 }
 

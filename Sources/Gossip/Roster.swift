@@ -12,10 +12,10 @@ struct Roster: Equatable, Sendable {
         var suspicion: Suspicion?
         /// The clock offsets measured by recent probes, oldest first.
         var offsets: [Duration] = []
-        /// The record's index in `presentPlaces` or `gonePlaces`.
-        fileprivate var seat = 0
+        /// The record's index in `presentSlots` or `goneSlots`.
+        fileprivate var listIndex = 0
         /// The member's contribution to the roster digest.
-        fileprivate(set) var mark: UInt64 = 0
+        fileprivate(set) var rosterHash: UInt64 = 0
 
         init(_ member: Member, since: MonotonicInstant, suspicion: Suspicion? = nil) {
             self.member = member
@@ -32,14 +32,14 @@ struct Roster: Equatable, Sendable {
         var accusers: [NodeName]
     }
 
-    /// All records, in no particular order; each is in `presentPlaces` or `gonePlaces`.
+    /// All records, in no particular order; each is in `presentSlots` or `goneSlots`.
     private(set) var records: [Record] = []
-    private var places: [NodeName: Int] = [:]
-    private(set) var presentPlaces: [Int] = []
-    private(set) var gonePlaces: [Int] = []
-    private var suspectPlaces: [Int] = []
+    private var slotsByName: [NodeName: Int] = [:]
+    private(set) var presentSlots: [Int] = []
+    private(set) var goneSlots: [Int] = []
+    private var suspectSlots: [Int] = []
     /// The member that most recently advertised each address.
-    private var homes: [PeerAddress: NodeName] = [:]
+    private var namesByAddress: [PeerAddress: NodeName] = [:]
     /// A digest of the present members, excluding this peer; equal views give equal digests.
     private(set) var digest: UInt64 = 0
     let tuning: GossipTuning
@@ -49,64 +49,64 @@ struct Roster: Equatable, Sendable {
     }
 
     subscript(name: NodeName) -> Record? {
-        places[name].map { records[$0] }
+        slotsByName[name].map { records[$0] }
     }
 
     /// Alive and suspect members.
     ///
     /// - Complexity: O(members).
-    var present: [Member] { presentPlaces.map { records[$0].member } }
-    var presentCount: Int { presentPlaces.count }
+    var present: [Member] { presentSlots.map { records[$0].member } }
+    var presentCount: Int { presentSlots.count }
     /// The hash of each present member.
-    var marks: [UInt64] { presentPlaces.map { records[$0].mark } }
-    var suspectCount: Int { suspectPlaces.count }
-    var gone: [Member] { gonePlaces.map { records[$0].member } }
+    var hashes: [UInt64] { presentSlots.map { records[$0].rosterHash } }
+    var suspectCount: Int { suspectSlots.count }
+    var gone: [Member] { goneSlots.map { records[$0].member } }
 
     /// Whether a present member advertises `address`.
     func isPresent(at address: PeerAddress) -> Bool {
-        guard let name = homes[address], let place = places[name] else { return false }
-        let member = records[place].member
+        guard let name = namesByAddress[address], let slot = slotsByName[name] else { return false }
+        let member = records[slot].member
         return member.isPresent && member.address == address
     }
 
     /// The member last known to use `address`.
     func member(at address: PeerAddress) -> Member? {
-        homes[address].flatMap { self[$0]?.member }
+        namesByAddress[address].flatMap { self[$0]?.member }
     }
 
     /// When the next suspect runs out of time.
     var nextDeadline: MonotonicInstant? {
-        suspectPlaces.lazy.compactMap { records[$0].suspicion?.deadline }.min()
+        suspectSlots.lazy.compactMap { records[$0].suspicion?.deadline }.min()
     }
 
-    func place(of name: NodeName) -> Int? { places[name] }
+    func index(of name: NodeName) -> Int? { slotsByName[name] }
 
     /// The next present member after `name` in name order, wrapping around.
     ///
     /// - Complexity: O(members).
     func successor(of name: NodeName) -> Member? {
         var next: Int?
-        for place in presentPlaces {
+        for slot in presentSlots {
             guard let known = next else {
-                next = place
+                next = slot
                 continue
             }
-            let (one, other) = (records[place].member.name, records[known].member.name)
+            let (one, other) = (records[slot].member.name, records[known].member.name)
             let isNearer = (one > name) == (other > name) ? one < other : one > name
-            if isNearer { next = place }
+            if isNearer { next = slot }
         }
         return next.map { records[$0].member }
     }
 
     /// Marks suspects whose timeout has expired as failed, and returns their names.
     mutating func failOverdue(at now: MonotonicInstant) -> [NodeName] {
-        let overdue = suspectPlaces.filter { place in
-            records[place].suspicion.map { $0.deadline <= now } ?? false
+        let overdue = suspectSlots.filter { slot in
+            records[slot].suspicion.map { $0.deadline <= now } ?? false
         }
-        for place in overdue {
-            update(place) { record in
+        for slot in overdue {
+            update(slot) { record in
                 record.suspicion = nil
-                record.member.standing.state = .failed
+                record.member.version.state = .failed
                 record.since = now
             }
         }
@@ -114,132 +114,132 @@ struct Roster: Equatable, Sendable {
     }
 
     /// Extends every suspicion by `delay`, since we stalled and may have missed a refutation.
-    mutating func postpone(by delay: Duration, atLeastTo floor: MonotonicInstant) {
-        for place in suspectPlaces {
-            guard let deadline = records[place].suspicion?.deadline else { continue }
-            records[place].suspicion?.deadline = max(deadline + delay, floor)
+    mutating func postpone(by delay: Duration, atLeastTo earliest: MonotonicInstant) {
+        for slot in suspectSlots {
+            guard let deadline = records[slot].suspicion?.deadline else { continue }
+            records[slot].suspicion?.deadline = max(deadline + delay, earliest)
         }
     }
 
     /// Records the load, health and replica position that `sender` reported directly.
-    mutating func recordSignOfLife(_ sender: Sender) {
-        guard let place = places[sender.name],
-            records[place].member.bootEpoch == sender.bootEpoch
+    mutating func recordStatus(_ sender: Sender) {
+        guard let slot = slotsByName[sender.name],
+            records[slot].member.bootEpoch == sender.bootEpoch
         else { return }
-        records[place].member.position = sender.position
-        records[place].member.isHearsay = false
-        records[place].member.load = sender.vitals.load
-        records[place].member.burden = sender.vitals.burden
+        records[slot].member.position = sender.position
+        records[slot].member.isKnownIndirectly = false
+        records[slot].member.load = sender.health.load
+        records[slot].member.healthScore = sender.health.healthScore
     }
 
     /// Records the round-trip time and clock offset measured by one probe.
     mutating func recordProbe(_ name: NodeName, roundTrip: Duration, clockOffset: Duration?) {
-        guard let place = places[name] else { return }
-        records[place].member.roundTrip = roundTrip
+        guard let slot = slotsByName[name] else { return }
+        records[slot].member.roundTrip = roundTrip
         guard let clockOffset else { return }
-        records[place].offsets.append(clockOffset)
-        if records[place].offsets.count > ClockSkew.samplesPerMember {
-            records[place].offsets.removeFirst()
+        records[slot].offsets.append(clockOffset)
+        if records[slot].offsets.count > ClockSkew.samplesPerMember {
+            records[slot].offsets.removeFirst()
         }
-        records[place].member.clockOffset = ClockSkew.median(of: records[place].offsets)
+        records[slot].member.clockOffset = ClockSkew.median(of: records[slot].offsets)
     }
 
     /// Corrects the measured clock offsets after our own clock jumped by `step`.
     mutating func shiftClocks(by step: Duration) {
-        for place in records.indices where records[place].member.clockOffset != nil {
-            records[place].offsets = records[place].offsets.map { $0 - step }
-            records[place].member.clockOffset = ClockSkew.median(of: records[place].offsets)
+        for slot in records.indices where records[slot].member.clockOffset != nil {
+            records[slot].offsets = records[slot].offsets.map { $0 - step }
+            records[slot].member.clockOffset = ClockSkew.median(of: records[slot].offsets)
         }
     }
 
     // Keeping the lists in step with the records.
 
     /// Changes one record; every change of a member's standing or address goes through here.
-    mutating func update(_ place: Int, _ change: (inout Record) -> Void) {
-        let before = records[place]
-        change(&records[place])
-        let after = records[place]
-        if after.member.standing != before.member.standing {
-            let mark = after.member.mark
-            digest = digest &- before.mark &+ mark
-            records[place].mark = mark
+    mutating func update(_ slot: Int, _ change: (inout Record) -> Void) {
+        let before = records[slot]
+        change(&records[slot])
+        let after = records[slot]
+        if after.member.version != before.member.version {
+            let rosterHash = after.member.rosterHash
+            digest = digest &- before.rosterHash &+ rosterHash
+            records[slot].rosterHash = rosterHash
         }
         if before.member.isPresent != after.member.isPresent {
-            leaveSeat(of: before)
-            takeSeat(place)
+            removeFromList(of: before)
+            addToList(slot)
         }
         if (before.suspicion == nil) != (after.suspicion == nil) {
             if after.suspicion == nil {
-                suspectPlaces.removeAll { $0 == place }
+                suspectSlots.removeAll { $0 == slot }
             } else {
-                suspectPlaces.append(place)
+                suspectSlots.append(slot)
             }
         }
         if before.member.address != after.member.address {
-            if homes[before.member.address] == before.member.name {
-                homes[before.member.address] = nil
+            if namesByAddress[before.member.address] == before.member.name {
+                namesByAddress[before.member.address] = nil
             }
-            homes[after.member.address] = after.member.name
+            namesByAddress[after.member.address] = after.member.name
         }
     }
 
     mutating func insert(_ record: Record) {
-        let place = records.count
+        let slot = records.count
         records.append(record)
-        records[place].mark = record.member.mark
-        digest = digest &+ records[place].mark
-        places[record.member.name] = place
-        homes[record.member.address] = record.member.name
-        takeSeat(place)
-        if record.suspicion != nil { suspectPlaces.append(place) }
+        records[slot].rosterHash = record.member.rosterHash
+        digest = digest &+ records[slot].rosterHash
+        slotsByName[record.member.name] = slot
+        namesByAddress[record.member.address] = record.member.name
+        addToList(slot)
+        if record.suspicion != nil { suspectSlots.append(slot) }
     }
 
     /// Removes a failed or departed member, and moves the last record into its slot.
-    mutating func remove(_ place: Int) {
-        let record = records[place]
-        leaveSeat(of: record)
-        digest = digest &- record.mark
-        places[record.member.name] = nil
-        if homes[record.member.address] == record.member.name {
-            homes[record.member.address] = nil
+    mutating func remove(_ slot: Int) {
+        let record = records[slot]
+        removeFromList(of: record)
+        digest = digest &- record.rosterHash
+        slotsByName[record.member.name] = nil
+        if namesByAddress[record.member.address] == record.member.name {
+            namesByAddress[record.member.address] = nil
         }
-        suspectPlaces.removeAll { $0 == place }
+        suspectSlots.removeAll { $0 == slot }
         let last = records.count - 1
-        if place != last {
+        if slot != last {
             let moved = records[last]
-            records[place] = moved
-            places[moved.member.name] = place
+            records[slot] = moved
+            slotsByName[moved.member.name] = slot
             if moved.member.isPresent {
-                presentPlaces[moved.seat] = place
+                presentSlots[moved.listIndex] = slot
             } else {
-                gonePlaces[moved.seat] = place
+                goneSlots[moved.listIndex] = slot
             }
-            if let suspect = suspectPlaces.firstIndex(of: last) { suspectPlaces[suspect] = place }
+            if let suspect = suspectSlots.firstIndex(of: last) { suspectSlots[suspect] = slot }
         }
         records.removeLast()
     }
 
-    private mutating func takeSeat(_ place: Int) {
-        if records[place].member.isPresent {
-            records[place].seat = presentPlaces.count
-            presentPlaces.append(place)
+    private mutating func addToList(_ slot: Int) {
+        if records[slot].member.isPresent {
+            records[slot].listIndex = presentSlots.count
+            presentSlots.append(slot)
         } else {
-            records[place].seat = gonePlaces.count
-            gonePlaces.append(place)
+            records[slot].listIndex = goneSlots.count
+            goneSlots.append(slot)
         }
     }
 
-    private mutating func leaveSeat(of record: Record) {
+    private mutating func removeFromList(of record: Record) {
         if record.member.isPresent {
-            guard let last = presentPlaces.popLast(), record.seat < presentPlaces.count else {
+            guard let last = presentSlots.popLast(), record.listIndex < presentSlots.count else {
                 return
             }
-            presentPlaces[record.seat] = last
-            records[last].seat = record.seat
+            presentSlots[record.listIndex] = last
+            records[last].listIndex = record.listIndex
         } else {
-            guard let last = gonePlaces.popLast(), record.seat < gonePlaces.count else { return }
-            gonePlaces[record.seat] = last
-            records[last].seat = record.seat
+            guard let last = goneSlots.popLast(), record.listIndex < goneSlots.count else { return }
+            goneSlots[record.listIndex] = last
+            records[last].listIndex = record.listIndex
         }
     }
 }
@@ -248,7 +248,7 @@ extension Member {
     /// The member's contribution to a roster digest, or 0 once it is gone.
     ///
     /// Suspicion is excluded, because it is temporary and local to a peer and needs no reconciling.
-    var mark: UInt64 {
+    var rosterHash: UInt64 {
         guard isPresent else { return 0 }
         var hash: UInt64 = 0xcbf2_9ce4_8422_2325
         for byte in name.text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }

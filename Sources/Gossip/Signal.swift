@@ -29,7 +29,7 @@ package enum Signal: Equatable, Sendable {
     /// The store has new triggers; broadcast once, best effort.
     case triggers
     /// The store has a failure or a message for the notifier; broadcast once, best effort.
-    case post
+    case notifier
     /// A job's timers will be due soon; broadcast once, best effort.
     case timers(TimerHint)
 }

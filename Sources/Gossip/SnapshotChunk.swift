@@ -10,7 +10,7 @@ package struct SnapshotChunk: Equatable, Sendable {
     /// The position of the sender's replica when the chunk was read.
     package var position: Position
     /// The revision up to which the sender has dropped tombstones.
-    package var tombFloor: Revision
+    package var tombstoneCutoff: Revision
     package var count: Int
     /// Whether this is the last chunk in key order.
     package var isLast: Bool
@@ -19,14 +19,14 @@ package struct SnapshotChunk: Equatable, Sendable {
 
     package init(
         position: Position,
-        tombFloor: Revision,
+        tombstoneCutoff: Revision,
         count: Int,
         isLast: Bool,
         digest: Digest,
         rows: [UInt8]
     ) {
         self.position = position
-        self.tombFloor = tombFloor
+        self.tombstoneCutoff = tombstoneCutoff
         self.count = count
         self.isLast = isLast
         self.digest = digest

@@ -17,7 +17,7 @@ package enum StreamCodec {
     }
 
     private enum ReplyType: UInt8 {
-        case sheet = 1
+        case roster = 1
         case batches = 2
         case compacted = 3
         case pong = 5
@@ -33,12 +33,12 @@ package enum StreamCodec {
         var writer = ByteWriter()
         writer.byte(PacketCodec.version)
         switch request {
-        case .pushPull(let sheet):
+        case .pushPull(let roster):
             writer.byte(RequestType.pushPull.rawValue)
-            writer.sheet(sheet)
-        case .compare(let marks):
+            writer.roster(roster)
+        case .compare(let rosterDigest):
             writer.byte(RequestType.compare.rawValue)
-            writer.marks(marks)
+            writer.rosterDigest(rosterDigest)
         case .pull(let revision):
             writer.byte(RequestType.pull.rawValue)
             writer.revision(revision)
@@ -47,9 +47,9 @@ package enum StreamCodec {
             writer.byte((key == nil ? 0 : 1) | (base == nil ? 0 : 2))
             if let key { writer.key(key) }
             if let base { writer.position(base) }
-        case .audit(let question):
+        case .audit(let audit):
             writer.byte(RequestType.audit.rawValue)
-            writer.question(question)
+            writer.auditRequest(audit)
         case .ping(let target):
             writer.byte(RequestType.ping.rawValue)
             writer.text(target.text)
@@ -61,20 +61,20 @@ package enum StreamCodec {
         var writer = ByteWriter()
         writer.byte(PacketCodec.version)
         switch reply {
-        case .sheet(let sheet):
-            writer.byte(ReplyType.sheet.rawValue)
-            writer.sheet(sheet)
-        case .difference(let sheet, let wanted):
+        case .roster(let roster):
+            writer.byte(ReplyType.roster.rawValue)
+            writer.roster(roster)
+        case .difference(let roster, let wanted):
             writer.byte(ReplyType.difference.rawValue)
-            writer.sheet(sheet)
-            writer.words(wanted)
+            writer.roster(roster)
+            writer.hashes(wanted)
         case .batches(let batches):
             writer.byte(ReplyType.batches.rawValue)
             writer.number(batches.count)
             for batch in batches { writer.batch(batch) }
-        case .compacted(let floor):
+        case .compacted(let oldest):
             writer.byte(ReplyType.compacted.rawValue)
-            writer.revision(floor)
+            writer.revision(oldest)
         case .chunk(let chunk):
             writer.byte(ReplyType.chunk.rawValue)
             writer.chunk(chunk)
@@ -82,9 +82,9 @@ package enum StreamCodec {
         case .tooLarge(let revision):
             writer.byte(ReplyType.tooLarge.rawValue)
             writer.revision(revision)
-        case .audit(let answer):
+        case .audit(let response):
             writer.byte(ReplyType.audit.rawValue)
-            writer.answer(answer)
+            writer.auditResponse(response)
         case .pong(let sender):
             writer.byte(ReplyType.pong.rawValue)
             writer.sender(sender)
@@ -99,45 +99,45 @@ package enum StreamCodec {
     package static func decodeRequest(
         _ bytes: [UInt8]
     ) throws(GossipCodecError) -> StreamRequest {
-        var reader = try opened(bytes)
+        var reader = try makeReader(bytes)
         let code = try reader.byte()
         guard let type = RequestType(rawValue: code) else {
-            throw reader.fault(.unknownFrame(code))
+            throw reader.makeError(.unknownFrame(code))
         }
         switch type {
-        case .pushPull: return .pushPull(try reader.sheet())
-        case .compare: return .compare(try reader.marks())
+        case .pushPull: return .pushPull(try reader.roster())
+        case .compare: return .compare(try reader.rosterDigest())
         case .pull: return .pull(after: try reader.revision())
         case .snapshot:
-            let has = try reader.byte()
+            let flags = try reader.byte()
             return .snapshot(
-                after: has & 1 == 0 ? nil : try reader.key(),
-                base: has & 2 == 0 ? nil : try reader.position()
+                after: flags & 1 == 0 ? nil : try reader.key(),
+                base: flags & 2 == 0 ? nil : try reader.position()
             )
-        case .audit: return .audit(try reader.question())
+        case .audit: return .audit(try reader.auditRequest())
         case .ping: return .ping(target: try reader.nodeName())
         }
     }
 
     /// Decodes a response; safe for arbitrary input.
     package static func decodeReply(_ bytes: [UInt8]) throws(GossipCodecError) -> StreamReply {
-        var reader = try opened(bytes)
+        var reader = try makeReader(bytes)
         let code = try reader.byte()
-        guard let type = ReplyType(rawValue: code) else { throw reader.fault(.unknownFrame(code)) }
+        guard let type = ReplyType(rawValue: code) else { throw reader.makeError(.unknownFrame(code)) }
         switch type {
-        case .sheet: return .sheet(try reader.sheet())
-        case .difference: return .difference(try reader.sheet(), wanted: try reader.words())
+        case .roster: return .roster(try reader.roster())
+        case .difference: return .difference(try reader.roster(), wanted: try reader.hashes())
         case .batches:
             var batches: [ChangeBatch] = []
             for _ in 0..<(try reader.count("batches", upTo: WireLimit.batches)) {
                 batches.append(try reader.batch())
             }
             return .batches(batches)
-        case .compacted: return .compacted(floor: try reader.revision())
+        case .compacted: return .compacted(oldest: try reader.revision())
         case .chunk: return .chunk(try reader.chunk())
         case .busy: return .busy
         case .tooLarge: return .tooLarge(try reader.revision())
-        case .audit: return .audit(try reader.answer())
+        case .audit: return .audit(try reader.auditResponse())
         case .pong: return .pong(try reader.sender())
         case .refused: return .refused(try reader.text("a refusal", upTo: WireLimit.text))
         }
@@ -150,18 +150,18 @@ package enum StreamCodec {
         return writer.bytes.count
     }
 
-    private static func opened(_ bytes: [UInt8]) throws(GossipCodecError) -> ByteReader {
+    private static func makeReader(_ bytes: [UInt8]) throws(GossipCodecError) -> ByteReader {
         var reader = ByteReader(bytes)
         let version = try reader.byte()
         guard version == PacketCodec.version else {
-            throw reader.fault(.unknownVersion(version))
+            throw reader.makeError(.unknownVersion(version))
         }
         return reader
     }
 }
 
 extension ByteWriter {
-    mutating func sheet(_ value: RosterSnapshot) {
+    mutating func roster(_ value: RosterSnapshot) {
         // Entries are length-prefixed, so that a later release can append fields.
         var entry = ByteWriter()
         entry.sender(value.sender)
@@ -176,43 +176,43 @@ extension ByteWriter {
 }
 
 extension ByteWriter {
-    mutating func marks(_ value: RosterDigest) {
+    mutating func rosterDigest(_ value: RosterDigest) {
         var entry = ByteWriter()
         entry.sender(value.sender)
         block(entry.bytes)
         entry = ByteWriter()
         entry.statement(value.statement)
         block(entry.bytes)
-        words(value.marks)
+        hashes(value.hashes)
     }
 
-    mutating func words(_ values: [UInt64]) {
+    mutating func hashes(_ values: [UInt64]) {
         number(values.count)
-        for value in values { word(value) }
+        for value in values { uint64(value) }
     }
 }
 
 extension ByteReader {
-    mutating func marks() throws(GossipCodecError) -> RosterDigest {
-        var entry = try inner("a sender", upTo: WireLimit.entry)
+    mutating func rosterDigest() throws(GossipCodecError) -> RosterDigest {
+        var entry = try nestedReader("a sender", upTo: WireLimit.entry)
         let sender = try entry.sender()
-        entry = try inner("a member", upTo: WireLimit.entry)
+        entry = try nestedReader("a member", upTo: WireLimit.entry)
         let statement = try entry.statement()
-        return RosterDigest(sender: sender, statement: statement, marks: try words())
+        return RosterDigest(sender: sender, statement: statement, hashes: try hashes())
     }
 
-    mutating func words() throws(GossipCodecError) -> [UInt64] {
+    mutating func hashes() throws(GossipCodecError) -> [UInt64] {
         var values: [UInt64] = []
-        for _ in 0..<(try count("marks", upTo: RosterSnapshot.limit)) { values.append(try word()) }
+        for _ in 0..<(try count("marks", upTo: RosterSnapshot.limit)) { values.append(try uint64()) }
         return values
     }
 
-    mutating func sheet() throws(GossipCodecError) -> RosterSnapshot {
-        var entry = try inner("a sender", upTo: WireLimit.entry)
+    mutating func roster() throws(GossipCodecError) -> RosterSnapshot {
+        var entry = try nestedReader("a sender", upTo: WireLimit.entry)
         let sender = try entry.sender()
         var statements: [Statement] = []
         for _ in 0..<(try count("members", upTo: RosterSnapshot.limit)) {
-            entry = try inner("a member", upTo: WireLimit.entry)
+            entry = try nestedReader("a member", upTo: WireLimit.entry)
             // One entry that this release cannot decode must not invalidate the others.
             if let statement = ifValid({ try entry.statement() }) { statements.append(statement) }
         }

@@ -27,8 +27,8 @@ enum WireLimit {
 extension ByteWriter {
     mutating func position(_ value: Position) {
         revision(value.revision)
-        word(value.digest.high)
-        word(value.digest.low)
+        uint64(value.digest.high)
+        uint64(value.digest.low)
     }
 
     mutating func revision(_ value: Revision) {
@@ -40,14 +40,14 @@ extension ByteWriter {
         text(value.name.text)
         number(value.bootEpoch)
         position(value.position)
-        vitals(value.vitals)
+        health(value.health)
     }
 
-    mutating func vitals(_ value: Vitals) {
+    mutating func health(_ value: PeerHealth) {
         number(UInt64(value.load.running))
         number(UInt64(value.load.slots))
-        byte(value.burden)
-        word(value.rosterDigest)
+        byte(value.healthScore)
+        uint64(value.rosterDigest)
         // 0 encodes a missing time; a clock before 1970 is wrong anyway.
         let milliseconds = value.wallClock?.unixMilliseconds ?? -1
         number(milliseconds < 0 ? 0 : UInt64(milliseconds) + 1)
@@ -66,10 +66,10 @@ extension ByteWriter {
     mutating func member(_ value: Member) {
         text(value.name.text)
         byte(value.role.rawValue)
-        byte(value.standing.state.rawValue)
+        byte(value.version.state.rawValue)
         byte(value.flags.rawValue)
-        number(value.standing.bootEpoch)
-        number(UInt64(value.standing.incarnation))
+        number(value.version.bootEpoch)
+        number(UInt64(value.version.incarnation))
         text(value.address.text)
         text(value.httpAddress)
         text(value.release)
@@ -96,8 +96,8 @@ extension ByteWriter {
         revision(value.revision)
         byte(value.isDeleted ? 1 : 0)
         block(value.body)
-        word(value.digest.high)
-        word(value.digest.low)
+        uint64(value.digest.high)
+        uint64(value.digest.low)
         signed(value.createdAt.unixMilliseconds)
         signed(value.updatedAt.unixMilliseconds)
         text(value.author)
@@ -113,7 +113,7 @@ extension ByteWriter {
 extension ByteReader {
     mutating func nodeName() throws(GossipCodecError) -> NodeName {
         let text = try text("a node's name", upTo: WireLimit.name)
-        guard !text.isEmpty else { throw fault(.outOfRange("a node's name", value: "empty")) }
+        guard !text.isEmpty else { throw makeError(.outOfRange("a node's name", value: "empty")) }
         return NodeName(text)
     }
 
@@ -127,7 +127,7 @@ extension ByteReader {
     }
 
     mutating func digest() throws(GossipCodecError) -> Digest {
-        Digest(high: try word(), low: try word())
+        Digest(high: try uint64(), low: try uint64())
     }
 
     mutating func revision() throws(GossipCodecError) -> Revision {
@@ -144,19 +144,19 @@ extension ByteReader {
             name: try nodeName(),
             bootEpoch: try bootEpoch(),
             position: try position(),
-            vitals: try vitals()
+            health: try health()
         )
     }
 
-    mutating func vitals() throws(GossipCodecError) -> Vitals {
+    mutating func health() throws(GossipCodecError) -> PeerHealth {
         let running = try number("runs", upTo: UInt64(UInt32.max))
         let slots = try number("slots", upTo: UInt64(UInt32.max))
-        let burden = try byte()
-        let digest = try word()
+        let healthScore = try byte()
+        let digest = try uint64()
         let clock = try number("a wall clock", upTo: UInt64(WireLimit.milliseconds))
-        return Vitals(
+        return PeerHealth(
             load: MemberLoad(running: UInt32(running), slots: UInt32(slots)),
-            burden: min(burden, UInt8(Prober.mostBurden)),
+            healthScore: min(healthScore, UInt8(Prober.maxHealthScore)),
             rosterDigest: digest,
             wallClock: clock == 0 ? nil : Instant(unixMilliseconds: Int64(clock) - 1)
         )
@@ -178,21 +178,21 @@ extension ByteReader {
         let name = try nodeName()
         let roleCode = try byte()
         guard let role = MemberRole(rawValue: roleCode) else {
-            throw fault(.outOfRange("a role", value: "\(roleCode)"))
+            throw makeError(.outOfRange("a role", value: "\(roleCode)"))
         }
         let stateCode = try byte()
         guard let state = MemberState(rawValue: stateCode) else {
-            throw fault(.outOfRange("a state", value: "\(stateCode)"))
+            throw makeError(.outOfRange("a state", value: "\(stateCode)"))
         }
         let flags = try byte()
         let bootEpoch = try bootEpoch()
         let incarnation = try number("an incarnation", upTo: UInt64(UInt32.max))
-        let standing = Standing(
+        let version = MemberVersion(
             bootEpoch: bootEpoch,
             incarnation: UInt32(incarnation),
             state: state
         )
-        var member = Member(name: name, role: role, address: try address(), standing: standing)
+        var member = Member(name: name, role: role, address: try address(), version: version)
         member.flags = MemberFlags(rawValue: flags)
         member.httpAddress = try text("an address", upTo: WireLimit.address)
         member.release = try text("a release", upTo: WireLimit.name)
@@ -210,11 +210,11 @@ extension ByteReader {
         let position = try position()
         let count = try count("records", upTo: WireLimit.records)
         guard count > 0, previous.revision < position.revision else {
-            throw fault(.outOfRange("a batch", value: "empty or out of order"))
+            throw makeError(.outOfRange("a batch", value: "empty or out of order"))
         }
         let records = try records(count)
         guard records.allSatisfy({ $0.revision == position.revision }) else {
-            throw fault(.outOfRange("a record's revision", value: "not its batch's"))
+            throw makeError(.outOfRange("a record's revision", value: "not its batch's"))
         }
         return ChangeBatch(previous: previous, position: position, records: records)
     }
@@ -249,9 +249,9 @@ extension ByteReader {
 
     mutating func key() throws(GossipCodecError) -> ObjectKey {
         let tenant = try text("a tenant", upTo: WireLimit.name)
-        let word = try text("a kind", upTo: WireLimit.name)
-        guard let kind = ObjectKind(rawValue: word) else {
-            throw fault(.outOfRange("a kind", value: word))
+        let kindName = try text("a kind", upTo: WireLimit.name)
+        guard let kind = ObjectKind(rawValue: kindName) else {
+            throw makeError(.outOfRange("a kind", value: kindName))
         }
         return ObjectKey(
             tenant: tenant,

@@ -32,7 +32,7 @@ extension NodeParts: NotifierHost {
 
     func wakeNotifier() async {
         notifierWakeUp.ring()
-        await gossip.send(.post, to: nil)
+        await gossip.send(.notifier, to: nil)
     }
 
     func output(of run: RunRecord, limit: Int) async -> String {

@@ -61,13 +61,13 @@ extension NodeParts {
         var flags = MemberFlags()
         flags[.draining] = status.isDraining
         flags[.stale] = doubts.isStale
-        flags[.clockOff] = doubts.isClockOff
+        flags[.clockSkewed] = doubts.isClockOff
         flags[.diskFull] = doubts.isDiskFull
-        flags[.endsLate] = await areEndsLate
-        flags[.runnerSilent] = doubts.isRunnerSilent
+        flags[.resultsDelayed] = await areEndsLate
+        flags[.runnerUnresponsive] = doubts.isRunnerSilent
         flags[.sessionLost] = doubts.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
-        let isOut = flags[.runnerSilent] || flags[.sessionLost]
+        let isOut = flags[.runnerUnresponsive] || flags[.sessionLost]
         let isPassingOn = doubts.passesWorkersOn(at: SystemClock.monotonic)
         await broker.setOpen(dispatcher.takesRuns && !isOut && !isPassingOn, as: name)
     }

@@ -94,7 +94,7 @@ extension World {
                 role: .node,
                 address: PeerAddress(""),
                 tags: node.tags,
-                standing: Standing(bootEpoch: 1, incarnation: 0, state: state)
+                version: MemberVersion(bootEpoch: 1, incarnation: 0, state: state)
             )
         }
     }

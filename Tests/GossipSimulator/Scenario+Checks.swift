@@ -10,7 +10,7 @@ extension Scenario {
     func checkBounds() {
         for node in cluster.live {
             let gauges = node.machine.gauges
-            if gauges.rumours > gauges.members + 1 { report("\(node.name): \(gauges)") }
+            if gauges.broadcasts > gauges.members + 1 { report("\(node.name): \(gauges)") }
             if gauges.exchanges > Self.heldExchanges { report("\(node.name): \(gauges)") }
             if gauges.members > 2 * cluster.nodes.count { report("\(node.name): \(gauges)") }
         }
@@ -21,7 +21,7 @@ extension Scenario {
     func checkQuiet() {
         cluster.run(for: .seconds(5))
         let (packets, bytes) = (cluster.packets, cluster.bytes)
-        let standings = cluster.live.map { $0.machine.members.map(\.standing) }
+        let standings = cluster.live.map { $0.machine.members.map(\.version) }
         cluster.run(for: .seconds(8))
         let each = Double(cluster.live.count) * 8
         let rate = Double(cluster.packets - packets) / each
@@ -30,14 +30,14 @@ extension Scenario {
         if Double(sealed) / each > 500 {
             report("\(Double(sealed) / each) bytes a second from each while nothing happens")
         }
-        let after = cluster.live.map { $0.machine.members.map(\.standing) }
+        let after = cluster.live.map { $0.machine.members.map(\.version) }
         if after != standings {
             report("standings change though nothing happens: \(standings), then \(after)")
         }
         if !cluster.areViewsEqual || !cluster.areListsEqual { report("agreement did not last") }
         for node in cluster.live {
             let gauges = node.machine.gauges
-            if gauges.rumours + gauges.guests + gauges.suspects > 0 || gauges.exchanges > 4 {
+            if gauges.broadcasts + gauges.newcomers + gauges.suspects > 0 || gauges.exchanges > 4 {
                 report("\(node.name) when all is quiet: \(gauges)")
             }
         }
@@ -75,7 +75,7 @@ extension Scenario {
             }
             guard teller.life == kill.tellerLife, count == 0 else { continue }
             let isReported = teller.notes.contains { note in
-                if case .killUnanswered(kill.order.run, _) = note { true } else { false }
+                if case .killUnacknowledged(kill.order.run, _) = note { true } else { false }
             }
             let others = cluster.nodes.contains { $0.delivered.contains(.kill(kill.order)) }
             if !isReported, !others { report("\(kill.order.run) was lost without a word") }
@@ -98,7 +98,7 @@ extension Scenario {
                 + ", the store at \(cluster.store.position)"
         }
         return live.map { node in
-            let seen = node.machine.members.map { "\($0.name) \($0.standing)" }
+            let seen = node.machine.members.map { "\($0.name) \($0.version)" }
             return "\(node.name): " + seen.joined(separator: ", ")
         }.joined(separator: "; ")
     }

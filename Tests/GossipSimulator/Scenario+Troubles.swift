@@ -148,7 +148,7 @@ extension Scenario {
                 targetLife: target.life
             )
         )
-        cluster.tell(.tell(.kill(order), to: target.name), on: teller.index)
+        cluster.tell(.sendSignal(.kill(order), to: target.name), on: teller.index)
     }
 
     private func speak() {

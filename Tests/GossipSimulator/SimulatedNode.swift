@@ -37,7 +37,7 @@ package final class SimulatedNode {
     /// Who is on the same island can be reached.
     package var island = 0
     package internal(set) var delivered: [Signal] = []
-    package internal(set) var notes: [GossipNote] = []
+    package internal(set) var notes: [GossipNotice] = []
     /// Frozen until then: nothing is handled.
     package var frozenUntil: MonotonicInstant?
     /// How long handling one event takes, beyond none at all.

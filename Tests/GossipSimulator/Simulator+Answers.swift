@@ -20,7 +20,7 @@ extension Simulator {
             return first.machine.members.allSatisfy { !$0.isPresent || names.contains($0.name) }
                 && live.allSatisfy { $0.machine.gauges.suspects == 0 }
         }
-        let standings = first.machine.members.filter(\.isPresent).map(\.standing)
+        let standings = first.machine.members.filter(\.isPresent).map(\.version)
         return live.allSatisfy { node in
             // Two processes of one name may have the same standing at two addresses.
             guard
@@ -29,14 +29,14 @@ extension Simulator {
                 })
             else { return false }
             let present = node.machine.members.filter(\.isPresent)
-            return present.map(\.standing) == standings
+            return present.map(\.version) == standings
                 && present.allSatisfy { $0.state == .alive && names.contains($0.name) }
         }
     }
 
     /// Whether nobody has anything left to tell.
     package var isQuiet: Bool {
-        live.allSatisfy { $0.machine.gauges.rumours + $0.machine.gauges.guests == 0 }
+        live.allSatisfy { $0.machine.gauges.broadcasts + $0.machine.gauges.newcomers == 0 }
     }
 
     package var areListsEqual: Bool {

@@ -141,7 +141,7 @@ extension Simulator {
         node.lonelyTurns += 1
         guard isStoreUp, node.island == 0, node.lonelyTurns > Self.lonelyPatience else { return }
         let others = nodes.filter { $0 !== node }.map(\.address)
-        if !others.isEmpty { perform(.meet(others), on: node) }
+        if !others.isEmpty { perform(.addContacts(others), on: node) }
     }
 
     private func isTailer(_ node: SimulatedNode) -> Bool {

@@ -102,16 +102,16 @@ extension Simulator {
         case .pushPull(let sheet):
             sheetCount += 1
             sheets[sheetCount] = (asker, life, number)
-            return perform(.sheet(sheet, request: sheetCount), on: node)
+            return perform(.snapshot(sheet, request: sheetCount), on: node)
         case .compare(let marks):
             sheetCount += 1
             sheets[sheetCount] = (asker, life, number)
-            return perform(.marks(marks, request: sheetCount), on: node)
+            return perform(.digest(marks, request: sheetCount), on: node)
         case .pull(let revision):
             if let batches = node.list.changes(after: revision, limit: 20) {
                 reply = .batches(batches)
             } else {
-                reply = .compacted(floor: node.list.floor)
+                reply = .compacted(oldest: node.list.floor)
             }
         case .snapshot, .audit: reply = .refused("whole snapshots only")
         case .ping: reply = .pong(node.machine.sender)
@@ -128,7 +128,7 @@ extension Simulator {
         guard let coded = try? StreamCodec.decodeReply(StreamCodec.encode(reply)) else {
             return violations.append("an answer is refused: \(reply)")
         }
-        later(.event(.answered(number, coded)), asker, life)
+        later(.event(.responded(number, coded)), asker, life)
     }
 
     func install(

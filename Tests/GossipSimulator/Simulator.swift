@@ -79,7 +79,7 @@ package final class Simulator {
             address: address,
             httpAddress: "10.0.0.1:7900",
             tags: ["zone": "a"],
-            standing: Standing(bootEpoch: bootEpoch, incarnation: 0, state: .alive),
+            version: MemberVersion(bootEpoch: bootEpoch, incarnation: 0, state: .alive),
             release: "1.0.0",
             zoneData: "2026a"
         )
@@ -202,17 +202,17 @@ package final class Simulator {
         case .exchange(let number, let request, let address):
             ask(number, request, at: address, from: node)
         case .supply(let revision, let addresses):
-            let known = node.list.changes(after: revision, limit: GossipMachine.giftCount) ?? []
-            for frames in node.machine.gift(of: known) {
+            let known = node.list.changes(after: revision, limit: GossipMachine.maxResponseBatches) ?? []
+            for frames in node.machine.responsePackets(of: known) {
                 for address in addresses { send(frames, to: address, from: node) }
             }
-        case .answer(let request, let reply): answer(request, reply)
+        case .respond(let request, let reply): answer(request, reply)
         case .apply(let batches):
             let delay = Duration.microseconds(Int64.random(in: 50...2_000, using: &chance))
             later(.apply(batches), node.index, node.life, after: delay)
         case .install(let number, let address, let above):
             install(number, from: address, above: above, on: node)
-        case .askStore:
+        case .queryStore:
             node.storeAsked += 1
             if isStoreUp { later(.catchUp, node.index, node.life) }
         case .deliver(let signal, _): node.delivered.append(signal)
@@ -224,7 +224,7 @@ package final class Simulator {
             node.reached.append((position, time))
         case .membersChanged: countWrongs(on: node)
         case .adoptBootEpoch(let epoch): node.bootEpoch = epoch
-        case .note(let note): node.notes.append(note)
+        case .report(let note): node.notes.append(note)
         case .left:
             node.hasLeft = true
             crash(node.index)

@@ -160,8 +160,8 @@ import Vocabulary
             _ = note(machine.handle(.wake, at: now))
         }
         guard let pull = number else { return #expect(Bool(false), "nothing was fetched") }
-        let reply = StreamReply.compacted(floor: cluster.store.position.revision)
-        _ = note(machine.handle(.answered(pull, reply), at: now))
+        let reply = StreamReply.compacted(oldest: cluster.store.position.revision)
+        _ = note(machine.handle(.responded(pull, reply), at: now))
         guard let install = number, install != pull else {
             return #expect(Bool(false), "no snapshot was asked for")
         }
@@ -294,7 +294,7 @@ import Vocabulary
             cluster.startAll()
             cluster.run(for: .seconds(2))
             cluster.weather = Weather(loss: 0.2, duplication: 0.3, latency: 100...5_000)
-            cluster.tell(.tell(.kill(order), to: NodeName("n2")), on: 0)
+            cluster.tell(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
             cluster.run(for: .seconds(1))
             #expect(cluster.nodes[2].delivered == [.kill(order)], "seed \(seed)")
             #expect(cluster.nodes[1].delivered.isEmpty)
@@ -306,9 +306,9 @@ import Vocabulary
         cluster.startAll()
         cluster.run(for: .seconds(2))
         cluster.crash(2)
-        cluster.tell(.tell(.kill(order), to: NodeName("n2")), on: 0)
+        cluster.tell(.sendSignal(.kill(order), to: NodeName("n2")), on: 0)
         cluster.run(for: .seconds(2))
-        #expect(cluster.nodes[0].notes == [.killUnanswered(order.run, by: NodeName("n2"))])
+        #expect(cluster.nodes[0].notes == [.killUnacknowledged(order.run, by: NodeName("n2"))])
     }
 
     @Test func `that settle go to everybody once`() {
@@ -321,8 +321,8 @@ import Vocabulary
                 through: Instant(unixMilliseconds: 1_763_702_400_000 + Int64($0 % 3) * 60_000)
             )
         }
-        cluster.tell(.tell(.settled(shards), to: nil), on: 1)
-        cluster.tell(.tell(.triggers, to: nil), on: 1)
+        cluster.tell(.sendSignal(.settled(shards), to: nil), on: 1)
+        cluster.tell(.sendSignal(.triggers, to: nil), on: 1)
         cluster.run(for: .milliseconds(100))
         for index in [0, 2, 3, 4] {
             let settled = cluster.nodes[index].delivered.flatMap { signal -> [SettledShard] in

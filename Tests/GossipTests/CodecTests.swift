@@ -24,7 +24,7 @@ import Vocabulary
         let error = #expect(throws: GossipCodecError.self) {
             try PacketCodec.decode(bytes + [0x80, 0])
         }
-        #expect(error?.problem == .unknownFrame(0x80))
+        #expect(error?.kind == .unknownFrame(0x80))
     }
 
     @Test func `of another wire version are refused with a sentence`() {
@@ -124,15 +124,15 @@ import Vocabulary
         cluster.run(for: .seconds(1))
         let before = cluster.nodes[0].machine.members.first { $0.name == NodeName("n0") }
         guard var lie = before else { return #expect(Bool(false), "n0 does not know itself") }
-        lie.standing.incarnation = .max - 1
-        lie.standing.state = .failed
+        lie.version.incarnation = .max - 1
+        lie.version.state = .failed
         let claim = Frame.statement(Statement(lie, by: NodeName("n1")))
         cluster.tell(.packet([claim], from: cluster.nodes[1].address), on: 0)
         cluster.tell(.flags(.draining), on: 0)
         cluster.run(for: .seconds(1))
         let after = cluster.nodes[1].machine.members.first { $0.name == NodeName("n0") }
         #expect(after?.flags == .draining)
-        #expect(after?.standing == Standing(bootEpoch: 1_001, incarnation: 0, state: .alive))
+        #expect(after?.version == MemberVersion(bootEpoch: 1_001, incarnation: 0, state: .alive))
     }
 
     @Test func `asks another peer within two seconds when the first does not deliver`() {
@@ -195,9 +195,9 @@ enum Samples {
         name: NodeName("web-1"),
         bootEpoch: 1_763_702_400_250,
         position: position,
-        vitals: Vitals(
+        health: PeerHealth(
             load: MemberLoad(running: 3, slots: .max),
-            burden: 8,
+            healthScore: 8,
             rosterDigest: .max,
             wallClock: Instant(unixMilliseconds: 1_763_702_400_252)
         )
@@ -209,7 +209,7 @@ enum Samples {
         httpAddress: "10.0.0.2:7900",
         tags: ["zone": "eu-1", "größe": "klein"],
         flags: .draining,
-        standing: Standing(bootEpoch: 1_763_702_400_251, incarnation: .max, state: .suspect),
+        version: MemberVersion(bootEpoch: 1_763_702_400_251, incarnation: .max, state: .suspect),
         release: "1.0.0",
         zoneData: "2026a"
     )
@@ -245,7 +245,7 @@ enum Samples {
         .ack(.max, from: sender),
         .pingRequest(3, target: NodeName("web-2"), at: PeerAddress("10.0.0.2:7946")),
         .nack(3), .statement(statement), .batch(batch), .have(sender),
-        .want(after: position.revision), .given(batch), .gaveAll(sender),
+        .want(after: position.revision), .requestedBatch(batch), .endOfBatches(sender),
         .signal(9, .kill(kill), from: NodeName("web-1")),
         .signal(0, .settled(settled), from: NodeName("web-1")),
         .signal(0, .passed(settled), from: NodeName("web-1")),
@@ -266,7 +266,7 @@ enum Samples {
     static let sheet = RosterSnapshot(sender: sender, statements: [statement, statement])
     static let chunk = SnapshotChunk(
         position: position,
-        tombFloor: position.revision,
+        tombstoneCutoff: position.revision,
         count: 3,
         isLast: true,
         digest: record.digest,
@@ -280,15 +280,15 @@ enum Samples {
     static let requests: [StreamRequest] = [
         .pushPull(sheet), .pull(after: position.revision), .snapshot(after: nil, base: nil),
         .snapshot(after: record.key, base: nil), .snapshot(after: record.key, base: position),
-        .compare(RosterDigest(sender: sender, statement: statement, marks: [0, .max])),
+        .compare(RosterDigest(sender: sender, statement: statement, hashes: [0, .max])),
         .ping(target: NodeName("web-2")), .audit(.root(record.digest, at: position)),
-        .audit(.marks([])), .audit(.marks([0, 4_095])),
+        .audit(.rowDigests([])), .audit(.rowDigests([0, 4_095])),
     ]
     static let replies: [StreamReply] = [
-        .sheet(sheet), .difference(sheet, wanted: [7]), .batches([batch, batch]), .batches([]),
-        .compacted(floor: position.revision), .chunk(chunk), .busy,
-        .tooLarge(position.revision), .audit(.same), .audit(.elsewhere(position)),
-        .audit(.sums([1, 2, 3])), .audit(.marks([mark, mark], at: position)),
+        .roster(sheet), .difference(sheet, wanted: [7]), .batches([batch, batch]), .batches([]),
+        .compacted(oldest: position.revision), .chunk(chunk), .busy,
+        .tooLarge(position.revision), .audit(.same), .audit(.otherPosition(position)),
+        .audit(.checksums([1, 2, 3])), .audit(.rowDigests([mark, mark], at: position)),
         .pong(sender), .refused("why"),
     ]
 }

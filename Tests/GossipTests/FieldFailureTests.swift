@@ -25,7 +25,7 @@ import Vocabulary
         tags: [String: String] = [:]
     ) -> Frame {
         var member = Simulator.member(NodeName(name), PeerAddress(address), bootEpoch: boot)
-        member.standing.state = state
+        member.version.state = state
         member.tags = tags
         return .statement(Statement(member, by: NodeName(accuser)))
     }
@@ -42,7 +42,7 @@ import Vocabulary
     /// Class: an isolated node never returns, since nobody dials the forgotten.
     @Test func `a member forgotten after three days is still dialled, and taken back`() {
         var tuning = GossipTuning()
-        tuning.failedKept = .seconds(90)
+        tuning.failedRetention = .seconds(90)
         let cluster = Simulator(3, seed: 2, seeds: 1, tuning: tuning)
         cluster.startAll()
         cluster.run(for: .seconds(5))
@@ -92,7 +92,7 @@ import Vocabulary
             )
         )
         for node in cluster.nodes { #expect(node.machine.members.count == 3) }
-        #expect(cluster.nodes[0].machine.gauges.guests == 0)
+        #expect(cluster.nodes[0].machine.gauges.newcomers == 0)
     }
 
     /// Class: rebroadcast storms and queues without bound.
@@ -110,7 +110,7 @@ import Vocabulary
             )
             cluster.tell(.packet([frame], from: stranger), on: 0)
         }
-        #expect(cluster.nodes[0].machine.gauges.rumours <= 5)
+        #expect(cluster.nodes[0].machine.gauges.broadcasts <= 5)
     }
 
     /// Class: what is left is never forgotten, until newcomers cannot take the state in.
@@ -137,7 +137,7 @@ import Vocabulary
         let frame = claim("n9", .alive, by: "n1", tags: tags)
         cluster.tell(.packet([frame], from: stranger), on: 0)
         cluster.run(for: .milliseconds(300))
-        #expect(cluster.nodes[0].machine.gauges.rumours == 0)
+        #expect(cluster.nodes[0].machine.gauges.broadcasts == 0)
         cluster.run(for: .seconds(3))
         #expect(cluster.nodes[2].machine.members.contains { $0.name == NodeName("n9") })
         #expect(cluster.violations.isEmpty)
@@ -177,9 +177,9 @@ import Vocabulary
             cluster.add(NodeName("n1"), at: PeerAddress("10.0.2.1:7946"), bootEpoch: epoch)
             cluster.start(4)
             cluster.run(for: .seconds(10))
-            let before = cluster.live.map { $0.machine.members.map(\.standing) }
+            let before = cluster.live.map { $0.machine.members.map(\.version) }
             cluster.run(for: .seconds(20))
-            #expect(cluster.live.map { $0.machine.members.map(\.standing) } == before)
+            #expect(cluster.live.map { $0.machine.members.map(\.version) } == before)
             let notes = cluster.nodes[1].notes + cluster.nodes[4].notes
             #expect(notes.contains { if case .nameTaken = $0 { true } else { false } })
             // The copy ends; the name goes back to the one that is left.
@@ -235,10 +235,10 @@ import Vocabulary
                 name: accuser.name,
                 bootEpoch: accuser.bootEpoch,
                 position: .start,
-                vitals: Vitals(burden: burden)
+                health: PeerHealth(healthScore: burden)
             )
             var accused = cluster.member(3, seenBy: 0)
-            accused?.standing.state = .suspect
+            accused?.version.state = .suspect
             guard let accused else { return nil }
             let frames = [
                 Frame.ping(1, target: NodeName("n0"), from: sender),

@@ -9,13 +9,13 @@ import Vocabulary
     private let name = NodeName("n1")
     private var roster = Roster(tuning: GossipTuning())
 
-    private var isHearsay: Bool? { roster[name]?.member.isHearsay }
+    private var isHearsay: Bool? { roster[name]?.member.isKnownIndirectly }
 
     private mutating func tell(life: UInt64, incarnation: UInt32) {
-        let standing = Standing(bootEpoch: life, incarnation: incarnation, state: .alive)
-        let member = Member(name: name, role: .node, address: PeerAddress("a"), standing: standing)
+        let standing = MemberVersion(bootEpoch: life, incarnation: incarnation, state: .alive)
+        let member = Member(name: name, role: .node, address: PeerAddress("a"), version: standing)
         let statement = Statement(member, by: NodeName("n2"))
-        _ = roster.weigh(statement, at: MonotonicInstant(sinceBoot: .seconds(1)))
+        _ = roster.merge(statement, at: MonotonicInstant(sinceBoot: .seconds(1)))
     }
 
     @Test mutating func `each life of a member is hearsay until its first sign`() {
@@ -23,7 +23,7 @@ import Vocabulary
             tell(life: life, incarnation: 0)
             tell(life: life, incarnation: 1)
             #expect(isHearsay == true)
-            roster.recordSignOfLife(Sender(name: name, bootEpoch: life, position: .start))
+            roster.recordStatus(Sender(name: name, bootEpoch: life, position: .start))
             tell(life: life, incarnation: 2)
             #expect(isHearsay == false)
         }

@@ -14,7 +14,7 @@ import Vocabulary
                         name: NodeName("\(role)-\(state)"),
                         role: role,
                         address: PeerAddress("127.0.0.1:1"),
-                        standing: Standing(bootEpoch: 1, incarnation: 0, state: state)
+                        version: MemberVersion(bootEpoch: 1, incarnation: 0, state: state)
                     )
                 )
             }

@@ -21,7 +21,7 @@ private struct Publisher {
 
     init() {
         var tuning = tuning
-        tuning.knocks = false
+        tuning.probesNewcomers = false
         machine = GossipMachine(
             me: Simulator.member(NodeName("me"), PeerAddress("10.0.0.0:1"), bootEpoch: 5),
             contacts: [],

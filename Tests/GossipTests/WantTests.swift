@@ -75,18 +75,18 @@ import Vocabulary
         cluster.run(for: .seconds(3))
         for round in 0..<40 { cluster.commitSilently(body: round == 30 ? 2_000 : 300) }
         let log = try #require(cluster.store.changes(after: .zero, limit: 100))
-        let packets = cluster.nodes[0].machine.gift(of: log)
+        let packets = cluster.nodes[0].machine.responsePackets(of: log)
         #expect(packets.count > 2)
         for packet in packets {
             #expect(PacketCodec.encode(packet).count <= GossipTuning().packetLimit)
         }
         var given: [ChangeBatch] = []
-        for case .given(let batch) in packets.joined() { given.append(batch) }
+        for case .requestedBatch(let batch) in packets.joined() { given.append(batch) }
         // The one that fits no packet ends it: what comes after does not follow.
         #expect(given == Array(log[..<30]))
-        let ends = packets.map { if case .gaveAll? = $0.last { true } else { false } }
+        let ends = packets.map { if case .endOfBatches? = $0.last { true } else { false } }
         #expect(ends == Array(repeating: false, count: packets.count - 1) + [true])
-        let nothing = cluster.nodes[0].machine.gift(of: [])
+        let nothing = cluster.nodes[0].machine.responsePackets(of: [])
         #expect(nothing.count == 1)
     }
 
@@ -101,8 +101,8 @@ import Vocabulary
         #expect(asked.want == machine.position.revision)
         #expect(asked.from == peer.address)
         let sender = Sender(name: peer.name, bootEpoch: peer.bootEpoch, position: head)
-        let packets = next.map { ReceivedPacket([.given($0)], from: peer.address) }
-        let end = ReceivedPacket([.gaveAll(sender)], from: peer.address)
+        let packets = next.map { ReceivedPacket([.requestedBatch($0)], from: peer.address) }
+        let end = ReceivedPacket([.endOfBatches(sender)], from: peer.address)
         let actions = machine.handle(.packets(packets + [end]), at: now)
         // All of it in one transaction.
         #expect(applied(actions) == next)
@@ -147,7 +147,7 @@ import Vocabulary
             bootEpoch: source.bootEpoch,
             position: machine.position
         )
-        _ = machine.handle(.packet([.gaveAll(sender)], from: source.address), at: now)
+        _ = machine.handle(.packet([.endOfBatches(sender)], from: source.address), at: now)
         let began = now
         let other = question(of: &machine, &now)
         #expect(other.want != nil)

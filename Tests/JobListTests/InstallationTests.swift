@@ -188,7 +188,7 @@ import Vocabulary
             // With a digest made to fit, the rows' own digests and order are all that is left.
             let forged = SnapshotChunk(
                 position: damaged.position,
-                tombFloor: damaged.tombFloor,
+                tombstoneCutoff: damaged.tombstoneCutoff,
                 count: damaged.count + 1,
                 isLast: false,
                 digest: damaged.digest,

@@ -59,7 +59,7 @@ struct `Members as a master tells of them` {
         let snapshot = await MemberSnapshot(yard.master.parts)
         var unheard = try #require(yard.master.parts.gossip.members.first { $0.name.text == "n1" })
         unheard.position = .start
-        unheard.isHearsay = true
+        unheard.isKnownIndirectly = true
         #expect(snapshot.troubles(of: unheard).isEmpty)
         let findings = FleetFindings.of(unheard, clockOffset: nil, lag: snapshot.lag(of: unheard))
         #expect(findings.contains(.ok(.replica, "it has not told of its list yet")))

@@ -17,7 +17,7 @@ import Vocabulary
             name: NodeName(name),
             role: .node,
             address: PeerAddress("10.0.0.1:8473"),
-            standing: Standing(bootEpoch: 1, incarnation: 0, state: state),
+            version: MemberVersion(bootEpoch: 1, incarnation: 0, state: state),
             release: release,
             zoneData: "2026a"
         )

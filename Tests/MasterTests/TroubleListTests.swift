@@ -167,12 +167,12 @@ import Vocabulary
 
             await desk.done("incident ack \(try #require(shown.first).text("id"))")
             #expect(await desk.done("status").output.contains("has it"))
-            let standing = Standing(bootEpoch: 1, incarnation: 0, state: .alive)
+            let standing = MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
             let node = Member(
                 name: NodeName("n1"),
                 role: .node,
                 address: PeerAddress(""),
-                standing: standing
+                version: standing
             )
             watch.see([node], at: .epoch)
             for _ in 0..<15 { watch.see([], at: Instant(unixSeconds: 4_000_000_000)) }
@@ -187,7 +187,7 @@ import Vocabulary
         try await Desk.with { desk in
             let node = try await desk.yard.open("n1")
             await node.gossip.start()
-            await node.gossip.setFlags(.runnerSilent)
+            await node.gossip.setFlags(.runnerUnresponsive)
             try await requireEventually { await kinds(desk) == ["runner-silent n1"] }
             let parts = desk.yard.master.parts
             for _ in 0..<15 { parts.nodeWatch.see(parts.gossip.members, at: .epoch) }
@@ -224,7 +224,7 @@ import Vocabulary
         try await Desk.with { desk in
             let node = try await desk.yard.open("n1")
             await node.gossip.start()
-            await node.gossip.setFlags(.endsLate)
+            await node.gossip.setFlags(.resultsDelayed)
             try await requireEventually { await kinds(desk).contains("ends-late n1") }
             await node.gossip.leave()
         }

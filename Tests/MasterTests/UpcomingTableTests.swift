@@ -35,13 +35,13 @@ import Vocabulary
     }
 
     @Test func `are known by whom they admit and by their time zone`() {
-        func terms(_ room: String, zone: String = "UTC") -> JobNeeds {
+        func terms(_ room: String, zone: String = "UTC") -> JobRequirements {
             var spec = JobSpec(task: .shell(ShellTask(command: "")), schedule: "@daily")
             spec.selector.tags = room.isEmpty ? [:] : ["room": room]
             spec.timeZone = zone
-            return JobNeeds(of: spec)
+            return JobRequirements(of: spec)
         }
-        func isOfCellar(_ needs: JobNeeds) -> Bool { needs.terms.tags["room"] == "cellar" }
+        func isOfCellar(_ needs: JobRequirements) -> Bool { needs.terms.tags["room"] == "cellar" }
         var table = UpcomingTable()
         table.put("b", due: nil, hasCalendar: false, terms: terms("cellar", zone: "Asia/Tokyo"))
         table.put("a", due: at(1), hasCalendar: false, terms: terms("cellar"))
@@ -64,8 +64,8 @@ import Vocabulary
     @Test func `need more of a node if their task can say that it had nothing to do`() {
         var skipping = ShellTask(command: "")
         skipping.skipCodes = [99]
-        let plain = JobNeeds(of: JobSpec(task: .shell(ShellTask(command: ""))))
-        #expect(JobNeeds(of: JobSpec(task: .shell(skipping))) != plain)
+        let plain = JobRequirements(of: JobSpec(task: .shell(ShellTask(command: ""))))
+        #expect(JobRequirements(of: JobSpec(task: .shell(skipping))) != plain)
     }
 
     @Test func `are not told of once their time has passed or is in doubt`() {

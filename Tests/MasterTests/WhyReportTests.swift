@@ -429,7 +429,7 @@ import Vocabulary
             role: .node,
             address: PeerAddress("127.0.0.1:1"),
             tags: ["gpu": "1"],
-            standing: Standing(bootEpoch: 1, incarnation: 0, state: .alive)
+            version: MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
         )
         change(&member)
         return member
@@ -461,7 +461,7 @@ import Vocabulary
                 == "n1 has release \(release), and the job needs \(needed)"
         )
         let isMet = members.map {
-            JobNeeds(of: spec).areMet(byOneOf: [Candidate(name: $0.name)], among: members)
+            JobRequirements(of: spec).areMet(byOneOf: [Candidate(name: $0.name)], among: members)
         }
         #expect(isMet == [false, true])
         let plain = JobSpec(task: .shell(ShellTask(command: "true")))
@@ -474,7 +474,7 @@ import Vocabulary
         spec.selector.tags = ["gpu": "1"]
         let members = [
             member("n1"), member("n2") { $0.flags = .draining },
-            member("n3") { $0.tags = [:] }, member("n4") { $0.standing.state = .failed },
+            member("n3") { $0.tags = [:] }, member("n4") { $0.version.state = .failed },
             member("n5"), member("m1") { $0.role = .master },
         ]
         let placement = Placement(of: job, spec, among: members)

@@ -76,12 +76,12 @@ import Vocabulary
         }
         defer { for server in servers { server.stop() } }
         let members = zip(2..., servers).map { number, server in
-            let standing = Standing(bootEpoch: 1, incarnation: 0, state: .alive)
+            let standing = MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
             var member = Member(
                 name: NodeName("n\(number)"),
                 role: .node,
                 address: PeerAddress(""),
-                standing: standing
+                version: standing
             )
             member.httpAddress = "127.0.0.1:\(server.port)"
             return member

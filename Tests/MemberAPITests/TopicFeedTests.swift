@@ -110,7 +110,7 @@ import Vocabulary
             name: NodeName("n1"),
             role: .node,
             address: PeerAddress("127.0.0.1:1"),
-            standing: Standing(bootEpoch: 1, incarnation: 1, state: .alive)
+            version: MemberVersion(bootEpoch: 1, incarnation: 1, state: .alive)
         )
         let events = try await follow("nodes", members: [node]) { words($0).count == 1 }
         #expect(words(events) == ["node n1 alive"])
@@ -140,7 +140,7 @@ import Vocabulary
             name: NodeName("n1"),
             role: .node,
             address: PeerAddress("127.0.0.1:1"),
-            standing: Standing(bootEpoch: 1, incarnation: 1, state: .alive)
+            version: MemberVersion(bootEpoch: 1, incarnation: 1, state: .alive)
         )
         let gone = "\(Instant(unixMilliseconds: 1_700_000_000_123))"
         node.tags = [
@@ -176,7 +176,7 @@ import Vocabulary
             name: NodeName("n3"),
             role: .node,
             address: PeerAddress("127.0.0.1:1"),
-            standing: Standing(bootEpoch: 1, incarnation: 1, state: .alive),
+            version: MemberVersion(bootEpoch: 1, incarnation: 1, state: .alive),
             release: "0.1.0"
         )
         let refused = await #expect(throws: Problem.self) {
@@ -188,7 +188,7 @@ import Vocabulary
         node.release = rotaVersion
         _ = try await follow("runs", members: [node]) { !$0.isEmpty }
         node.release = "0.1.0"
-        node.standing.state = .left
+        node.version.state = .left
         _ = try await follow("runs", members: [node]) { !$0.isEmpty }
     }
 

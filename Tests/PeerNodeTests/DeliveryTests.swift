@@ -148,7 +148,7 @@ final class `The pulse of a runner`: Sendable {
                 name: NodeName("n\(index)"),
                 role: .node,
                 address: PeerAddress("127.0.0.1:1"),
-                standing: Standing(bootEpoch: 1, incarnation: 0, state: .alive)
+                version: MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
             )
         }
         var askedCount = 0

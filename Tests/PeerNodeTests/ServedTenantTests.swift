@@ -30,7 +30,7 @@ import Vocabulary
                 name: NodeName(name),
                 role: name.hasPrefix("m") ? .master : .node,
                 address: PeerAddress("127.0.0.1:1"),
-                standing: Standing(bootEpoch: 1, incarnation: 0, state: state)
+                version: MemberVersion(bootEpoch: 1, incarnation: 0, state: state)
             )
             member.httpAddress = "127.0.0.1:1"
             member.tags[ServedTenants.tag] = tenants

@@ -51,7 +51,7 @@ package struct InstallProgress: Equatable, Sendable {
         guard chunk.isLast || key != nil else { throw .refused("a chunk without rows") }
         base = start
         goal = max(goal, chunk.position.revision)
-        tombFloor = max(tombFloor, chunk.tombFloor)
+        tombFloor = max(tombFloor, chunk.tombstoneCutoff)
         lastKey = key ?? lastKey
         isListed = chunk.isLast
         count += chunk.count
@@ -97,7 +97,7 @@ extension SnapshotChunk {
         for record in records { RowForm.append(record, to: &rows) }
         self.init(
             position: position,
-            tombFloor: tombFloor,
+            tombstoneCutoff: tombFloor,
             count: records.count,
             isLast: isLast,
             digest: Hashing.digest(rows),

@@ -141,7 +141,7 @@ extension Replica {
             }
             let chunk = SnapshotChunk(
                 position: meta.position,
-                tombFloor: meta.tombFloor,
+                tombstoneCutoff: meta.tombFloor,
                 count: count,
                 // Only an empty chunk marks the end, even if this one has the last rows.
                 isLast: count == 0,

@@ -210,7 +210,7 @@ package actor UpcomingJobs {
             record.key.name,
             due: due,
             hasCalendar: job.spec.rules.calendar != nil,
-            terms: JobNeeds(of: job.spec, in: record.key.tenant)
+            terms: JobRequirements(of: job.spec, in: record.key.tenant)
         )
         return isRead
     }

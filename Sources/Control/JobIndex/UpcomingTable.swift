@@ -37,8 +37,8 @@ package struct UpcomingTable: Sendable {
     private var vacant: [Int32] = []
     private var heap: [Entry] = []
     /// The distinct requirements that jobs have of nodes; many jobs share the same few.
-    private var terms: [JobNeeds] = []
-    private var termPlaces: [JobNeeds: Int32] = [:]
+    private var terms: [JobRequirements] = []
+    private var termPlaces: [JobRequirements: Int32] = [:]
 
     /// How many jobs there are, those that are never due included.
     package var count: Int { places.count }
@@ -48,7 +48,7 @@ package struct UpcomingTable: Sendable {
         _ name: String,
         due: Instant?,
         hasCalendar: Bool,
-        terms: JobNeeds? = nil
+        terms: JobRequirements? = nil
     ) {
         var slot = Slot(name: name, due: due, hasCalendar: hasCalendar)
         slot.terms = terms.map { number(of: $0) } ?? -1
@@ -81,7 +81,7 @@ package struct UpcomingTable: Sendable {
     /// The sorted names of the jobs whose requirements satisfy `isWanted`.
     ///
     /// - Complexity: O(jobs), and one call of `isWanted` per distinct set of requirements.
-    package func names(where isWanted: (JobNeeds) -> Bool) -> [String] {
+    package func names(where isWanted: (JobRequirements) -> Bool) -> [String] {
         let wanted = terms.map(isWanted)
         guard wanted.contains(true) else { return [] }
         return slots.filter { $0.terms >= 0 && !$0.name.isEmpty && wanted[Int($0.terms)] }
@@ -96,7 +96,7 @@ package struct UpcomingTable: Sendable {
         return Set(used.map { terms[Int($0)].terms.zone }).subtracting([""])
     }
 
-    private mutating func number(of wanted: JobNeeds) -> Int32 {
+    private mutating func number(of wanted: JobRequirements) -> Int32 {
         if let known = termPlaces[wanted] { return known }
         if terms.count > 2 * slots.count + 64 { forgetTerms() }
         let place = Int32(terms.count)

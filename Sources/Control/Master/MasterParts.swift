@@ -65,7 +65,7 @@ struct MasterParts: Sendable {
     func listedMembers() async -> [Member] {
         var listed: [Member] = []
         for member in gossip.members where await !replica.hasRemoved(member) {
-            if !member.isForgotten { listed.append(member) }
+            if !member.isHidden { listed.append(member) }
         }
         return listed.sorted { $0.name < $1.name }
     }

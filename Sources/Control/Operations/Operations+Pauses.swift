@@ -178,7 +178,7 @@ extension Operations {
         guard start <= clock.now.advanced(by: .seconds(366 * 86_400)) else {
             throw .field("from", Refusals.starts.plannedTooFar(start))
         }
-        let outdated = fleet.lacking(.plannedQuiet)
+        let outdated = fleet.lacking(.scheduledPauses)
         guard outdated.isEmpty else {
             throw Refusals.edits.releaseLacksFeature(subject, "a later beginning", outdated, "read")
         }

@@ -95,7 +95,7 @@ extension Operations {
 
     /// Rejects `quotas` that a member of release 0.2.0 would ignore.
     private func requireQuotaSupport(to quotas: [Quota: Int]) throws(Problem) {
-        let outdated = fleet.lacking(.laterQuotas)
+        let outdated = fleet.lacking(.extendedQuotas)
         guard !outdated.isEmpty,
             let quota = Set(quotas.keys).subtracting(Quota.earliest).map(\.rawValue).min()
         else { return }

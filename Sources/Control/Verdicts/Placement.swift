@@ -38,7 +38,7 @@ package struct Placement: Equatable, Sendable {
         let alive = nodes.filter { $0.state == .alive }.map { Candidate($0) }
         let order = Eligibility.order(of: alive, for: spec, tenant: tenant, in: shard)
         let gone = nodes.filter { $0.state != .alive }.sorted { $0.name < $1.name }
-        let outdated = JobNeeds(of: spec, in: tenant).outdated(among: nodes)
+        let outdated = JobRequirements(of: spec, in: tenant).outdated(among: nodes)
         let present = order.map {
             Place(node: $0.name, obstacle: $0.obstacle?.reason ?? outdated[$0.name])
         }

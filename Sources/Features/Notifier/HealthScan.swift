@@ -11,7 +11,7 @@ struct HealthScan {
     static let page = 400
 
     /// The flags that every node reports while the store is unavailable.
-    private static let storeOutageFlags: MemberFlags = [.sessionLost, .endsLate, .stale]
+    private static let storeOutageFlags: MemberFlags = [.sessionLost, .resultsDelayed, .stale]
     /// The number of scans to wait after a store outage before alerting on a node.
     private static let reconnection = 5
 
@@ -239,7 +239,7 @@ extension Member {
             return state == .failed ? [(.nodeDown, words())] : []
         }
         var troubles: [(kind: Incident.Kind, reason: Reason)] = []
-        if flags[.runnerSilent] {
+        if flags[.runnerUnresponsive] {
             troubles.append((.runnerSilent, Reasons.obstacles.nodeRunnerSilent()))
         }
         if flags[.sessionLost] {
@@ -247,8 +247,8 @@ extension Member {
         }
         if flags[.stale] { troubles.append((.listDiverged, Reasons.obstacles.listTooOld())) }
         if flags[.diskFull] { troubles.append((.diskFull, Reasons.incidents.diskFull())) }
-        if flags[.clockOff] { troubles.append((.clockOff, Reasons.incidents.leftTheRace())) }
-        if flags[.endsLate] { troubles.append((.endsLate, Reasons.incidents.endsLate())) }
+        if flags[.clockSkewed] { troubles.append((.clockOff, Reasons.incidents.leftTheRace())) }
+        if flags[.resultsDelayed] { troubles.append((.endsLate, Reasons.incidents.endsLate())) }
         return troubles
     }
 }

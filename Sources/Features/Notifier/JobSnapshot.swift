@@ -107,7 +107,7 @@ extension Member {
     fileprivate var blockingIncidentKind: Incident.Kind? {
         switch state {
         case .failed, .suspect: .nodeDown
-        case .alive: flags[.runnerSilent] ? .runnerSilent : nil
+        case .alive: flags[.runnerUnresponsive] ? .runnerSilent : nil
         case .left: nil
         }
     }

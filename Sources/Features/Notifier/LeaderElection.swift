@@ -73,11 +73,11 @@ struct LeaderElection {
         }
         let ranked = nodes.map { node in
             let hash = Hashing.digest(Array(node.name.text.utf8))
-            return (order: (node.flags[.clockOff] ? 1 : 0, hash), node: node)
+            return (order: (node.flags[.clockSkewed] ? 1 : 0, hash), node: node)
         }
         .sorted { $0.order < $1.order }.map(\.node)
         first = Array(ranked.sorted { $0.unfitness < $1.unfitness }.prefix(Self.count))
-        isFirstOld = !Array(ranked.prefix(1)).lacking(.troubleKinds).isEmpty
+        isFirstOld = !Array(ranked.prefix(1)).lacking(.incidentKinds).isEmpty
         // Ignore sessions: they expire one by one in an outage, and each new deputy would alert.
         let able = ranked.filter(\.canTellOfStore)
         deputy = (able.first { !$0.declinesLeadership } ?? able.first)?.name
@@ -138,12 +138,12 @@ struct LeaderElection {
 extension Member {
     /// How unsuitable the node is as the notifier; above 0, it leads only if no fitter node can.
     fileprivate var unfitness: Int {
-        !flags.isDisjoint(with: [.runnerSilent, .sessionLost]) ? 2 : declinesLeadership ? 1 : 0
+        !flags.isDisjoint(with: [.runnerUnresponsive, .sessionLost]) ? 2 : declinesLeadership ? 1 : 0
     }
 
     fileprivate var declinesLeadership: Bool { tags["courier"] == "no" }
 
     fileprivate var canTellOfStore: Bool {
-        !flags[.runnerSilent] && [self].lacking(.troubleKinds).isEmpty
+        !flags[.runnerUnresponsive] && [self].lacking(.incidentKinds).isEmpty
     }
 }

@@ -73,7 +73,7 @@ private final class Mutexed: Sendable {
                 name: NodeName(name),
                 role: .node,
                 address: PeerAddress(address),
-                standing: Standing(bootEpoch: 1, incarnation: 0, state: .alive)
+                version: MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
             ),
             by: NodeName(name)
         )

@@ -104,13 +104,13 @@ import Vocabulary
             revision: Revision(epoch: .max, sequence: .max),
             digest: Digest(high: .max, low: .max)
         )
-        let vitals = Vitals(
+        let vitals = PeerHealth(
             load: MemberLoad(running: .max, slots: .max),
-            burden: 8,
+            healthScore: 8,
             rosterDigest: .max,
             wallClock: Instant(rfc3339: "9999-12-31T23:59:59Z")
         )
-        let answerer = Sender(name: longest, bootEpoch: 1 << 61, position: far, vitals: vitals)
+        let answerer = Sender(name: longest, bootEpoch: 1 << 61, position: far, health: vitals)
         let answer = PacketCodec.encode([.ack(.max, from: answerer)])
         #expect(answer.count <= PacketFilter.questionLength)
 
@@ -137,7 +137,7 @@ import Vocabulary
                     name: NodeName("b"),
                     role: .node,
                     address: PeerAddress("10.0.0.1:7946"),
-                    standing: Standing(bootEpoch: 1, incarnation: 0, state: .alive)
+                    version: MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
                 ),
                 by: NodeName("a")
             )

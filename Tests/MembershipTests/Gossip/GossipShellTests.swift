@@ -83,7 +83,7 @@ struct `A gossip shell` {
         for name in ["a", "b", "stopped", "dead"] {
             try await yard.start(name) {
                 $0.tuning.probeInterval = .milliseconds(300)
-                $0.tuning.stopPatience = .seconds(60)
+                $0.tuning.suspendedGrace = .seconds(60)
             }
         }
         let peers = yard.peers

@@ -13,7 +13,7 @@ import Vocabulary
                 name: NodeName(name),
                 role: .node,
                 address: PeerAddress("10.0.0.1:7900"),
-                standing: Standing(bootEpoch: 1, incarnation: 0, state: .alive)
+                version: MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
             )
         }
         let terms = Eligibility.Terms(of: JobSpec(task: .shell(ShellTask(command: "true"))))

@@ -16,7 +16,7 @@ import Vocabulary
             name: NodeName(name),
             role: role,
             address: PeerAddress("127.0.0.1:1"),
-            standing: Standing(bootEpoch: 1, incarnation: 0, state: state)
+            version: MemberVersion(bootEpoch: 1, incarnation: 0, state: state)
         )
         member.clockOffset = .seconds(3)
         member.roundTrip = .seconds(2)

@@ -75,12 +75,12 @@ final class NotifierFixture {
     }
 
     static func member(_ name: String, _ role: MemberRole = .node) -> Member {
-        let standing = Standing(bootEpoch: 1, incarnation: 0, state: .alive)
+        let standing = MemberVersion(bootEpoch: 1, incarnation: 0, state: .alive)
         return Member(
             name: NodeName(name),
             role: role,
             address: PeerAddress(""),
-            standing: standing
+            version: standing
         )
     }
 

@@ -51,13 +51,13 @@ import Vocabulary
         fixture.end(.failed, of: "a")
         fixture.pass(seconds: 10)
         fixture.stalled = [fixture.notifier]
-        fixture.members[other].standing.state = .failed
+        fixture.members[other].version.state = .failed
         fixture.pass(seconds: 20)
         #expect(fixture.notifier == closed)
         fixture.end(.failed, of: "b")
         fixture.pass(seconds: 10)
         fixture.stalled = []
-        fixture.members[other].standing.state = .alive
+        fixture.members[other].version.state = .alive
         fixture.pass(seconds: 8)
         #expect(fixture.arrived.map(\.message.alert?.subject) == ["a", "b"])
     }
@@ -211,7 +211,7 @@ import Vocabulary
         fixture.pass(seconds: 10)
         #expect(![first, ""].contains(fixture.notifier))
         fixture.stalled = [fixture.notifier]
-        fixture.members[1 - place].standing.state = .failed
+        fixture.members[1 - place].version.state = .failed
         fixture.pass(seconds: 20)
         #expect(fixture.notifier == first)
     }
@@ -283,7 +283,7 @@ import Vocabulary
         let kinds: Value = ["session-lost", "ends-late", "list-diverged"]
         let fixture = NotifierFixture(nodes: 2, policy: ["when": kinds])
         for seconds in [6, 60] {
-            fixture.members[1].flags = [.sessionLost, .endsLate, .stale]
+            fixture.members[1].flags = [.sessionLost, .resultsDelayed, .stale]
             fixture.pass(seconds: seconds)
             fixture.members[1].flags = []
             fixture.pass(seconds: 200)
@@ -437,7 +437,7 @@ import Vocabulary
         fixture.stalled = ["n2"]
         fixture.pass(seconds: 1)
         fixture.stalled = []
-        fixture.members[0].flags = .runnerSilent
+        fixture.members[0].flags = .runnerUnresponsive
         fixture.pass(seconds: 120)
         #expect(Set(fixture.incidents.map(\.topic.kind)) == [.runnerSilent, .noNode])
         #expect(fixture.requests.map(\.title) == ["RUNNER SILENT n1: its runner does not answer"])
@@ -547,7 +547,7 @@ import Vocabulary
     {
         let fixture = NotifierFixture(nodes: 2, policy: nil)
         fixture.stalled = ["n2"]
-        fixture.members[1].standing.state = .failed
+        fixture.members[1].version.state = .failed
         fixture.pass(seconds: 5)
         fixture.members.removeLast()
         fixture.pass(seconds: 300)

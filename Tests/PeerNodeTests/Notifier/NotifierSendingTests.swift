@@ -172,10 +172,10 @@ import Vocabulary
         let fixture = NotifierFixture(nodes: 2, policy: ["when": ["lost", "node-down"]])
         fixture.stalled = ["n2"]
         fixture.pass(seconds: 10)
-        fixture.members[1].standing.state = .failed
+        fixture.members[1].version.state = .failed
         fixture.end(.lost)
         fixture.pass(seconds: 6)
-        fixture.members[1].standing.state = .alive
+        fixture.members[1].version.state = .alive
         fixture.pass(seconds: 3)
         fixture.end(.succeeded)
         fixture.pass(seconds: 120)
@@ -189,7 +189,7 @@ import Vocabulary
         silence.until = fixture.now.advanced(by: .seconds(3_600))
         fixture.silences = [silence]
         fixture.stalled = ["n2"]
-        fixture.members[1].standing.state = .failed
+        fixture.members[1].version.state = .failed
         fixture.end(.lost)
         fixture.pass(seconds: 30)
         #expect(fixture.arrived.map(\.message.alert?.kind) == [.lost])
@@ -463,14 +463,14 @@ import Vocabulary
         fixture.stalled = ["n2"]
         for number in 0..<12 { fixture.end(.lost, of: "job\(number)") }
         fixture.pass(seconds: 5)
-        fixture.members[1].standing.state = .failed
+        fixture.members[1].version.state = .failed
         fixture.pass(seconds: 300)
         #expect(
             fixture.arrived.map(\.message.alert?.kind) == [.nodeDown]
                 && fixture.incidents.count == 13
         )
         for number in 1..<12 { fixture.end(.succeeded, of: "job\(number)") }
-        fixture.members[1].standing.state = .alive
+        fixture.members[1].version.state = .alive
         fixture.pass(seconds: 100)
         #expect(
             fixture.arrived.dropFirst().map { $0.title.prefix(9) } == ["RECOVERED", "LOST job0"]
@@ -481,7 +481,7 @@ import Vocabulary
         let fixture = NotifierFixture(nodes: 2, policy: nil)
         fixture.stalled = ["n2"]
         for state in [MemberState.failed, .alive] {
-            fixture.members[1].standing.state = state
+            fixture.members[1].version.state = state
             fixture.pass(seconds: 5)
         }
         let key = ObjectKey(tenant: "default", kind: .policy, name: "ops")
@@ -495,9 +495,9 @@ import Vocabulary
     func `by a node that only starts again`(seconds: Int) {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "node-down"])
         fixture.stalled = ["n2"]
-        fixture.members[1].standing.state = .failed
+        fixture.members[1].version.state = .failed
         fixture.pass(seconds: seconds)
-        fixture.members[1].standing.state = .alive
+        fixture.members[1].version.state = .alive
         fixture.pass(seconds: 120)
         #expect(fixture.arrived.count == (seconds < 10 ? 0 : 2))
     }
@@ -552,9 +552,9 @@ import Vocabulary
     @Test func `by a node that was removed`() {
         let fixture = NotifierFixture(nodes: 2, policy: ["when": "node-down", "repeat": "10s"])
         fixture.stalled = ["n2"]
-        fixture.members[1].standing.state = .failed
+        fixture.members[1].version.state = .failed
         fixture.pass(seconds: 15)
-        fixture.members[1].standing.state = .left
+        fixture.members[1].version.state = .left
         fixture.pass(seconds: 3)
         #expect(fixture.arrived.map(\.title).dropFirst() == ["CLOSED n2 (was NODE DOWN)"])
     }

@@ -11,7 +11,7 @@ enum PolicyOffer {
     /// Returns the incident kinds for a new policy; a master of 0.2.0 supports fewer.
     static func kinds(_ session: Session) async throws(Failure) -> [Incident.Kind] {
         let release = Release(try await session.api.get(Endpoints.release()).version)
-        let isOld = release.map { $0 < ClusterFeature.troubleKinds.since } == true
+        let isOld = release.map { $0 < ClusterFeature.incidentKinds.since } == true
         return isOld ? Incident.Kind.earliest + [.nodeDown, .storeTrouble] : Incident.Kind.standard
     }
 

@@ -17,7 +17,7 @@ extension LeaseStore {
         let profiles = try await profiles(of: Set(unheard.map(\.id)))
         return unheard.map { session in
             var node = members.first { $0.name == session.node.name } ?? Member(session.node)
-            node.standing.state = .suspect
+            node.version.state = .suspect
             if let profile = profiles[session.id] {
                 node.tags = profile.tags
                 node.flags[.draining] = profile.isDraining
@@ -34,7 +34,7 @@ extension LeaseStore {
         var byName = Dictionary(members.map { ($0.name, $0) }) { $1 }
         for var node in try await unheardNodes(besides: members)
         where byName[node.name]?.state ?? .left == .left {
-            node.standing.state = state
+            node.version.state = state
             byName[node.name] = node
         }
         return byName.values.sorted { $0.name < $1.name }
@@ -48,8 +48,8 @@ extension Member {
             role: .node,
             address: PeerAddress(""),
             httpAddress: node.address,
-            standing: Standing(bootEpoch: 0, incarnation: 0, state: .suspect)
+            version: MemberVersion(bootEpoch: 0, incarnation: 0, state: .suspect)
         )
-        isHearsay = true
+        isKnownIndirectly = true
     }
 }

@@ -33,7 +33,7 @@ struct GossipFleet: Fleet {
         await gossip.send(.kill(order), to: node)
     }
 
-    func announceMessage() async { await gossip.send(.post, to: nil) }
+    func announceMessage() async { await gossip.send(.notifier, to: nil) }
 
     func tell(_ hint: TimerHint) async { await gossip.send(.timers(hint), to: nil) }
     func tellOfStarts() async { await gossip.send(.triggers, to: nil) }

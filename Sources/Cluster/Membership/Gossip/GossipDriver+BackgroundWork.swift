@@ -79,7 +79,7 @@ extension GossipDriver {
     private func outcome(
         of result: Result<ApplyOutcome, ReplicaError>,
         at position: Position
-    ) -> ListOutcome {
+    ) -> ReplicaApplyResult {
         do throws(ReplicaError) {
             switch try result.get() {
             case .applied(let position): return .applied(position)
@@ -113,7 +113,7 @@ extension GossipDriver {
                 }
                 // One of a name's addresses may be our own.
                 guard !isOwn(reply) else { continue }
-                return handle(.answered(number, believable(reply, from: address)))
+                return handle(.responded(number, believable(reply, from: address)))
             } catch {
                 countFault(error, with: peer.text)
             }
@@ -124,7 +124,7 @@ extension GossipDriver {
     private func isOwn(_ reply: StreamReply) -> Bool {
         let theirs: Sender
         switch reply {
-        case .sheet(let sheet), .difference(let sheet, wanted: _): theirs = sheet.sender
+        case .roster(let sheet), .difference(let sheet, wanted: _): theirs = sheet.sender
         case _: return false
         }
         return theirs.name == settings.name && theirs.bootEpoch == sender.bootEpoch
@@ -132,14 +132,14 @@ extension GossipDriver {
 
     private func believable(_ reply: StreamReply, from address: SocketAddress) -> StreamReply {
         switch reply {
-        case .sheet(let sheet): .sheet(believable(sheet, from: address))
+        case .roster(let sheet): .roster(believable(sheet, from: address))
         case .difference(let sheet, let wanted):
             .difference(believable(sheet, from: address), wanted: wanted)
         case _: reply
         }
     }
 
-    /// Returns `sheet` without members whose addresses cannot be reached from other hosts.
+    /// Returns `roster` without members whose addresses cannot be reached from other hosts.
     func believable(_ sheet: RosterSnapshot, from address: SocketAddress?) -> RosterSnapshot {
         guard let address else { return sheet }
         let said = PacketFilter.believable(sheet, from: address)

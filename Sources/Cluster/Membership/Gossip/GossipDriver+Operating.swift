@@ -17,6 +17,6 @@ extension GossipDriver {
 
     /// Marks the failed member `name` as having left, throughout the cluster.
     package func dismiss(_ name: NodeName) {
-        handle(.dismiss(name))
+        handle(.markLeft(name))
     }
 }

@@ -157,9 +157,9 @@ extension GossipDriver {
     }
 
     private func ask(
-        _ question: AuditQuestion,
+        _ question: ReplicaAuditRequest,
         _ address: SocketAddress
-    ) async throws(AuditFault) -> AuditAnswer {
+    ) async throws(AuditFault) -> ReplicaAuditResponse {
         do throws(StreamFault) {
             let reply = try await streamService.ask(
                 .audit(question),
@@ -180,11 +180,11 @@ extension GossipDriver {
     ) async throws(AuditFault) -> [Int]? {
         switch try await ask(.root(mine.sums.root, at: mine.position), address) {
         case .same: return []
-        case .elsewhere: return nil
-        case .sums(let bytes):
+        case .otherPosition: return nil
+        case .checksums(let bytes):
             guard let theirs = BucketSums(bytes: bytes) else { throw .nonsense }
             return mine.sums.differences(from: theirs)
-        case .marks: throw .nonsense
+        case .rowDigests: throw .nonsense
         }
     }
 
@@ -198,7 +198,7 @@ extension GossipDriver {
         do throws(ReplicaError) { mine = try await list.marks(in: buckets) } catch {
             throw .list(error)
         }
-        guard case .marks(let theirs, let at) = try await ask(.marks(buckets), address) else {
+        guard case .rowDigests(let theirs, let at) = try await ask(.rowDigests(buckets), address) else {
             throw .nonsense
         }
         guard mine.position == position, at == position else { throw .moved }

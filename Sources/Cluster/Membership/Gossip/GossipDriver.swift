@@ -50,7 +50,7 @@ package actor GossipDriver {
         var currentKeys: [NodeName: KeyID] { keysSeen.withLock(\.self) }
 
         func recordSpeaker(_ frames: [Frame], under key: KeyID) {
-            guard let name = frames.lazy.compactMap(\.speaker).first else { return }
+            guard let name = frames.lazy.compactMap(\.senderName).first else { return }
             keysSeen.withLock { seen in
                 if seen[name] != key, seen.count < RosterSnapshot.limit { seen[name] = key }
             }
@@ -168,7 +168,7 @@ package actor GossipDriver {
             address: PeerAddress(address.description),
             httpAddress: settings.httpAddress,
             tags: settings.tags,
-            standing: Standing(bootEpoch: epoch, incarnation: 0, state: .alive),
+            version: MemberVersion(bootEpoch: epoch, incarnation: 0, state: .alive),
             release: settings.release,
             zoneData: settings.zoneData
         )
@@ -262,7 +262,7 @@ package actor GossipDriver {
 
     /// Sends `signal` to one member, or to all present members if `name` is `nil`.
     package func send(_ signal: Signal, to name: NodeName?) {
-        handle(.tell(signal, to: name))
+        handle(.sendSignal(signal, to: name))
     }
 
     /// How far the others' wall clocks are ahead of ours, as a whole; `nil` before it is known.
@@ -271,7 +271,7 @@ package actor GossipDriver {
     /// Adds addresses at which other members may be found, such as those in the store.
     package func meet(_ addresses: [String]) {
         let others = addresses.filter { SocketAddress.split($0) != nil }
-        handle(.meet(others.map { PeerAddress($0) }))
+        handle(.addContacts(others.map { PeerAddress($0) }))
     }
 
     /// Announces that this peer is leaving, waits up to a second for three others, and stops.
@@ -321,7 +321,7 @@ package actor GossipDriver {
         case .exchange(let number, let request, let address):
             guard sharedState.beginAsking() else { return failLater(number) }
             backgroundQueue.post(.exchange(number, request, with: address))
-        case .answer(let request, let reply): answers[request] = reply
+        case .respond(let request, let reply): answers[request] = reply
         case .apply(let batches):
             if let last = batches.last { sharedState.expect(last.position.revision) }
             apply(batches)
@@ -329,7 +329,7 @@ package actor GossipDriver {
         case .install(let number, let address, let above):
             guard sharedState.beginAsking() else { return failLater(number) }
             backgroundQueue.post(.install(number, from: address, above: above))
-        case .askStore: backgroundQueue.post(.catchUp)
+        case .queryStore: backgroundQueue.post(.catchUp)
         case .deliver(let signal, let name): onChange(.signal(signal, from: name))
         // The replica itself reports every advance, whatever caused it.
         case .advanced: break
@@ -340,7 +340,7 @@ package actor GossipDriver {
             onChange(.members(members))
             planSave()
         case .adoptBootEpoch(let epoch): backgroundQueue.post(.keepBootEpoch(epoch))
-        case .note(let note): write(note)
+        case .report(let note): write(note)
         case .left:
             for farewell in farewells { farewell.resume() }
             farewells = []
@@ -358,7 +358,7 @@ package actor GossipDriver {
         loop.call { [weak self] in self?.assumeIsolated { $0.handle(.exchangeFailed(number)) } }
     }
 
-    private func write(_ note: GossipNote) {
+    private func write(_ note: GossipNotice) {
         switch note {
         case .nameTaken(let address):
             log.error(
@@ -382,7 +382,7 @@ package actor GossipDriver {
             )
         // Already logged, with the reason, when the batch was quarantined.
         case .quarantined: break
-        case .killUnanswered(let run, let name):
+        case .killUnacknowledged(let run, let name):
             log.warning("gossip.kill-unanswered", ["run": run.text, "by": name.text])
         }
     }
@@ -483,8 +483,8 @@ package actor GossipDriver {
 
     /// Sends the batches available without waiting; peers request older ones over a stream.
     private func supply(after revision: Revision, to addresses: [PeerAddress]) {
-        let batches = list.recent(after: revision, limit: GossipMachine.giftCount) ?? []
-        for frames in machine.gift(of: batches) {
+        let batches = list.recent(after: revision, limit: GossipMachine.maxResponseBatches) ?? []
+        for frames in machine.responsePackets(of: batches) {
             for address in addresses { send(frames, to: address) }
         }
     }
@@ -551,8 +551,8 @@ package actor GossipDriver {
         requestCount += 1
         switch request {
         case .pushPull(let sheet):
-            handle(.sheet(believable(sheet, from: address), request: requestCount))
-        case .compare(let marks): handle(.marks(marks, request: requestCount))
+            handle(.snapshot(believable(sheet, from: address), request: requestCount))
+        case .compare(let marks): handle(.digest(marks, request: requestCount))
         case .pull, .snapshot, .audit, .ping: break
         }
         return answers.removeValue(forKey: requestCount) ?? .refused("no rosters to compare")

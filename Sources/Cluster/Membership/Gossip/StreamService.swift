@@ -130,7 +130,7 @@ actor StreamService {
         case .pull(let revision):
             do throws(ReplicaError) { return try await batches(after: revision) } catch {
                 guard case .compacted(let floor) = error else { return .refused("\(error)") }
-                return .compacted(floor: floor)
+                return .compacted(oldest: floor)
             }
         case .audit(let question):
             do throws(ReplicaError) { return .audit(try await answer(question)) } catch {
@@ -165,23 +165,23 @@ actor StreamService {
         }
         guard revision == .zero, let last = batches.last else { return .batches(batches) }
         let isAll = try await list.changes(after: last.position.revision, limit: 1).isEmpty
-        return isAll ? .batches(batches) : .compacted(floor: last.position.revision)
+        return isAll ? .batches(batches) : .compacted(oldest: last.position.revision)
     }
 
     private func answer(
-        _ question: AuditQuestion
-    ) async throws(ReplicaError) -> AuditAnswer {
+        _ question: ReplicaAuditRequest
+    ) async throws(ReplicaError) -> ReplicaAuditResponse {
         guard let list = list as? any AuditedList else {
             throw .unavailable("this copy keeps no sums")
         }
         switch question {
         case .root(let root, let position):
             let mine = await list.audit()
-            guard mine.position == position else { return .elsewhere(mine.position) }
-            return mine.sums.root == root ? .same : .sums(mine.sums.bytes)
-        case .marks(let buckets):
+            guard mine.position == position else { return .otherPosition(mine.position) }
+            return mine.sums.root == root ? .same : .checksums(mine.sums.bytes)
+        case .rowDigests(let buckets):
             let (marks, position) = try await list.marks(in: buckets)
-            return .marks(marks, at: position)
+            return .rowDigests(marks, at: position)
         }
     }
 
@@ -197,7 +197,7 @@ actor StreamService {
         snapshotsServed += 1
         defer { snapshotsServed -= 1 }
         if let base, let floor = await missing(base) {
-            return try await pipe.send(StreamCodec.encode(.compacted(floor: floor)))
+            return try await pipe.send(StreamCodec.encode(.compacted(oldest: floor)))
         }
         var next = await Self.chunk(of: list, after: key)
         for number in 0... {

@@ -89,7 +89,7 @@ struct MemberSnapshot: Sendable {
         view.clockOffsetMilliseconds = offset?.milliseconds
         view.clock = OpenEnum(Self.clock(offset))
         view.roundTripMilliseconds = member.roundTrip.map(Self.fine)
-        view.healthScore = Int(member.burden)
+        view.healthScore = Int(member.healthScore)
         view.codedIncidents = troubles(of: member)
         view.incidents = view.codedIncidents.map(\.text)
         if member.name == me {
@@ -146,7 +146,7 @@ struct MemberSnapshot: Sendable {
             troubles.append(Reasons.troubles.cannotReadList(member.release))
         }
         troubles += clockTroubles(member)
-        if !member.isHearsay, let count = lag(of: member), count > Int64(Self.lagLimit) {
+        if !member.isKnownIndirectly, let count = lag(of: member), count > Int64(Self.lagLimit) {
             troubles.append(Reasons.troubles.listLags(Int(count)))
         }
         if let key = key(of: member), key != ring.used {

@@ -50,7 +50,7 @@ final class NodeWatch: Sendable {
         state.withLock { state in
             state.aliveSince = nodes.isEmpty ? nil : state.aliveSince ?? now
             if state.misses == 0 { state.firstMiss = now }
-            state.misses = nodes.contains { !$0.flags[.runnerSilent] } ? 0 : state.misses + 1
+            state.misses = nodes.contains { !$0.flags[.runnerUnresponsive] } ? 0 : state.misses + 1
         }
     }
 

@@ -89,7 +89,7 @@ enum FleetFindings {
         if member.flags[.stale] {
             return .fail(.replica, Reasons.checks.listStale(), fix: fix)
         }
-        if member.isHearsay { return .ok(.replica, "it has not told of its list yet") }
+        if member.isKnownIndirectly { return .ok(.replica, "it has not told of its list yet") }
         guard let lag else { return .warn(.replica, Reasons.checks.listForeign(), fix: fix) }
         return lag > MemberSnapshot.lagLimit
             ? .warn(.replica, Reasons.checks.listBehind(Int(lag)), fix: fix)

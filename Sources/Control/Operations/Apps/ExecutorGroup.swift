@@ -56,7 +56,7 @@ extension AppRegistry {
         let key = LedgerKind.savedGroup.key("\(caller.tenant) \(app)")
         let others = try await groups(in: caller.tenant).filter { $0.key != app }
         if let group {
-            let outdated = operations.fleet.lacking(.executorsByHand)
+            let outdated = operations.fleet.lacking(.manualExecutors)
             guard outdated.isEmpty || group.addresses.isEmpty else {
                 throw Refusals.edits.releaseLacksFeature(app, "an addressList", outdated, "read")
             }

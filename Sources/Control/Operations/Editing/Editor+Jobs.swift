@@ -94,7 +94,7 @@ extension Editor {
         )
         try holdBack(
             #"\b or *?"#,
-            from: fleet.lacking(.laterPatterns),
+            from: fleet.lacking(.extendedPatterns),
             whoCannot: "read",
             in: steps
         ) {
@@ -133,7 +133,7 @@ extension Editor {
         guard case .shell(let task) = spec.task, task.asStarted != task else {
             return spec.notesOnTask
         }
-        let outdated = fleet.lacking(.pastedScripts).map(\.text)
+        let outdated = fleet.lacking(.shebangs).map(\.text)
         return spec.notesOnTask
             + (outdated.isEmpty ? [] : [Reasons.warnings.firstLineNeedsRelease(outdated)])
     }
@@ -199,7 +199,7 @@ extension Editor {
             return texts.compactMap { text in ifValid { try MessageTemplate.parse(text) } }
                 .flatMap(\.facts).contains(where: \.isNewInMessages)
         }
-        let outdated = fleet.lacking(.laterNames)
+        let outdated = fleet.lacking(.extendedPlaceholders)
         guard !outdated.isEmpty else { return }
         let feature = "fill_names, the local time in a template, or a timer in a message"
         try holdBack(feature, from: outdated, whoCannot: "fill", in: steps, isUsed: \.hasLaterNames)

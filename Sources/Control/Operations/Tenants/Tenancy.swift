@@ -60,7 +60,7 @@ package struct Tenancy: Sendable {
     }
 
     private func requireHiddenPast(of name: String) async throws(Problem) {
-        let outdated = fleet?.lacking(.remadeTenants) ?? []
+        let outdated = fleet?.lacking(.recreatedTenants) ?? []
         guard !outdated.isEmpty, try await removal(of: name) != nil else { return }
         throw Refusals.tenants.releaseShowsRemovedTenant(name, outdated).with(extra: [
             "tenant": .string(name)

@@ -5,7 +5,7 @@ package import Vocabulary
 /// A job's node eligibility terms, and the features that a node's release must support.
 ///
 /// An edit is refused while a member lacks a required feature, but such a member may join later.
-package struct JobNeeds: Hashable, Sendable {
+package struct JobRequirements: Hashable, Sendable {
     package let terms: Eligibility.Terms
     private let features: [ClusterFeature]
 
@@ -16,14 +16,14 @@ package struct JobNeeds: Hashable, Sendable {
 
     /// The `members` whose release is too old for the job, each with an explanation.
     package func outdated(among members: [Member]) -> [NodeName: Reason] {
-        var words: [NodeName: Reason] = [:]
+        var reasons: [NodeName: Reason] = [:]
         for feature in features.sorted(by: { $0.since < $1.since }) {
             for member in members.lacking(feature) {
-                words[member.name] =
+                reasons[member.name] =
                     Reasons.obstacles.nodeOutdated("\(member.release)", "\(feature.since)")
             }
         }
-        return words
+        return reasons
     }
 
     /// Whether any of `candidates` may run the job, given their releases in `members`.
@@ -46,15 +46,15 @@ extension ClusterFeature {
         case .boundsAndCooldowns: job.hasBoundsOrCooldown
         case .outageGrace: job.flow.outageGrace > .zero
         case .cycles: job.hasCycleOrAnchor
-        case .laterPatterns: job.hasLaterPatterns
+        case .extendedPatterns: job.hasLaterPatterns
         case .containers: job.hasContainer || job.pod != nil
-        case .laterNames: job.hasLaterNames
+        case .extendedPlaceholders: job.hasLaterNames
         case .jsonNames: job.hasJSONNames
         case .attachedFiles: !job.attached.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty
-        case .runEvents, .runQuotas, .laterQuotas, .remadeTenants, .applySets, .channelFields,
-            .troubleKinds, .plannedQuiet, .executorsByHand, .pauseOwners, .renames, .exactPayloads,
-            .pastedScripts:
+        case .runEvents, .runQuotas, .extendedQuotas, .recreatedTenants, .applySets, .channelFields,
+            .incidentKinds, .scheduledPauses, .manualExecutors, .pauseOwners, .renames, .exactPayloads,
+            .shebangs:
             false
         }
     }
