@@ -66,12 +66,12 @@ import Testing
 }
 
 @Suite(.tags(.integration)) struct `A guarded request` {
-    private func problem(_ call: HTTPCall, _ client: HTTPClient) async -> HTTPClientError.Problem? {
+    private func problem(_ call: HTTPCall, _ client: HTTPClient) async -> HTTPClientError.Kind? {
         do throws(HTTPClientError) {
             _ = try await client.send(call)
             return nil
         } catch {
-            return error.problem
+            return error.kind
         }
     }
 
@@ -120,7 +120,7 @@ import Testing
         let received = Mutex(0)
         var call = HTTPCall(url: "http://127.0.0.1:\(server.port)/", proxy: .none)
         call.maximumResponse = 1 << 30
-        call.valve = valve
+        call.flowControl = valve
         let request = Task { [call] in
             try await client.stream(call) { event in
                 guard case .chunk(let bytes) = event else { return }

@@ -14,12 +14,12 @@ import Testing
         server = try await SecureServer(authority)
     }
 
-    private func problem(_ identity: HTTPIdentity) async -> HTTPClientError.Problem? {
+    private func problem(_ identity: HTTPIdentity) async -> HTTPClientError.Kind? {
         do throws(HTTPClientError) {
             _ = try await client.send(HTTPCall(url: server.url, identity: identity))
             return nil
         } catch {
-            return error.problem
+            return error.kind
         }
     }
 

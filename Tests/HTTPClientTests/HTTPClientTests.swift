@@ -178,13 +178,13 @@ import Testing
     }
 
     @Test(arguments: [
-        ("", HTTPClientError.Problem.malformedURL), ("http://", .malformedURL),
+        ("", HTTPClientError.Kind.malformedURL), ("http://", .malformedURL),
         ("http://a b/", .malformedURL), ("http://a/\r\nX: y", .malformedURL),
         ("http://a:99999/", .malformedURL), ("localhost:80", .malformedURL),
         ("ftp://a/", .unsupportedScheme("ftp")), ("file:///etc/passwd", .malformedURL),
         ("/relative", .malformedURL), ("gopher://a/", .unsupportedScheme("gopher")),
     ])
-    func `refuses what is no web address`(url: String, problem: HTTPClientError.Problem) async {
+    func `refuses what is no web address`(url: String, problem: HTTPClientError.Kind) async {
         await expect(problem, HTTPCall(url: url))
     }
 
@@ -235,7 +235,7 @@ import Testing
     }
 
     private func expect(
-        _ problem: HTTPClientError.Problem,
+        _ problem: HTTPClientError.Kind,
         _ call: HTTPCall,
         sourceLocation: SourceLocation = #_sourceLocation
     ) async {
@@ -243,7 +243,7 @@ import Testing
             let answer = try await client.send(call)
             Issue.record("answered \(answer.status)", sourceLocation: sourceLocation)
         } catch {
-            #expect(error.problem == problem, sourceLocation: sourceLocation)
+            #expect(error.kind == problem, sourceLocation: sourceLocation)
         }
     }
 }
@@ -309,6 +309,6 @@ extension HTTPResponse {
     }
 }
 
-extension HTTPAnswer {
+extension HTTPClientResponse {
     fileprivate var text: String { String(decoding: body, as: UTF8.self) }
 }

@@ -45,7 +45,7 @@ import Testing
                 if case .chunk(let bytes) = event { received.withLock { $0 += bytes } }
             }
         }
-        guard case .broken = error?.problem else {
+        guard case .broken = error?.kind else {
             Issue.record("\(String(describing: error))")
             return
         }
@@ -145,7 +145,7 @@ import Testing
         await stream.asked.opened()
         server.stop()
         let error = await #expect(throws: HTTPClientError.self) { try await reader.value }
-        guard case .broken = error?.problem else {
+        guard case .broken = error?.kind else {
             Issue.record("\(String(describing: error))")
             return
         }

@@ -104,7 +104,7 @@ extension HTTPResponse {
     }
 }
 
-extension HTTPAnswer {
+extension HTTPClientResponse {
     var text: String { String(decoding: body, as: UTF8.self) }
 }
 

@@ -35,22 +35,22 @@ final class Browser {
         _ = try await accept(link)
     }
 
-    func accept(_ link: String, password: String = password) async throws -> HTTPAnswer {
+    func accept(_ link: String, password: String = password) async throws -> HTTPClientResponse {
         try await submit(
             "/welcome",
             ["code": String(link.drop { $0 != "=" }.dropFirst()), "password": password]
         )
     }
 
-    func signIn(_ name: String, _ password: String = password) async throws -> HTTPAnswer {
+    func signIn(_ name: String, _ password: String = password) async throws -> HTTPClientResponse {
         try await submit("/sign-in", ["name": name, "password": password])
     }
 
-    func send(_ method: String, _ path: String, _ body: Value? = nil) async throws -> HTTPAnswer {
+    func send(_ method: String, _ path: String, _ body: Value? = nil) async throws -> HTTPClientResponse {
         try await send(method, path, body.map { JSON.bytes($0) } ?? [], type: "application/json")
     }
 
-    private func submit(_ path: String, _ fields: [String: String]) async throws -> HTTPAnswer {
+    private func submit(_ path: String, _ fields: [String: String]) async throws -> HTTPClientResponse {
         let form = fields.map { "\($0)=\(PercentCoding.encode($1).replacing("%20", with: "+"))" }
             .joined(separator: "&")
         return try await send(
@@ -66,7 +66,7 @@ final class Browser {
         _ path: String,
         _ body: [UInt8],
         type: String
-    ) async throws -> HTTPAnswer {
+    ) async throws -> HTTPClientResponse {
         var call = HTTPCall(
             method: method,
             url: path.hasPrefix("/") ? origin + path : path,
@@ -82,7 +82,7 @@ final class Browser {
     }
 }
 
-extension HTTPAnswer {
+extension HTTPClientResponse {
     var document: Value { (try? JSON.parse(body)) ?? .null }
     var text: String { String(decoding: body, as: UTF8.self) }
 }

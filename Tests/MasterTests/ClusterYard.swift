@@ -112,7 +112,7 @@ final class ClusterYard: Sendable {
         _ body: Value? = nil,
         headers: [String: String] = [:],
         token: String? = nil
-    ) async throws -> HTTPAnswer {
+    ) async throws -> HTTPClientResponse {
         var call = HTTPCall(method: method, url: "http://127.0.0.1:\(master.port)\(path)")
         call.timeout = nil
         call.headers = [

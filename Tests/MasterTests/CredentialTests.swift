@@ -22,7 +22,7 @@ struct `Credentials in edits` {
         _ kind: String,
         _ spec: Value,
         in yard: ClusterYard
-    ) async throws -> HTTPAnswer {
+    ) async throws -> HTTPClientResponse {
         let manifest: Value = ["kind": .string(kind), "name": "a", "spec": spec]
         return try await yard.send("POST", "/v1/apply", ["items": [manifest]])
     }

@@ -68,7 +68,7 @@ final class FakeProvider: Sendable {
 
     /// Takes `browser` to the provider and back as somebody with `claims`; answers the last page.
     @discardableResult
-    func signIn(_ browser: Browser, _ claims: [String: Value]) async throws -> HTTPAnswer {
+    func signIn(_ browser: Browser, _ claims: [String: Value]) async throws -> HTTPClientResponse {
         let location = try #require(try await browser.send("GET", "/sso").header("location"))
         let query = URLComponents(string: location)?.queryItems ?? []
         let standard: Value = [

@@ -25,7 +25,7 @@ struct ForeignClient {
         _ line: String,
         _ body: String = "",
         type: String = "text/plain"
-    ) async throws -> HTTPAnswer {
+    ) async throws -> HTTPClientResponse {
         let words = line.split(separator: " ")
         var call = HTTPCall(method: String(words[0]), url: base + words[1])
         call.timeout = nil
@@ -35,12 +35,12 @@ struct ForeignClient {
     }
 
     @discardableResult
-    func post(_ path: String, _ document: Value) async throws -> HTTPAnswer {
+    func post(_ path: String, _ document: Value) async throws -> HTTPClientResponse {
         try await send("POST " + path, String(decoding: JSON.bytes(document), as: UTF8.self))
     }
 
     /// As `curl -F NAME=TEXT` does.
-    func upload(_ path: String, _ name: String, _ text: String) async throws -> HTTPAnswer {
+    func upload(_ path: String, _ name: String, _ text: String) async throws -> HTTPClientResponse {
         let body =
             "--b\r\nContent-Disposition: form-data; filename=\"a\"; name=\"\(name)\""
             + "\r\n\r\n\(text)\r\n--b--\r\n"
@@ -50,7 +50,7 @@ struct ForeignClient {
     func get(_ path: String) async throws -> Value { try await send("GET " + path).json }
 }
 
-extension HTTPAnswer {
+extension HTTPClientResponse {
     var json: Value { (try? JSON.parse(body)) ?? .string(String(decoding: body, as: UTF8.self)) }
     var leftOut: String? { header("rota-left-out") }
 }

@@ -49,7 +49,7 @@ import Vocabulary
         ] as [(Int, String, RunMachine.Ending?)]
     )
     func `gives the true reason`(status: Int, body: String, ending: RunMachine.Ending?) {
-        let answer = HTTPAnswer(status: status, headers: [], body: Array(body.utf8))
+        let answer = HTTPClientResponse(status: status, headers: [], body: Array(body.utf8))
         #expect(ExecutorAnswer(.success(answer)).refusal == ending)
     }
 

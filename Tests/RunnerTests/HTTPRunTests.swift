@@ -67,7 +67,7 @@ import Vocabulary
         #expect(try await client.send(call).status == 204)
         for isUnsent in [false, true] {
             let error = await #expect(throws: HTTPClientError.self) { try await client.send(call) }
-            #expect(error?.problem.isBeforeSending == isUnsent)
+            #expect(error?.kind.isBeforeSending == isUnsent)
         }
     }
 
@@ -343,9 +343,9 @@ private final class RoutedHTTP: HTTPSending {
         for continuation in waiting { continuation.resume() }
     }
 
-    func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPAnswer {
+    func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPClientResponse {
         state.withLock { $0.calls.append(call) }
-        return HTTPAnswer(status: 204, headers: [], body: [])
+        return HTTPClientResponse(status: 204, headers: [], body: [])
     }
 
     func stream(

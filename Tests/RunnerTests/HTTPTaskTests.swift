@@ -64,7 +64,7 @@ import Vocabulary
         let call = try #require(http.calls.first)
         #expect(call.method == "POST")
         #expect(call.body == Array("payload".utf8))
-        #expect(call.redirectLimit == 0 && call.unpacksBody)
+        #expect(call.redirectLimit == 0 && call.decompressesBody)
         #expect(call.timeout == .milliseconds(5_200))
         #expect(
             call.headers.map { "\($0.name): \($0.value)" } == [
@@ -195,7 +195,7 @@ private final class ScriptedHTTP: HTTPSending {
         for continuation in waiting { continuation.resume() }
     }
 
-    func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPAnswer {
+    func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPClientResponse {
         throw HTTPClientError(.cancelled, url: call.url)
     }
 

@@ -25,9 +25,9 @@ import Vocabulary
             asked.withLock { $0.contains { $0.hasSuffix(path) } }
         }
 
-        func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPAnswer {
+        func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPClientResponse {
             asked.withLock { $0.append(call.url) }
-            return HTTPAnswer(status: 200, headers: [], body: Array(#"{"code":200}"#.utf8))
+            return HTTPClientResponse(status: 200, headers: [], body: Array(#"{"code":200}"#.utf8))
         }
 
         func stream(

@@ -130,7 +130,7 @@ private final class Provider: Sendable {
     }
 
     @Test func `blames the host for a way that it does not find`() {
-        let problems: [HTTPClientError.Problem] = [
+        let problems: [HTTPClientError.Kind] = [
             .cannotResolve(host: "a"), .noRoute(""), .connectTimedOut(after: .seconds(10)),
         ]
         #expect(problems.allSatisfy { Attempt($0, "") == .hostFault(.later, "") })

@@ -8,7 +8,7 @@ package import Vocabulary
 /// Sends requests to other members, signed in as a member; it costs nothing before it is used.
 package struct MemberClient: Sendable {
     /// A member's response, or the error that prevented one.
-    package typealias Reply = Result<HTTPAnswer, HTTPClientError>
+    package typealias Reply = Result<HTTPClientResponse, HTTPClientError>
 
     private static let atOnce = 64
 
@@ -34,7 +34,7 @@ package struct MemberClient: Sendable {
         to address: String,
         body: Value? = nil,
         within timeout: Duration
-    ) async throws(HTTPClientError) -> HTTPAnswer {
+    ) async throws(HTTPClientError) -> HTTPClientResponse {
         let url = "\(certificates == nil ? "http" : "https")://\(address)\(path)"
         var call = HTTPCall(
             method: method,

@@ -197,7 +197,7 @@ package struct OpenIDProvider: Sendable {
         var call = call
         (call.timeout, call.redirectLimit, call.maximumResponse) = (.seconds(10), 0, 1 << 20)
         if call.url.hasPrefix("http:") { call.proxy = .none }
-        let answer: HTTPAnswer
+        let answer: HTTPClientResponse
         do { answer = try await client.send(call) } catch {
             throw Refusals.signIn.providerSilent("\(error)")
         }

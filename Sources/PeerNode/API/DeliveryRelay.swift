@@ -96,7 +96,7 @@ struct DeliveryRelay: Sendable {
             case let status: .declined(Attempt(.later, "\(task), but answers HTTP \(status)"))
             }
         } catch {
-            return error.problem.isBeforeSending
+            return error.kind.isBeforeSending
                 ? .declined(Attempt(.later, "\(task), but cannot be reached"))
                 : .tried(Attempt(.unknown, "\(task), and has not answered"))
         }

@@ -284,7 +284,7 @@ final class LogCopier: Sendable {
         return .end(end)
     }
 
-    private func post(_ body: Value, at path: String, to neighbour: Neighbour) async -> HTTPAnswer?
+    private func post(_ body: Value, at path: String, to neighbour: Neighbour) async -> HTTPClientResponse?
     {
         let answer = await ifSuccessful {
             try await client.send(

@@ -10,7 +10,7 @@ internal import Vocabulary
 /// Sends spans in batches in the background, and drops those that do not fit into its queue.
 final class SpanExporter: Sendable {
     typealias Read = @Sendable (RunID) async throws -> RunRecord?
-    typealias Send = @Sendable ([UInt8]) async throws -> HTTPAnswer
+    typealias Send = @Sendable ([UInt8]) async throws -> HTTPClientResponse
 
     struct Counts: Equatable {
         var waiting = 0

@@ -24,7 +24,7 @@ package struct AddressRule: Equatable, Sendable {
     private let entries: [Entry]
 
     /// The built-in deny entries, which apply in addition to the configured ones.
-    private static let standard: [Entry] = [
+    private static let builtIn: [Entry] = [
         "169.254.0.0/16", "fe80::/10", "fd00:ec2::254/128", "fd20:ce::254/128",
         "100.100.100.200/32", "168.63.129.16/32", "192.0.0.192/32", "0.0.0.0/8", "::/128",
     ].compactMap { text in Network(text).map { Entry(verb: .deny, network: $0) } }
@@ -43,8 +43,8 @@ package struct AddressRule: Equatable, Sendable {
         for part in text.split(whereSeparator: { $0 == "," || $0.isNewline }) {
             var words = part.split(whereSeparator: \.isWhitespace)
             guard !words.isEmpty else { continue }
-            if let said = Verb(rawValue: String(words[0])) {
-                verb = said
+            if let parsed = Verb(rawValue: String(words[0])) {
+                verb = parsed
                 words.removeFirst()
             }
             guard let verb else {
@@ -83,14 +83,14 @@ package struct AddressRule: Equatable, Sendable {
     /// If an IPv6 address embeds an IPv4 address, both are checked; if it is IPv4-mapped, only the
     /// latter.
     package func allows(_ address: [UInt8]) -> Bool {
-        Self.meanings(of: address).allSatisfy(isAllowed)
+        Self.addressesToCheck(of: address).allSatisfy(isAllowed)
     }
 
     private func isAllowed(_ address: [UInt8]) -> Bool {
         // On equal prefix lengths, configured entries beat built-in ones, and deny beats allow.
-        let fitting = (entries.map { ($0, 1) } + Self.standard.map { ($0, 0) })
+        let matching = (entries.map { ($0, 1) } + Self.builtIn.map { ($0, 0) })
             .filter { $0.0.network.contains(address) }
-        let best = fitting.max { one, other in
+        let best = matching.max { one, other in
             let (left, right) = (one.0, other.0)
             if left.network.length != right.network.length {
                 return left.network.length < right.network.length
@@ -104,7 +104,7 @@ package struct AddressRule: Equatable, Sendable {
     /// The addresses to check for `address`, including any IPv4 address that it translates to.
     ///
     /// - SeeAlso: RFC 4291 section 2.5.5, RFC 6052 section 2.1, RFC 8215, RFC 3056 section 2.
-    private static func meanings(of address: [UInt8]) -> [[UInt8]] {
+    private static func addressesToCheck(of address: [UInt8]) -> [[UInt8]] {
         guard address.count == 16 else { return [address] }
         let mapped = [UInt8](repeating: 0, count: 10) + [0xFF, 0xFF]
         let compatible = [UInt8](repeating: 0, count: 12)
@@ -112,11 +112,11 @@ package struct AddressRule: Equatable, Sendable {
         if address.starts(with: mapped) { return [Array(address[12...])] }
         // 64:ff9b:1::/48 is for translators within a network, most of which take the last 32 bits.
         let local: [UInt8] = [0x00, 0x64, 0xFF, 0x9B, 0x00, 0x01]
-        if address.starts(with: local) { return localMeanings(of: address) }
+        if address.starts(with: local) { return localTranslations(of: address) }
         if address.starts(with: translated) { return [address, Array(address[12...])] }
         if address.starts(with: [0x20, 0x02]) { return [address, Array(address[2..<6])] }
-        let isLoopbackOrNobody = address[12...].starts(with: [0, 0, 0])
-        if address.starts(with: compatible), !isLoopbackOrNobody {
+        let isLoopbackOrUnspecified = address[12...].starts(with: [0, 0, 0])
+        if address.starts(with: compatible), !isLoopbackOrUnspecified {
             return [address, Array(address[12...])]
         }
         return [address]
@@ -126,9 +126,9 @@ package struct AddressRule: Equatable, Sendable {
     /// always skipping byte 8.
     ///
     /// - SeeAlso: RFC 6052, section 2.2.
-    private static func localMeanings(of address: [UInt8]) -> [[UInt8]] {
-        let places = [[6, 7, 9, 10], [7, 9, 10, 11], [9, 10, 11, 12], [12, 13, 14, 15]]
-        return [address] + places.map { place in place.map { address[$0] } }
+    private static func localTranslations(of address: [UInt8]) -> [[UInt8]] {
+        let layouts = [[6, 7, 9, 10], [7, 9, 10, 11], [9, 10, 11, 12], [12, 13, 14, 15]]
+        return [address] + layouts.map { offsets in offsets.map { address[$0] } }
     }
 }
 

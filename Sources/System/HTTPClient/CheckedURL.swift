@@ -5,7 +5,7 @@ internal import CCurl
 /// The parts of a URL that matter before sending.
 struct CheckedURL {
     /// The URL for messages, without user, password, query and fragment.
-    let shown: String
+    let redacted: String
     let host: String
 
     init(_ text: String, isMail: Bool = false) throws(HTTPClientError) {
@@ -22,10 +22,10 @@ struct CheckedURL {
         for secret in [CURLUPART_USER, CURLUPART_PASSWORD, CURLUPART_QUERY, CURLUPART_FRAGMENT] {
             unsafe curl_url_set(parser, secret, nil, 0)
         }
-        shown = unsafe Self.part(CURLUPART_URL, of: parser) ?? "\(scheme)://\(host)"
+        redacted = unsafe Self.part(CURLUPART_URL, of: parser) ?? "\(scheme)://\(host)"
         self.host = host
         guard (isMail ? ["smtp", "smtps"] : ["http", "https"]).contains(scheme) else {
-            throw HTTPClientError(.unsupportedScheme(scheme), url: shown)
+            throw HTTPClientError(.unsupportedScheme(scheme), url: redacted)
         }
     }
 
@@ -41,7 +41,7 @@ struct CheckedURL {
     /// Redacts a malformed URL by dropping everything before an `@` or after a `?` or `#`.
     private static func withoutSecrets(_ text: String) -> String {
         let start = text.lastIndex(of: "@").map { text.index(after: $0) } ?? text.startIndex
-        let shown = text[start...].prefix { $0 != "?" && $0 != "#" }.prefix(200)
-        return String(shown.map { $0.isWhitespace || !$0.isASCII ? "·" : $0 })
+        let redacted = text[start...].prefix { $0 != "?" && $0 != "#" }.prefix(200)
+        return String(redacted.map { $0.isWhitespace || !$0.isASCII ? "·" : $0 })
     }
 }

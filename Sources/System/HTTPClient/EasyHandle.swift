@@ -19,7 +19,7 @@ struct EasyHandle: ~Copyable {
         set(CURLOPT_NOSIGNAL, 1)
         // By default curl reads only 16 KB per call.
         set(CURLOPT_BUFFERSIZE, 128 << 10)
-        set(CURLOPT_URL, call.mail?.greeting(at: call.url) ?? call.url)
+        set(CURLOPT_URL, call.mail?.urlWithClientName(at: call.url) ?? call.url)
         set(CURLOPT_PROTOCOLS_STR, "http,https")
         set(CURLOPT_REDIR_PROTOCOLS_STR, "http,https")
         set(CURLOPT_FOLLOWLOCATION, call.redirectLimit > 0 ? 1 : 0)
@@ -36,7 +36,7 @@ struct EasyHandle: ~Copyable {
             set(CURLOPT_FORBID_REUSE, 1)
         }
         // The empty string accepts every encoding that curl supports; `CURLOPT_ACCEPT_ENCODING(3)`.
-        if call.unpacksBody { set(CURLOPT_ACCEPT_ENCODING, "") }
+        if call.decompressesBody { set(CURLOPT_ACCEPT_ENCODING, "") }
         unsafe ccurl_set_list(
             pointer,
             call.mail == nil ? CURLOPT_HTTPHEADER : CURLOPT_MAIL_RCPT,
@@ -67,7 +67,7 @@ struct EasyHandle: ~Copyable {
         switch mail.startTLS {
         case .never: break
         case .whereOffered: set(CURLOPT_USE_SSL, Int(CURLUSESSL_TRY.rawValue))
-        case .demanded: set(CURLOPT_USE_SSL, Int(CURLUSESSL_ALL.rawValue))
+        case .required: set(CURLOPT_USE_SSL, Int(CURLUSESSL_ALL.rawValue))
         }
         guard let login = mail.login else { return }
         set(CURLOPT_USERNAME, login.user)

@@ -16,14 +16,14 @@ package struct HTTPCall: Sendable {
     /// The maximum size of the response body, or of a whole feed, in bytes.
     package var maximumResponse: Int
     /// Whether to accept and decompress a compressed body; the size limit applies afterwards.
-    package var unpacksBody = false
+    package var decompressesBody = false
     /// The trusted authorities and the client certificate for TLS.
     package var identity: HTTPIdentity
     package var proxy: ProxyChoice
     /// The rule that resolved addresses must pass, or `nil` to allow any.
     package var addresses: AddressRule?
     /// Flow control that pauses the response body while it is closed.
-    package var valve: TransferFlowControl?
+    package var flowControl: TransferFlowControl?
     /// Whether to use a new connection, since curl resends a request if a reused one closes without
     /// a response.
     package var needsNewConnection = false
@@ -87,7 +87,7 @@ package enum ProxyChoice: Sendable {
 }
 
 /// A complete response.
-package struct HTTPAnswer: Sendable {
+package struct HTTPClientResponse: Sendable {
     package let status: Int
     /// The headers in the order sent, with lowercase names.
     package let headers: [(name: String, value: String)]

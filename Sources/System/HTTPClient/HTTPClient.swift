@@ -28,7 +28,7 @@ package final class HTTPClient: Sendable {
     /// Sends `call` and returns the complete response, whatever its status.
     ///
     /// Cancelling the task ends the transfer at once.
-    package func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPAnswer {
+    package func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPClientResponse {
         try await perform(call, receive: nil)
     }
 
@@ -47,11 +47,11 @@ package final class HTTPClient: Sendable {
     private func perform(
         _ call: HTTPCall,
         receive: (@Sendable (HTTPStreamEvent) -> Void)?
-    ) async throws(HTTPClientError) -> HTTPAnswer {
+    ) async throws(HTTPClientError) -> HTTPClientResponse {
         let loop = loop
         let url = try CheckedURL(call.url, isMail: call.mail != nil)
         try Self.check(call, url)
-        let number = loop.number()
+        let number = loop.nextNumber()
         let outcome = await withTaskCancellationHandler {
             await withCheckedContinuation { (continuation: CheckedContinuation<_, Never>) in
                 loop.start(
@@ -76,11 +76,11 @@ package final class HTTPClient: Sendable {
             text.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F || $0 == 0x09 }
         }
         guard !call.method.isEmpty, call.method.utf8.allSatisfy({ (0x41...0x5A).contains($0) })
-        else { throw HTTPClientError(.unsendable("the method"), url: url.shown) }
+        else { throw HTTPClientError(.unsendable("the method"), url: url.redacted) }
         for (name, value) in call.headers {
             guard !name.isEmpty, isLine(value),
                 name.utf8.allSatisfy({ (0x21...0x7E).contains($0) && $0 != 0x3A })
-            else { throw HTTPClientError(.unsendable("a header"), url: url.shown) }
+            else { throw HTTPClientError(.unsendable("a header"), url: url.redacted) }
         }
     }
 }

@@ -4,7 +4,7 @@ internal import Glibc
 
 /// The failure of a request to get a complete response.
 package struct HTTPClientError: Error, Equatable, Sendable {
-    package enum Problem: Equatable, Sendable {
+    package enum Kind: Equatable, Sendable {
         case malformedURL
         case unsupportedScheme(String)
         case unsendable(String)
@@ -42,27 +42,27 @@ package struct HTTPClientError: Error, Equatable, Sendable {
 
     /// The URL without user, password, query and fragment, where webhooks carry their secrets.
     package let url: String
-    package let problem: Problem
+    package let kind: Kind
 
-    package init(_ problem: Problem, url: String) {
-        self.problem = problem
+    package init(_ kind: Kind, url: String) {
+        self.kind = kind
         self.url = url
     }
 }
 
-extension HTTPClientError.Problem {
+extension HTTPClientError.Kind {
     /// Classifies the `errno` from connect(2), where 0 means that it was not called.
     init(connectError code: Int32) {
-        let words = code == 0 ? "no answer" : unsafe String(cString: strerror(code))
+        let reason = code == 0 ? "no answer" : unsafe String(cString: strerror(code))
         // A local firewall causes `EACCES` or `EPERM`.
         let isLocal = [ENETUNREACH, EHOSTUNREACH, ENETDOWN, EACCES, EPERM].contains(code)
-        self = isLocal ? .noRoute(words) : .cannotConnect(words)
+        self = isLocal ? .noRoute(reason) : .cannotConnect(reason)
     }
 }
 
 extension HTTPClientError: CustomStringConvertible {
     package var description: String {
-        switch problem {
+        switch kind {
         case .malformedURL: "\(url) is no URL; write one like https://host:8080/path"
         case .unsupportedScheme(let scheme):
             "\(url) has the scheme \(scheme); write http or https"

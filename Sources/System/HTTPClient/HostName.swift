@@ -9,13 +9,13 @@ enum HostName {
         var buffer = [CChar](repeating: 0, count: 256)
         guard unsafe gethostname(&buffer, buffer.count - 1) == 0 else { return "localhost" }
         let bytes = buffer.prefix { $0 != 0 }.map(UInt8.init(bitPattern:))
-        return completed(String(decoding: bytes, as: UTF8.self), by: canonicalName)
+        return qualified(String(decoding: bytes, as: UTF8.self), by: canonicalName)
     }()
 
     /// Adds a missing domain to `name` using `lookUp`, unless that returns a different host name.
     ///
     /// `/etc/hosts` often lists a host as an alias of `localhost.localdomain`.
-    static func completed(_ name: String, by lookUp: (String) -> String?) -> String {
+    static func qualified(_ name: String, by lookUp: (String) -> String?) -> String {
         guard !name.contains("."), let found = lookUp(name),
             found.lowercased().hasPrefix(name.lowercased() + ".")
         else { return name }

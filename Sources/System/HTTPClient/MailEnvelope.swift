@@ -11,7 +11,7 @@ package struct MailEnvelope: Sendable {
         case never
         case whereOffered
         /// Nothing is sent unless STARTTLS succeeds.
-        case demanded
+        case required
     }
 
     let sender: String
@@ -29,7 +29,7 @@ package struct MailEnvelope: Sendable {
     /// Adds the EHLO name to `url` as its path, since libcurl's default name omits the domain.
     ///
     /// - SeeAlso: RFC 5321, section 4.1.4.
-    func greeting(at url: String) -> String {
+    func urlWithClientName(at url: String) -> String {
         guard let server = url.wholeMatch(of: #/([^/]+//[^/?#]+)/?/#)?.1 else { return url }
         return "\(server)/\(clientName ?? HostName.full)"
     }
@@ -38,18 +38,18 @@ package struct MailEnvelope: Sendable {
 /// Tracks a mail's progress from the server's replies.
 struct MailProgress {
     private var isTLSOffered = false
-    private var isTextAskedFor = false
+    private var isBodyRequested = false
 
-    mutating func hear(_ line: [UInt8]) {
+    mutating func record(_ line: [UInt8]) {
         let text = String(decoding: line, as: UTF8.self).uppercased()
         if text.hasPrefix("250"), text.dropFirst(4).hasPrefix("STARTTLS") { isTLSOffered = true }
-        if text.hasPrefix("354") { isTextAskedFor = true }
+        if text.hasPrefix("354") { isBodyRequested = true }
     }
 
     /// Whether STARTTLS may have caused a failure after the reply `status`, with no mail sent yet.
     ///
     /// - SeeAlso: RFC 3207, section 4, for 454.
     func mayBlameTLS(lastStatus status: Int) -> Bool {
-        isTLSOffered && !isTextAskedFor && (status < 400 || status == 454)
+        isTLSOffered && !isBodyRequested && (status < 400 || status == 454)
     }
 }

@@ -4,9 +4,9 @@ internal import Glibc
 
 /// Finds the host's CA bundle when it is not where Debian's libcurl expects it.
 enum SystemAuthorities {
-    private static let debians = "/etc/ssl/certs/ca-certificates.crt"
+    private static let debianBundle = "/etc/ssl/certs/ca-certificates.crt"
     /// The bundle paths of Red Hat, SUSE and Alpine.
-    private static let others = [
+    private static let otherBundles = [
         "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem",
     ]
 
@@ -14,8 +14,8 @@ enum SystemAuthorities {
     ///
     /// The last resort is a file next to the running program, which `packaging/dist` ships.
     static let file: String? = {
-        guard !isReadable(debians) else { return nil }
-        return (others + [besideProgram].compactMap(\.self)).first(where: isReadable)
+        guard !isReadable(debianBundle) else { return nil }
+        return (otherBundles + [besideProgram].compactMap(\.self)).first(where: isReadable)
     }()
 
     private static var besideProgram: String? {

@@ -6,7 +6,7 @@ internal import Glibc
 /// A transfer, confined to the client's thread.
 @safe
 final class Transfer {
-    typealias Outcome = Result<HTTPAnswer, HTTPClientError>
+    typealias Outcome = Result<HTTPClientResponse, HTTPClientError>
 
     /// Identifies a transfer by the address of its curl handle.
     typealias Key = Int
@@ -29,12 +29,12 @@ final class Transfer {
         easy = EasyHandle(order.call)
         unsafe easy.receive(
             headers: { data, size, count, context in
-                unsafe Transfer.receive(data, size * count, context) { unsafe $0.takeHeader($1) }
+                unsafe Transfer.receive(data, size * count, context) { unsafe $0.handleHeader($1) }
             },
             body: { data, size, count, context in
-                if unsafe Transfer.at(context)?.isHeldUp == true { return ccurl_pause() }
+                if unsafe Transfer.at(context)?.isPaused == true { return ccurl_pause() }
                 return unsafe Transfer.receive(data, size * count, context) {
-                    unsafe $0.takeBody($1)
+                    unsafe $0.handleBody($1)
                 }
             },
             context: Unmanaged.passUnretained(self).toOpaque()
@@ -85,7 +85,7 @@ final class Transfer {
         return true
     }
 
-    /// Resumes receiving the body after its `valve` has opened.
+    /// Resumes receiving the body after its `flowControl` has opened.
     func resume() {
         easy.resume()
     }
@@ -98,23 +98,23 @@ final class Transfer {
         _ data: UnsafePointer<CChar>?,
         _ count: Int,
         _ context: UnsafeMutableRawPointer?,
-        _ take: (Transfer, UnsafeRawBufferPointer) -> Bool
+        _ handler: (Transfer, UnsafeRawBufferPointer) -> Bool
     ) -> Int {
         guard let context = unsafe context else { return -1 }
         let transfer = unsafe Unmanaged<Transfer>.fromOpaque(context).takeUnretainedValue()
         let bytes = unsafe UnsafeRawBufferPointer(start: data, count: count)
-        return unsafe take(transfer, bytes) ? count : -1
+        return unsafe handler(transfer, bytes) ? count : -1
     }
 
     /// Whether the body is paused; curl delivers the same bytes again when it resumes.
-    private var isHeldUp: Bool { order.call.valve?.isClosed == true }
+    private var isPaused: Bool { order.call.flowControl?.isClosed == true }
 
     /// Handles one header line with its line ending; a status line resets the headers, as after a
     /// redirect.
-    private func takeHeader(_ bytes: UnsafeRawBufferPointer) -> Bool {
+    private func handleHeader(_ bytes: UnsafeRawBufferPointer) -> Bool {
         let line = unsafe [UInt8](bytes)
         if order.call.mail != nil {
-            mailProgress.hear(line)
+            mailProgress.record(line)
             // The reply to QUIT says nothing about the mail.
             if !line.starts(with: "221".utf8) { body = Array(line.dropFirst(4)) }
         } else if line.starts(with: "HTTP/".utf8) {
@@ -125,7 +125,7 @@ final class Transfer {
                 (String(decoding: name, as: UTF8.self), Self.trimmed(line[(colon + 1)...]))
             )
         } else if line == [0x0D, 0x0A] || line == [0x0A] {
-            sendHeadUnlessMoreComes()
+            sendHeadIfFinal()
         }
         return true
     }
@@ -141,7 +141,7 @@ final class Transfer {
     }
 
     /// Delivers the head, unless another will follow, as after 100 Continue or a followed redirect.
-    private func sendHeadUnlessMoreComes() {
+    private func sendHeadIfFinal() {
         let status = easy.status
         let isFollowed =
             order.call.redirectLimit > 0 && (300...399).contains(status)
@@ -155,7 +155,7 @@ final class Transfer {
         order.receive?(.head(status: easy.status, headers: headers))
     }
 
-    private func takeBody(_ bytes: UnsafeRawBufferPointer) -> Bool {
+    private func handleBody(_ bytes: UnsafeRawBufferPointer) -> Bool {
         received += bytes.count
         guard received <= order.call.maximumResponse else {
             isTooLarge = true
@@ -182,28 +182,28 @@ final class Transfer {
             return fail(.offeredTLSFailed(unsafe String(cString: curl_easy_strerror(code))))
         }
         let isRefusedMail = order.call.mail != nil && easy.status >= 400
-        guard code == CURLE_OK || isRefusedMail else { return fail(problem(of: code)) }
+        guard code == CURLE_OK || isRefusedMail else { return fail(errorKind(of: code)) }
         if order.receive != nil { sendHead() }
-        order.finish(.success(HTTPAnswer(status: easy.status, headers: headers, body: body)))
+        order.finish(.success(HTTPClientResponse(status: easy.status, headers: headers, body: body)))
     }
 
     func cancel() {
         fail(.cancelled)
     }
 
-    private func fail(_ problem: HTTPClientError.Problem) {
-        order.finish(.failure(HTTPClientError(problem, url: order.url.shown)))
+    private func fail(_ kind: HTTPClientError.Kind) {
+        order.finish(.failure(HTTPClientError(kind, url: order.url.redacted)))
     }
 
-    private func problem(of code: CURLcode) -> HTTPClientError.Problem {
-        let words = unsafe String(cString: curl_easy_strerror(code))
+    private func errorKind(of code: CURLcode) -> HTTPClientError.Kind {
+        let reason = unsafe String(cString: curl_easy_strerror(code))
         // curl sent the request on a reused connection, lost it, and could not reconnect.
         if [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_SSL_CONNECT_ERROR].contains(
             code
         ),
             easy.hasSent, easy.status == 0, order.call.mail == nil, !order.call.needsNewConnection
         {
-            return .broken("no answer came, and then: \(words)")
+            return .broken("no answer came, and then: \(reason)")
         }
         switch code {
         case CURLE_WRITE_ERROR where isTooLarge:
@@ -212,21 +212,21 @@ final class Transfer {
             return .cannotResolve(host: order.url.host)
         case CURLE_COULDNT_CONNECT where refusedAddress != nil, CURLE_ABORTED_BY_CALLBACK:
             return .forbiddenAddress(refusedAddress ?? order.url.host)
-        case CURLE_COULDNT_CONNECT: return HTTPClientError.Problem(connectError: easy.connectError)
+        case CURLE_COULDNT_CONNECT: return HTTPClientError.Kind(connectError: easy.connectError)
         case CURLE_OPERATION_TIMEDOUT:
             let limit = order.call.timeout
             if easy.isConnected || limit.map({ $0 < order.call.connectTimeout }) == true {
                 return .timedOut(after: limit ?? .zero)
             }
             return .connectTimedOut(after: order.call.connectTimeout)
-        case CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CACERT_BADFILE: return .notTrusted(words)
-        case CURLE_SSL_CERTPROBLEM: return .unusableCertificate(words)
+        case CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CACERT_BADFILE: return .notTrusted(reason)
+        case CURLE_SSL_CERTPROBLEM: return .unusableCertificate(reason)
         case CURLE_USE_SSL_FAILED: return .notTrusted("the server offers no STARTTLS")
         case CURLE_SSL_CONNECT_ERROR, CURLE_LOGIN_DENIED:
-            return .cannotConnect(words)
+            return .cannotConnect(reason)
         case CURLE_TOO_MANY_REDIRECTS: return .tooManyRedirects(limit: order.call.redirectLimit)
         case CURLE_UNSUPPORTED_PROTOCOL, CURLE_URL_MALFORMAT: return .malformedURL
-        case _: return .broken(words)
+        case _: return .broken(reason)
         }
     }
 }

@@ -48,7 +48,7 @@ final class TransferLoop: Sendable {
     }
 
     /// Numbers a transfer before it starts, so that it can be cancelled from the first moment.
-    func number() -> Number {
+    func nextNumber() -> Number {
         state.withLock { state in
             state.lastNumber += 1
             return state.lastNumber
@@ -95,7 +95,7 @@ final class TransferLoop: Sendable {
                     running[transfer.key] = transfer
                     keys[number] = transfer.key
                     multi.add(transfer)
-                    order.call.valve?.attach { [self] in send(.resume(number)) }
+                    order.call.flowControl?.attach { [self] in send(.resume(number)) }
                 case .cancel(let number):
                     guard let key = keys.removeValue(forKey: number),
                         let transfer = running.removeValue(forKey: key)

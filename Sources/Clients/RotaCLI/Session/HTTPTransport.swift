@@ -88,7 +88,7 @@ package final class HTTPTransport: APITransport {
         let text = "\(error)"
         let lead = "\(error.url): "
         let reason = text.hasPrefix(lead) ? String(text.dropFirst(lead.count)) : text
-        switch error.problem {
+        switch error.kind {
         case .notTrusted:
             return .unreachable(reason + "; name the cluster's authority by --authority-file")
         case .broken where error.url.hasPrefix("http://"):

@@ -108,7 +108,7 @@ package struct MemberDoctor: Sendable {
     }
 
     /// Parses the findings in a response from ``route(_:)``; `nil` if it is invalid.
-    package static func findings(in answer: HTTPAnswer) -> [Encoded<FindingView>]? {
+    package static func findings(in answer: HTTPClientResponse) -> [Encoded<FindingView>]? {
         guard answer.status == 200, let document = JSON.parseIfValid(answer.body) else {
             return nil
         }
@@ -170,7 +170,7 @@ extension Finding {
 
     /// The finding for a failed call to the member `name`.
     package static func unreached(_ name: NodeName, _ error: HTTPClientError) -> Self {
-        guard case .notTrusted = error.problem else {
+        guard case .notTrusted = error.kind else {
             return .fail(
                 .ports,
                 Reasons.checks.unreached(name, "\(error)"),

@@ -65,7 +65,7 @@ struct RemoteLog: LogReader {
         let query =
             "log?offset=\(offset)&limit=\(min(limit, LogPage.readingBytes))"
             + "&packed=\(min(limit, LogPage.copyingBytes))"
-        let answer: HTTPAnswer
+        let answer: HTTPClientResponse
         do throws(LogError) {
             answer = try await self.answer(of: run, query, patience)
         } catch .noSuchLog(let run) {
@@ -164,7 +164,7 @@ struct RemoteLog: LogReader {
         of run: RunID,
         _ query: String,
         _ patience: Duration
-    ) async throws(LogError) -> HTTPAnswer {
+    ) async throws(LogError) -> HTTPClientResponse {
         let answer = try await ask(run, query, patience)
         guard answer.status != 404 else { throw .noSuchLog(run) }
         guard answer.status == 200 else {
@@ -180,7 +180,7 @@ struct RemoteLog: LogReader {
         _ run: RunID,
         _ query: String,
         _ patience: Duration
-    ) async throws(LogError) -> HTTPAnswer {
+    ) async throws(LogError) -> HTTPClientResponse {
         let folder = place == .own ? "member/runs" : "copies"
         let path = "/v1/\(folder)/\(PercentCoding.encode(run.text))/\(query)"
         return try await send("GET", path, patience: patience)
@@ -192,7 +192,7 @@ struct RemoteLog: LogReader {
         _ path: String,
         body: Value? = nil,
         patience: Duration
-    ) async throws(LogError) -> HTTPAnswer {
+    ) async throws(LogError) -> HTTPClientResponse {
         do {
             return try await client.send(method, path, to: address, body: body, within: patience)
         } catch {

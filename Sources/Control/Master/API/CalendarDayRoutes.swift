@@ -78,7 +78,7 @@ struct CalendarDayRoutes: Sendable {
             proxy: .none
         )
         (call.redirectLimit, call.maximumResponse) = (5, ICalendar.Limits.bytes)
-        let answer: HTTPAnswer
+        let answer: HTTPClientResponse
         do {
             call.addresses = try AddressRule(
                 principal.clusterRole == .admin ? "" : Self.innerNetworks

@@ -220,7 +220,7 @@ final class EtcdGateway: Sendable {
         _ path: String,
         _ body: [UInt8],
         _ token: String?
-    ) async throws(GatewayError) -> HTTPAnswer {
+    ) async throws(GatewayError) -> HTTPClientResponse {
         var call = HTTPCall(
             method: "POST",
             url: settings.url(of: endpoint, path),
@@ -258,7 +258,7 @@ final class EtcdGateway: Sendable {
         {
             throw refusal.error
         }
-        let response: HTTPAnswer
+        let response: HTTPClientResponse
         do throws(GatewayError) {
             response = try await post(endpoint, "/v3/auth/authenticate", writer.bytes, nil)
         } catch {

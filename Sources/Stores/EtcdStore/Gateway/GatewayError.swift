@@ -39,7 +39,7 @@ extension GatewayError {
     init(_ error: HTTPClientError) {
         let why = "\(error)"
         let isEncrypted = error.url.hasPrefix("https:")
-        switch error.problem {
+        switch error.kind {
         case .cannotResolve, .cannotConnect, .noRoute, .offeredTLSFailed, .connectTimedOut,
             .forbiddenAddress:
             self = .notDone(why)

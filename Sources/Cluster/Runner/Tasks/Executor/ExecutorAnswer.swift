@@ -6,11 +6,11 @@ internal import Vocabulary
 
 /// The outcome of one request to an executor.
 struct ExecutorAnswer: Sendable {
-    let result: Result<HTTPAnswer, HTTPClientError>
+    let result: Result<HTTPClientResponse, HTTPClientError>
     /// The parsed response body; null if it is missing or not JSON.
     let body: Value
 
-    init(_ result: Result<HTTPAnswer, HTTPClientError>) {
+    init(_ result: Result<HTTPClientResponse, HTTPClientError>) {
         self.result = result
         body = ifSuccessful { try JSON.parse(result.get().body, limit: .max) } ?? .null
     }
@@ -28,7 +28,7 @@ struct ExecutorAnswer: Sendable {
 
     /// The failure in a response to `run`; `nil` if the run has begun, or may have.
     var refusal: RunMachine.Ending? {
-        if case .failure(let error) = result, error.problem.isBeforeSending {
+        if case .failure(let error) = result, error.kind.isBeforeSending {
             return .failed("\(error)")
         }
         guard let status, !isSuccess else { return nil }

@@ -116,7 +116,7 @@ final class ExecutorRun: ProcesslessTask {
                 copy.obstacle = answer.body == .null ? "HTTP \(response.status), without JSON" : nil
             case .failure(let error):
                 copy.obstacle = "\(error)"
-                if case .tooLarge = error.problem { copy.isGivenUp = true }
+                if case .tooLarge = error.kind { copy.isGivenUp = true }
             }
             guard let page = answer.page(from: copy.line) else { return }
             tell(.output(.out, Array(page.text.utf8)))

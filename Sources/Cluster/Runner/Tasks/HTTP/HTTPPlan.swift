@@ -76,11 +76,11 @@ struct HTTPPlan {
         call.addresses = addresses
         call.needsNewConnection = !fallbacks.isEmpty
         // A task that sets `Accept-Encoding` gets the body still encoded.
-        call.unpacksBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }
+        call.decompressesBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }
     }
 
     /// Switches to the next fallback and returns it; `nil` if the request may have been sent.
-    mutating func fallBack(after problem: HTTPClientError.Problem) -> String? {
+    mutating func fallBack(after problem: HTTPClientError.Kind) -> String? {
         guard problem.isBeforeSending, redirectsLeft == redirectLimit,
             let origin = fallbacks.popFirst()
         else { return nil }
@@ -149,7 +149,7 @@ struct HTTPPlan {
         ending.method = "DELETE"
         ending.url = place.url
         ending.body = []
-        ending.valve = nil
+        ending.flowControl = nil
         ending.timeout = .seconds(5)
         ending.headers.removeAll {
             ["content-type", Self.callbackHeader.lowercased()].contains($0.name.lowercased())

@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// The HTTP client interface that HTTP tasks use.
 package protocol HTTPSending: Sendable {
-    func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPAnswer
+    func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPClientResponse
     func stream(
         _ call: HTTPCall,
         receive: @escaping @Sendable (HTTPStreamEvent) -> Void
@@ -162,13 +162,13 @@ extension HTTPRun {
         let start = SystemClock.monotonic
         while true {
             var call = plan.call
-            call.valve = valve
+            call.flowControl = valve
             state.withLock { ($0.status, $0.location) = (nil, nil) }
             do throws(HTTPClientError) {
                 let rules = plan
                 try await http.stream(call) { self.receive($0, rules) }
             } catch {
-                guard !Task.isCancelled, let next = plan.fallBack(after: error.problem) else {
+                guard !Task.isCancelled, let next = plan.fallBack(after: error.kind) else {
                     return broken(error)
                 }
                 note("\(error). Nothing was sent; trying \(next)")

@@ -75,13 +75,13 @@ extension Sender {
             )
             envelope.login = channel.spec.user.map { ($0, channel.secret) }
             envelope.clientName = sender.hostName
-            if channel.demandsTLS { envelope.startTLS = .demanded }
+            if channel.demandsTLS { envelope.startTLS = .required }
             if channel.prefersTLS { envelope.startTLS = .whereOffered }
             var first = call(request)
             first.mail = envelope
             first.identity.skipsServerVerification = channel.prefersTLS
             let result = await perform(first)
-            guard case .failure(let error) = result, case .offeredTLSFailed = error.problem else {
+            guard case .failure(let error) = result, case .offeredTLSFailed = error.kind else {
                 return attempt(of: result)
             }
             envelope.startTLS = .never
@@ -130,14 +130,14 @@ extension Sender {
                     )
                 )
             } catch {
-                return .failure(HTTPClientError(error.problem, url: Channel.origin(of: call.url)))
+                return .failure(HTTPClientError(error.kind, url: Channel.origin(of: call.url)))
             }
         }
 
         private func attempt(of result: Result<ChannelAnswer, HTTPClientError>) -> Attempt {
             switch result {
             case .success(let answer): channel.outcome(answer)
-            case .failure(let error): Attempt(error.problem, channel.covered("\(error)"))
+            case .failure(let error): Attempt(error.kind, channel.covered("\(error)"))
             }
         }
     }
@@ -145,7 +145,7 @@ extension Sender {
 
 extension Attempt {
     /// The outcome of an attempt whose request got no response.
-    init(_ problem: HTTPClientError.Problem, _ words: String) {
+    init(_ problem: HTTPClientError.Kind, _ words: String) {
         switch problem {
         case .forbiddenAddress: self = .hostFault(.refused, words)
         // A firewall that drops a closed network's outbound traffic appears as a timeout.

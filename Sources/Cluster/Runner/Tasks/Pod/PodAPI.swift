@@ -115,7 +115,7 @@ package struct PodAPI: Sendable {
         // A connection may die silently.
         call.timeout = .seconds(isFollowed ? 600 : 120)
         call.maximumResponse = .max
-        call.valve = valve
+        call.flowControl = valve
         do { try await http.stream(call, receive: receive) } catch {
             throw Failure(words: "\(error)")
         }
