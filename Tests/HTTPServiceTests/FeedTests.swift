@@ -270,8 +270,8 @@ import Testing
         var settings = HTTPServerSettings(port: 70_000)
         settings.maximumConnections = 0
         settings.idleTimeout = .zero
-        #expect(settings.faults.count == 3)
-        #expect(throws: HTTPServiceError.settings(settings.faults)) {
+        #expect(settings.errors.count == 3)
+        #expect(throws: HTTPServiceError.settings(settings.errors)) {
             try HTTPServer(settings: settings) { _ in .text("") }
         }
     }

@@ -11,7 +11,7 @@ final class Exchange: Sendable {
         case discarding(Int)
         /// The handler works and the connection is suspended.
         case handling
-        case answered(HTTPResponse)
+        case responded(HTTPResponse)
         case sending
         case feeding(Feed, watch: DisconnectWatcher.Number)
         /// The exchange has ended, and later events are ignored.
@@ -25,7 +25,7 @@ final class Exchange: Sendable {
 
     /// The multiple of the size limit up to which an oversized body is read and discarded, so that
     /// the client can read the response and reuse the connection.
-    private static let patience = 16
+    private static let discardFactor = 16
 
     private let service: Service
     private let connection: ConnectionHandle
@@ -55,7 +55,7 @@ final class Exchange: Sendable {
         else { return .YES }
         // Reject at once if the client waits for 100 Continue, or the body is too large to drain.
         let waits = head.header("expect")?.lowercased() == "100-continue"
-        if waits || length / Self.patience > limit { return send(.bodyTooLarge(limit: limit)) }
+        if waits || length / Self.discardFactor > limit { return send(.bodyTooLarge(limit: limit)) }
         state.withLock { $0.phase = .discarding(0) }
         return .YES
     }
@@ -71,11 +71,11 @@ final class Exchange: Sendable {
                 state.phase = .discarding(state.body.count + bytes.count)
                 state.body = []
                 return .YES
-            case .discarding(let dropped) where dropped / Self.patience <= limit:
+            case .discarding(let dropped) where dropped / Self.discardFactor <= limit:
                 state.phase = .discarding(dropped + bytes.count)
                 return .YES
             case .sending: return .YES
-            case .discarding, .handling, .answered, .feeding, .over: return .NO
+            case .discarding, .handling, .responded, .feeding, .over: return .NO
             }
         }
     }
@@ -97,7 +97,7 @@ final class Exchange: Sendable {
                 defer { state.body = [] }
                 return .handle(body: state.body)
             case .discarding: return .send(.bodyTooLarge(limit: limit))
-            case .answered(let response): return .send(response)
+            case .responded(let response): return .send(response)
             case .handling, .sending, .feeding: return .result(.YES)
             case .over: return .result(.NO)
             }
@@ -109,7 +109,7 @@ final class Exchange: Sendable {
             // A half-closed connection looks like a disconnect, so allow one second of grace.
             let graceEnd = ContinuousClock.now + .seconds(1)
             request.isAbandoned = { [weak self] in graceEnd <= .now && self?.isAbandoned == true }
-            Task { [request] in answer(await service.handler(request).packed(for: request)) }
+            Task { [request] in respond(await service.handler(request).compressed(for: request)) }
             return .YES
         case .send(let response): return send(response)
         case .result(let result): return result
@@ -127,7 +127,7 @@ final class Exchange: Sendable {
         case .feeding(let feed, let number):
             service.watcher.unwatch(number)
             feed.close(.readerGone)
-        case .answered(let response): response.body.cancel()
+        case .responded(let response): response.body.cancel()
         case .reading, .discarding, .handling, .sending, .over: break
         }
     }
@@ -141,10 +141,10 @@ final class Exchange: Sendable {
         }
     }
 
-    private func answer(_ response: HTTPResponse) {
+    private func respond(_ response: HTTPResponse) {
         let isWanted = state.withLock { state in
             guard case .handling = state.phase else { return false }
-            state.phase = .answered(response)
+            state.phase = .responded(response)
             connection.resume()
             return true
         }
@@ -152,7 +152,7 @@ final class Exchange: Sendable {
     }
 
     /// Begins a graceful shutdown: a feed is ended, but a handler may still respond.
-    func wind() {
+    func beginShutdown() {
         let phase = state.withLock { $0.phase }
         if case .feeding(let feed, _) = phase { feed.close(.stopping) }
     }
@@ -165,14 +165,14 @@ final class Exchange: Sendable {
             case .handling:
                 state.phase = .over
                 connection.resume()
-            case .reading, .discarding, .answered: state.phase = .over
+            case .reading, .discarding, .responded: state.phase = .over
             case .sending, .feeding, .over: break
             }
             return last
         }
         switch last {
         case .feeding(let feed, _): feed.close(.readerGone)
-        case .answered(let response): response.body.cancel()
+        case .responded(let response): response.body.cancel()
         case .reading, .discarding, .handling, .sending, .over: break
         }
     }

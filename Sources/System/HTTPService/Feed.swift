@@ -7,7 +7,7 @@ internal import Synchronization
 /// While the stream has no data, the connection is suspended. The daemon does not poll it, so a
 /// `DisconnectWatcher` reports when the client disconnects.
 final class Feed: Sendable {
-    enum Reading {
+    enum ReadResult {
         case bytes(Int)
         case ended
         case broken
@@ -41,8 +41,8 @@ final class Feed: Sendable {
     /// Copies buffered data into `space`, or suspends the connection until there is some.
     ///
     /// Runs on the daemon's thread.
-    func read(into space: UnsafeMutableRawBufferPointer) -> Reading {
-        let (reading, mustAsk): (Reading, Bool) = phase.withLock { phase in
+    func read(into space: UnsafeMutableRawBufferPointer) -> ReadResult {
+        let (reading, needsChunk): (ReadResult, Bool) = phase.withLock { phase in
             switch phase {
             case .idle:
                 // Suspend under the lock, so that `.waiting` always implies a suspended connection.
@@ -59,7 +59,7 @@ final class Feed: Sendable {
             case .broken: return (.broken, false)
             }
         }
-        if mustAsk {
+        if needsChunk {
             Task { move(to: await nextPhase()) }
         }
         return reading

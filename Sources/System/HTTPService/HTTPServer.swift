@@ -25,8 +25,8 @@ package final class HTTPServer: Sendable {
         certificates: (any CertificateSource)? = nil,
         handler: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
     ) throws(HTTPServiceError) {
-        let faults = settings.faults
-        guard faults.isEmpty else { throw .settings(faults) }
+        let errors = settings.errors
+        guard errors.isEmpty else { throw .settings(errors) }
         let listener = try Listener(address: settings.address, port: settings.port)
         service = Service(settings: settings, certificates: certificates, handler: handler)
         guard let started = Daemon(listener: listener, service: service) else {
@@ -71,7 +71,7 @@ package final class HTTPServer: Sendable {
             listener.descriptor,
             Self.handle,
             Self.complete,
-            Self.notice,
+            Self.connectionChanged,
             service.certificates != nil,
             Unmanaged.passUnretained(service).toOpaque(),
             UInt32(service.settings.maximumConnections),
@@ -140,7 +140,7 @@ package final class HTTPServer: Sendable {
     }
 
     /// Called when a connection starts, and before its socket is closed.
-    private static let notice: MHD_NotifyConnectionCallback = { context, connection, slot, event in
+    private static let connectionChanged: MHD_NotifyConnectionCallback = { context, connection, slot, event in
         guard let context = unsafe context, let connection = unsafe connection,
             let slot = unsafe slot
         else { return }

@@ -28,10 +28,10 @@ package struct HTTPServerSettings: Equatable, Sendable {
     }
 
     /// Everything wrong with these settings, as sentences.
-    package var faults: [String] {
-        var faults: [String] = []
+    package var errors: [String] {
+        var errors: [String] = []
         func require(_ isMet: Bool, _ sentence: String) {
-            if !isMet { faults.append(sentence) }
+            if !isMet { errors.append(sentence) }
         }
         require(
             (0...65_535).contains(port),
@@ -57,6 +57,6 @@ package struct HTTPServerSettings: Equatable, Sendable {
             stopGrace >= .zero && stopGrace <= .seconds(60),
             "a grace of \(stopGrace) at the stop is outside 0–60 s"
         )
-        return faults
+        return errors
     }
 }

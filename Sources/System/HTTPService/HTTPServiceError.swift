@@ -27,7 +27,7 @@ extension HTTPServiceError: CustomStringConvertible {
                 + " with --listen"
         case .cannotListen(let address, let port, let reason):
             "cannot listen on \(Self.join(address, port)): \(reason); choose another with --listen"
-        case .settings(let faults): faults.joined(separator: "\n")
+        case .settings(let errors): errors.joined(separator: "\n")
         }
     }
 

@@ -32,7 +32,7 @@ struct NativeResponse: ~Copyable {
             Self.blockSize,
             { context, _, buffer, capacity in
                 guard let context = unsafe context, let buffer = unsafe buffer else {
-                    return Feed.Reading.broken.code
+                    return Feed.ReadResult.broken.code
                 }
                 let feed = unsafe Unmanaged<Feed>.fromOpaque(context).takeUnretainedValue()
                 let space = unsafe UnsafeMutableRawBufferPointer(start: buffer, count: capacity)
@@ -53,7 +53,7 @@ struct NativeResponse: ~Copyable {
         let made = unsafe MHD_create_response_from_callback(
             .max,
             Self.blockSize,
-            { _, _, _, _ in Feed.Reading.ended.code },
+            { _, _, _, _ in Feed.ReadResult.ended.code },
             nil,
             nil
         )
@@ -73,7 +73,7 @@ struct NativeResponse: ~Copyable {
     }
 }
 
-extension Feed.Reading {
+extension Feed.ReadResult {
     /// The return value for the daemon's callback, as literals because Swift cannot import the
     /// macros.
     fileprivate var code: Int {

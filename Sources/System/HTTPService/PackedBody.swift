@@ -4,28 +4,28 @@ internal import CZlib
 
 extension HTTPResponse {
     /// The smallest body to compress; shorter ones already fit in a packet or two.
-    private static let leastBytes = 1_400
+    private static let minCompressedSize = 1_400
     /// The size limit for compression, which keeps lengths within zlib's integer type.
-    private static let mostBytes = 1 << 30
+    private static let maxCompressedSize = 1 << 30
 
     /// Returns this response, compressed with `gzip` if `request` accepts that.
     ///
     /// Streams are not compressed, since live output must not wait for a full block.
-    func packed(for request: HTTPRequest) -> Self {
+    func compressed(for request: HTTPRequest) -> Self {
         guard case .bytes(let bytes) = body,
-            (Self.leastBytes..<Self.mostBytes).contains(bytes.count),
+            (Self.minCompressedSize..<Self.maxCompressedSize).contains(bytes.count),
             headers.contains(where: Self.isText)
         else { return self }
-        var answer = self
-        answer.headers.append((name: "Vary", value: "Accept-Encoding"))
-        guard Self.takesGzip(request), let packed = Self.gzip(bytes) else { return answer }
-        answer.body = .bytes(packed)
-        answer.headers.append((name: "Content-Encoding", value: "gzip"))
+        var response = self
+        response.headers.append((name: "Vary", value: "Accept-Encoding"))
+        guard Self.acceptsGzip(request), let compressed = Self.gzip(bytes) else { return response }
+        response.body = .bytes(compressed)
+        response.headers.append((name: "Content-Encoding", value: "gzip"))
         // The bytes have changed, so the ETag can only be weak (RFC 9110, 8.8.1).
-        answer.headers = answer.headers.map { name, value in
+        response.headers = response.headers.map { name, value in
             name == "ETag" && !value.hasPrefix("W/") ? (name, "W/\(value)") : (name, value)
         }
-        return answer
+        return response
     }
 
     private static func isText(_ header: (name: String, value: String)) -> Bool {
@@ -34,7 +34,7 @@ extension HTTPResponse {
     }
 
     /// - SeeAlso: RFC 9110, section 12.5.3.
-    private static func takesGzip(_ request: HTTPRequest) -> Bool {
+    private static func acceptsGzip(_ request: HTTPRequest) -> Bool {
         (request.header("accept-encoding") ?? "").lowercased().split(separator: ",").contains {
             let parts = $0.filter { !$0.isWhitespace }.split(separator: ";")
             let isRefused = parts.dropFirst().contains {
@@ -46,16 +46,16 @@ extension HTTPResponse {
 
     /// Compresses `bytes`, or returns `nil` if the result would not be shorter.
     private static func gzip(_ bytes: [UInt8]) -> [UInt8]? {
-        let packed = unsafe [UInt8](unsafeUninitializedCapacity: bytes.count) { room, count in
+        let compressed = unsafe [UInt8](unsafeUninitializedCapacity: bytes.count) { buffer, count in
             unsafe bytes.withUnsafeBytes { text in
                 count = unsafe czlib_gzip(
                     text.baseAddress,
                     text.count,
-                    room.baseAddress,
-                    room.count
+                    buffer.baseAddress,
+                    buffer.count
                 )
             }
         }
-        return packed.isEmpty ? nil : packed
+        return compressed.isEmpty ? nil : compressed
     }
 }

@@ -19,7 +19,7 @@ final class Service: Sendable {
     let connections: ConnectionTable
     private let state = Mutex(State())
     private let stopping = Atomic(false)
-    private let underWay = DispatchGroup()
+    private let inFlight = DispatchGroup()
 
     init(
         settings: HTTPServerSettings,
@@ -40,7 +40,7 @@ final class Service: Sendable {
         return state.withLock { state in
             guard !state.isClosed else { return nil }
             state.exchanges[ObjectIdentifier(exchange)] = exchange
-            underWay.enter()
+            inFlight.enter()
             return exchange
         }
     }
@@ -50,7 +50,7 @@ final class Service: Sendable {
             $0.exchanges.removeValue(forKey: ObjectIdentifier(exchange)) != nil
         }
         exchange.complete()
-        if isKnown { underWay.leave() }
+        if isKnown { inFlight.leave() }
     }
 
     /// Ends every feed, and waits at most `stopGrace` for the other requests.
@@ -58,8 +58,8 @@ final class Service: Sendable {
     /// Afterwards no connection is suspended, and none will be.
     func close() {
         stopping.store(true, ordering: .releasing)
-        for exchange in state.withLock({ Array($0.exchanges.values) }) { exchange.wind() }
-        _ = underWay.wait(timeout: .now() + .milliseconds(settings.stopGrace.wholeMilliseconds))
+        for exchange in state.withLock({ Array($0.exchanges.values) }) { exchange.beginShutdown() }
+        _ = inFlight.wait(timeout: .now() + .milliseconds(settings.stopGrace.wholeMilliseconds))
         let rest = state.withLock { state in
             state.isClosed = true
             return Array(state.exchanges.values)
