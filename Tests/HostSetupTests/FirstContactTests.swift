@@ -10,7 +10,7 @@ import Testing
     func `is repeated only while there is hope`(error: StoreError, tries: Int) async {
         var count = 0
         await #expect(throws: error) {
-            try await patiently(pausing: .zero) {
+            try await withStoreRetries(pausing: .zero) {
                 count += 1
                 throw error
             }

@@ -2,18 +2,18 @@
 
 internal import LockLease
 
-/// Calls `ask` up to five times, because a newly installed database responds slowly at first.
-func patiently<Answer>(
+/// Calls `request` up to five times, because a newly installed database responds slowly at first.
+func withStoreRetries<Answer>(
     pausing pause: Duration = .seconds(1),
-    _ ask: () async throws -> Answer
+    _ request: () async throws -> Answer
 ) async throws -> Answer {
     for attempt in 1..<5 {
         do {
-            return try await ask()
+            return try await request()
         } catch StoreError.unavailable(let why), StoreError.unknown(let why) {
             if attempt == 1 { print("… waiting for the store: \(why)") }
             try await Task.sleep(for: pause)
         }
     }
-    return try await ask()
+    return try await request()
 }

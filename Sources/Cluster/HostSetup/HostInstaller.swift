@@ -47,11 +47,11 @@ struct HostInstaller {
         givenStore =
             invocation.flag("store") || invocation.flag("store-file")
             ? try MemberOptions.storeURL(invocation) : nil
-        let standard = HostLayout.ofCaller
+        let defaults = HostLayout.ofCaller
         plan.layout.settingsFolder = Self.absolute(
-            invocation.text("config-folder") ?? standard.settingsFolder
+            invocation.text("config-folder") ?? defaults.settingsFolder
         )
-        plan.layout.dataFolder = Self.absolute(invocation.text("data") ?? standard.dataFolder)
+        plan.layout.dataFolder = Self.absolute(invocation.text("data") ?? defaults.dataFolder)
         plan.name = invocation.text("name") ?? plan.name
         plan.port = invocation.number("port") ?? plan.port
         if let text = invocation.text("address") {

@@ -23,22 +23,22 @@ package struct HostPlan: Sendable {
 
     /// Returns the settings file of `program` with this plan applied.
     ///
-    /// `present` is the file's current text. Its settings are kept, except those for which this
+    /// `existing` is the file's current text. Its settings are kept, except those for which this
     /// plan differs from the packaged default.
     package func settingsText(
         of program: MemberProgram,
-        over present: String? = nil
+        over existing: String? = nil
     ) throws -> String {
-        let text = present ?? SettingsFile.blank(of: program.name, options: program.settings)
+        let text = existing ?? SettingsFile.blank(of: program.name, options: program.settings)
         let file = try SettingsFile(
             text,
             path: layout.settingsFile(of: program),
             options: program.settings
         )
-        let standard = Self().values(of: program)
+        let defaults = Self().values(of: program)
         return values(of: program).sorted { $0.key < $1.key }
             .filter { name, value in
-                value != standard[name] || !file.settings.contains { $0.name == name }
+                value != defaults[name] || !file.settings.contains { $0.name == name }
             }
             .reduce(text) { SettingsFile.setting($1.key, to: $1.value, in: $0) }
     }

@@ -43,7 +43,7 @@ package enum InitCommand {
                     + "rota doctor --local"
             )
         }
-        let url = try host.givenStore ?? askForStore() ?? "sqlite://\(layout.dataFolder)/store.db"
+        let url = try host.givenStore ?? promptForStore() ?? "sqlite://\(layout.dataFolder)/store.db"
         _ = try StoreURL(url)
         host.chooseAddress()
         try host.prepareHost()
@@ -73,15 +73,15 @@ package enum InitCommand {
         )
         try host.start()
         if let link { print("Sign in as admin, once: \(link)") }
-        let isAlone = url.hasPrefix("sqlite:") || host.plan.address?.isLoopback == true
+        let isSingleHost = url.hasPrefix("sqlite:") || host.plan.address?.isLoopback == true
         print(
-            isAlone
+            isSingleHost
                 ? "This cluster is for one host. Next: rota status" : "Next: rota cluster invite"
         )
         return 0
     }
 
-    private static func askForStore() throws -> String? {
+    private static func promptForStore() throws -> String? {
         guard Terminal.isTerminal(.input), Terminal.isTerminal(.errors) else { return nil }
         let question = """
             Which store shall the cluster share?
@@ -96,7 +96,7 @@ package enum InitCommand {
 
     /// Rejects a store in use: a second key would split the cluster into two isolated halves.
     private static func requireUnused(_ store: any LeaseStore) async throws {
-        _ = try await patiently { try await store.identify() }
+        _ = try await withStoreRetries { try await store.identify() }
         let start = MemberDocument.key(of: NodeName(""))
         let first = try await store.snapshot(after: start, limit: 1).records.first?.key
         guard let first, first.tenant == start.tenant, first.kind == start.kind else { return }

@@ -43,9 +43,9 @@ package enum JoinCommand {
         _ invocation: Invocation,
         as program: MemberProgram
     ) async throws -> Int32 {
-        let word = invocation.argument("INVITATION") ?? ""
+        let argument = invocation.argument("INVITATION") ?? ""
         let invitation = try Invitation(
-            word == "-" ? try SavedText.oneLine(try Terminal.read(limit: 4_096)) : word
+            argument == "-" ? try SavedText.oneLine(try Terminal.read(limit: 4_096)) : argument
         )
         guard let ticket = invitation.ticket, ticket.role.rawValue == program.rawValue else {
             throw MemberError(
@@ -54,15 +54,15 @@ package enum JoinCommand {
             )
         }
         var host = try HostInstaller(invocation, for: program)
-        let answer = try await redeem(ticket, of: invitation, for: try host.names)
-        var secrets = try ClusterSecrets(answer.secrets)
+        let response = try await redeem(ticket, of: invitation, for: try host.names)
+        var secrets = try ClusterSecrets(response.secrets)
         secrets.storeURL = host.givenStore ?? secrets.storeURL
         try requireNoOtherCluster(than: secrets.ring, in: host.plan.layout)
         try await host.asMember {
-            try await requireStore(answer.storeID, at: secrets.storeURL)
+            try await requireStore(response.storeID, at: secrets.storeURL)
         }
         print("✓ the master at \(invitation.address) and the store answer")
-        host.chooseAddress(seen: answer.seenAt)
+        host.chooseAddress(seen: response.seenAt)
         try host.prepareHost()
         try host.write(secrets)
         try host.start()
@@ -94,10 +94,10 @@ package enum JoinCommand {
             in: try await client.send(first).body
         )
         call.body = JSON.bytes(request.value)
-        let answer = try await client.send(call)
-        let value = JSON.parseIfValid(answer.body) ?? .null
-        guard answer.status == 200 else {
-            let detail = value["detail"]?.string ?? "The master answers \(answer.status)."
+        let response = try await client.send(call)
+        let value = JSON.parseIfValid(response.body) ?? .null
+        guard response.status == 200 else {
+            let detail = value["detail"]?.string ?? "The master answers \(response.status)."
             throw MemberError((detail + (value["hint"]?.string.map { " Try: \($0)" } ?? "")).plain)
         }
         return AdmissionView(lenient: value)
@@ -125,7 +125,7 @@ package enum JoinCommand {
         let found: StoreIdentity
         do {
             let store = try openStore(url, isThere: true)
-            found = try await patiently { try await store.identify() }
+            found = try await withStoreRetries { try await store.identify() }
         } catch {
             throw MemberError("this host does not reach the cluster's store: \(error). \(advice)")
         }

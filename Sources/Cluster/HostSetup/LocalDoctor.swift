@@ -37,10 +37,10 @@ package enum LocalDoctor {
             let fix =
                 "\(error)".contains("Permission denied") && HostUser.ownID != 0
                 ? "sudo rota doctor --local" : "mend it, then systemctl restart \(program.name)"
-            let faults = "\(error)".split(separator: "\n").map {
+            let failures = "\(error)".split(separator: "\n").map {
                 Finding.fail(.settings, String($0), fix: fix)
             }
-            items = faults.views(of: program.name)
+            items = failures.views(of: program.name)
         }
         Terminal.write(JSON.bytes(HostFindingsView(items).value) + [0x0A], to: .output)
         return 0
@@ -55,12 +55,12 @@ package enum LocalDoctor {
     }
 
     private static func notSetUp(_ program: MemberProgram) -> [Encoded<FindingView>] {
-        let finding = Finding.warn(
+        let result = Finding.warn(
             .settings,
             "it is not set up on this host",
             fix: "rota-master init, or the line from rota cluster invite"
         )
-        return ([finding] + Finding.ofHost(folder: "/var/lib")).views(of: program.name)
+        return ([result] + Finding.ofHost(folder: "/var/lib")).views(of: program.name)
     }
 
     private static func examine(
@@ -78,21 +78,21 @@ package enum LocalDoctor {
         let client = MemberClient(certificates: manager) { keys.memberToken }
         let port = SocketAddress.split(settings.listen)?.port ?? 0
         let address = SocketAddress.join(MemberAddress.host(of: settings), port)
-        var findings = [Finding.ok(.settings, "its settings are right")]
+        var results = [Finding.ok(.settings, "its settings are right")]
         // Use a new connection: a running member may have authenticated with an older password.
         let seen = HistoryWitness(path: "\(settings.dataFolder)/history").view.seen
         let store = await Finding.store {
             try openStore(settings.storeURL, isThere: true, witness: HistoryWitness(seen: seen))
         }
         if port == 0 {
-            findings.append(
+            results.append(
                 .warn(
                     .members,
                     "it listens at any port, and cannot be asked",
                     fix: "set listen = HOST:PORT"
                 )
             )
-        } else if let answer = await ifSuccessful({
+        } else if let response = await ifSuccessful({
             try await client.send(
                 "GET",
                 MemberDoctor.path,
@@ -100,12 +100,12 @@ package enum LocalDoctor {
                 within: MemberDoctor.patience
             )
         }),
-            let own = MemberDoctor.findings(in: answer)
+            let own = MemberDoctor.findings(in: response)
         {
-            if store.status != .ok { findings.append(store) }
-            return (findings + [.ok(.members, "it runs")]).views(of: name) + own
+            if store.status != .ok { results.append(store) }
+            return (results + [.ok(.members, "it runs")]).views(of: name) + own
         } else {
-            findings.append(
+            results.append(
                 .fail(
                     .members,
                     "it does not answer at \(address)",
@@ -113,10 +113,10 @@ package enum LocalDoctor {
                 )
             )
         }
-        findings +=
+        results +=
             Finding.ofHost(folder: settings.dataFolder)
             + Finding.certificates(manager, at: SystemClock.wall)
-        findings.append(store)
-        return findings.views(of: name)
+        results.append(store)
+        return results.views(of: name)
     }
 }

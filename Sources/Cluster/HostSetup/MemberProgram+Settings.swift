@@ -140,8 +140,8 @@ extension MemberProgram {
         do {
             return try await work(invocation.completed(by: &file))
         } catch {
-            guard let place = file.location(of: "\(error)") else { throw error }
-            throw MemberError("\(place): \(error)")
+            guard let location = file.location(of: "\(error)") else { throw error }
+            throw MemberError("\(location): \(error)")
         }
     }
 

@@ -18,16 +18,16 @@ package enum MemberProgram: String, CaseIterable, Sendable {
     ///
     /// - Returns: 0 on success, 1 on failure, or 2 for an invalid command line.
     package func main(
-        _ words: [String],
+        _ arguments: [String],
         table: CommandTable,
         run: (Invocation) async throws -> Int32
     ) async -> Int32 {
-        guard words != [CommandTable.manualCommand] else {
+        guard arguments != [CommandTable.manualCommand] else {
             print(table.manualPage(section: 8), terminator: "")
             return 0
         }
         do throws(UsageError) {
-            switch try table.parse(words) {
+            switch try table.parse(arguments) {
             case .help(let path):
                 print(table.help(for: path))
                 return 0
@@ -44,7 +44,7 @@ package enum MemberProgram: String, CaseIterable, Sendable {
                 }
             }
         } catch {
-            say("\(error)")
+            printError("\(error)")
             return 2
         }
     }
@@ -53,7 +53,7 @@ package enum MemberProgram: String, CaseIterable, Sendable {
         do {
             return try await run()
         } catch {
-            say("\(program): \(error)")
+            printError("\(program): \(error)")
             // systemd stops restarting a unit after five exits within ten seconds. Without this
             // delay, a slightly late disk or network would keep this host down permanently.
             if ServiceManager.hasStartedUs { await Task.pause(for: .seconds(3)) }
@@ -61,7 +61,7 @@ package enum MemberProgram: String, CaseIterable, Sendable {
         }
     }
 
-    private func say(_ text: String) {
+    private func printError(_ text: String) {
         let bytes = Array((text + "\n").utf8)
         _ = unsafe write(STDERR_FILENO, bytes, bytes.count)
     }
