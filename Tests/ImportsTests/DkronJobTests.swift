@@ -28,9 +28,9 @@ import Vocabulary
             "executor": "shell", "executor_config": ["command": "id", "su": "nobody"],
         ]
         #expect(
-            DkronJob.obeyed(of: sent, by: ["shell": "id"])["executor_config"] == ["command": "id"]
+            DkronJob.appliedFields(of: sent, by: ["shell": "id"])["executor_config"] == ["command": "id"]
         )
-        #expect(DkronJob.obeyed(of: sent, by: DkronJob.translate(sent).spec) == sent)
+        #expect(DkronJob.appliedFields(of: sent, by: DkronJob.translate(sent).spec) == sent)
     }
 
     @Test(
@@ -68,7 +68,7 @@ import Vocabulary
         field: String,
         result: String?
     ) throws {
-        #expect(try job(path, value).objection == nil)
+        #expect(try job(path, value).apiRefusal == nil)
         #expect(try job(path, value).spec.text(at: field) == result)
     }
 

@@ -26,7 +26,7 @@ import Vocabulary
                 "args: [*name], <<: {workingDir: /srv, command: [/b]}"
             )
         let plan = try ImportKind.kubernetes.plan(at: "/a", ["/a": "# Source: a\n" + text])
-        #expect(plan.passedOver == ["ServiceAccount/a"])
+        #expect(plan.skipped == ["ServiceAccount/a"])
         #expect(plan.jobs.map(\.refusal) == [nil])
         #expect(plan.jobs[0].spec["shell"] == ["argv": ["/a", "a"], "directory": "/srv"])
     }
@@ -66,7 +66,7 @@ import Vocabulary
         #expect(job.name == "qing-li-ri-zhi" && job.spec["description"] == "清理日志")
         let values = ["user", "directory", "environment.A"].map { job.spec.text(at: "shell." + $0) }
         #expect(values == ["backup", "/srv", "b"])
-        #expect(job.leftOut == ["categories.odd", "cpu_limit", "plugins.odd"])
+        #expect(job.ignoredFields == ["categories.odd", "cpu_limit", "plugins.odd"])
     }
 
     @Test(arguments: [
@@ -74,7 +74,7 @@ import Vocabulary
         ("Отчёт за день", "otchet-za-den"), ("DB備份2", "db-bei-fen-2"), ("🙂", ""),
     ])
     func `has names in any letters`(title: String, name: String) {
-        #expect(ForeignName.like(title) == name)
+        #expect(ForeignName.slug(title) == name)
     }
 
     @Test func `has its parents anywhere, and none in a circle`() throws {
@@ -118,7 +118,7 @@ import Vocabulary
         let all = variants(of: try YAML.parse(Array(text.utf8))[0])
         #expect(all.count == levels)
         for (path, value) in all {
-            #expect(try kind.job(of: value).leftOut.contains(path), "\(path)")
+            #expect(try kind.job(of: value).ignoredFields.contains(path), "\(path)")
         }
     }
 }

@@ -43,7 +43,7 @@ import Vocabulary
     }
 
     @Test func `divides a command at quotes and blanks that have an accent behind them`() throws {
-        let words = try CommandWords.split("a '\u{301} b' \u{301}c \\\u{301}")
+        let words = try CommandParser.split("a '\u{301} b' \u{301}c \\\u{301}")
         #expect(words == ["a", "\u{301} b", "\u{301}c", "\u{301}"])
     }
 

@@ -71,7 +71,7 @@ import Vocabulary
             ]
         )
         #expect(plan.jobs.map(\.pauseReason) == ["disabled", nil])
-        #expect(plan.passedOver == ["gone.timer (masked)", "apt.timer (in another folder)"])
+        #expect(plan.skipped == ["gone.timer (masked)", "apt.timer (in another folder)"])
     }
 
     @Test func `refuses a unit whose drop-in cannot be read`() throws {

@@ -107,7 +107,7 @@ struct PingEndpoint: Endpoint {
             ObjectKey.isValid(name: written)
                 || ObjectKey.isValid(name: "a" + written) && "_-".contains(written.prefix(1))
         else { throw Self.malformed }
-        let slug = ForeignName.standing(for: written)
+        let slug = ForeignName.uniqueSlug(for: written)
         let caller: Caller
         do { caller = try await member.caller(of: call) } catch {
             throw error.kind == .notSignedIn ? Self.notFound : error

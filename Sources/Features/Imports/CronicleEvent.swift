@@ -43,7 +43,7 @@ enum CronicleEvent {
         // Titles need not be unique.
         for index in jobs.indices.reversed()
         where jobs[..<index].contains(where: { $0.name == jobs[index].name }) {
-            jobs[index].name += "-" + ForeignName.like(events[index].text("id"))
+            jobs[index].name += "-" + ForeignName.slug(events[index].text("id"))
         }
         for (parent, event) in events.enumerated() {
             for (path, end) in [("chain", "succeeded"), ("chain_error", "failed")]
@@ -61,7 +61,7 @@ enum CronicleEvent {
                 let after = Value.object([jobs[parent].name: .string(isBoth ? "ended" : end)])
                 jobs[child].spec = jobs[child].spec.with(["after": after])
                 for path in isBoth ? ["chain", "chain_error"] : [path] {
-                    jobs[parent].fields[path] = .taken("after, of the next job")
+                    jobs[parent].fields[path] = .imported("after, of the next job")
                 }
                 if isBoth { break }
             }
@@ -71,39 +71,39 @@ enum CronicleEvent {
 
     private static func translate(_ source: Value) -> ImportedJob {
         let title = source.text("title")
-        let name = [title, source.text("id")].map(ForeignName.like).first { !$0.isEmpty }
+        let name = [title, source.text("id")].map(ForeignName.slug).first { !$0.isEmpty }
         var it = Translation(source, title: title, name: name ?? "")
-        it.credit("title", to: "name")
-        it.take("notes", as: "description")
+        it.markMapped("title", to: "name")
+        it.map("notes", as: "description")
         if !title.allSatisfy(\.isASCII) {
             let lines = [title, source.text("notes")].filter { !$0.isEmpty }
             it.set("description", .string(lines.joined(separator: "\n")))
         }
-        it.take("username", as: "owner")
-        it.take("category", as: "labels") { [.string("category=\($0.scalar ?? "")")] }
+        it.map("username", as: "owner")
+        it.map("category", as: "labels") { [.string("category=\($0.scalar ?? "")")] }
         for path in ["enabled", category + ".enabled", plugin + ".enabled"] {
             it.pause(if: it[path]?.isOn == false, by: path)
         }
         if source["timing"] == [:] { it.set("schedule", "* * * * *") }
-        it.take("timing", as: "schedule", schedule)
+        it.map("timing", as: "schedule", schedule)
         let odd = Set((source["timing"]?.object ?? [:]).keys).subtracting(timingFields)
-        it.lose(odd.map { "timing." + $0 }, .unknown, Translation.unknown)
-        it.take("timezone", as: SpecPath.timeZone)
-        it.take(seconds: "timeout", as: "timeout")
-        it.take(retries: "retries")
-        it.take(seconds: "retry_delay", as: "retries.backoff")
+        it.markLost(odd.map { "timing." + $0 }, .unknown, Translation.unknown)
+        it.map("timezone", as: SpecPath.timeZone)
+        it.map(seconds: "timeout", as: "timeout")
+        it.map(retries: "retries")
+        it.map(seconds: "retry_delay", as: "retries.backoff")
         if let delay = it.job.spec["retries"]?["backoff"], it.job.spec["retries"]?["limit"] != nil {
             it.set(SpecPath.backoffLimit, delay)
-            it.change("retry_delay", .timing, "each wait is a random part of this")
+            it.markChanged("retry_delay", .timing, "each wait is a random part of this")
         }
-        it.take(catchUp: "catch_up", as: "all(10000)")
-        it.take("multiplex", as: "shards") { $0.isOn ? "nodes" : .null }
+        it.map(catchUp: "catch_up", as: "all(10000)")
+        it.map("multiplex", as: "shards") { $0.isOn ? "nodes" : .null }
         readOverlap(&it)
-        readLosses(&it)
+        readUnsupported(&it)
         let program = it[plugin + ".command"]?.string ?? ""
         if source["plugin"] == "shellplug" || program.hasSuffix("bin/shell-plugin.js") {
             readScript(&it)
-            readSurroundings(&it)
+            readProcessSettings(&it)
             it.refuse(["params.script"], naming: variables(of: it))
         } else if source["plugin"] == "urlplug" || program.hasSuffix("bin/url-plugin.js") {
             readRequest(&it)
@@ -120,51 +120,51 @@ enum CronicleEvent {
     private static func readOverlap(_ it: inout Translation) {
         let isQueued = it["queue"]?.isOn == true
         it.set("overlap", "allow")
-        it.take("max_children", as: "overlap") { limit throws(Untranslatable) in
-            switch try limit.whole(in: 0...1_000) {
+        it.map("max_children", as: "overlap") { limit throws(Untranslatable) in
+            switch try limit.wholeNumber(in: 0...1_000) {
             case 0: "allow"
             case 1: isQueued ? "queue" : "forbid"
             case let count: .string("allow(\(count))")
             }
         }
-        for path in ["queue", "queue_max"] { it.credit(path, to: "overlap") }
+        for path in ["queue", "queue_max"] { it.markMapped(path, to: "overlap") }
         let overlap = it.job.spec["overlap"]
         if isQueued, overlap != "allow", overlap != "queue" || it["queue_max"] != 1 {
-            it.change("queue", .timing, "at most one start waits; further ones are skipped")
+            it.markChanged("queue", .timing, "at most one start waits; further ones are skipped")
         }
     }
 
-    private static func readLosses(_ it: inout Translation) {
+    private static func readUnsupported(_ it: inout Translation) {
         func inherited(_ keys: String...) -> [String] { keys + keys.map { "\(category).\($0)" } }
-        it.lose(["target"], .nodes, "any node runs it; --on-node and --on-tag say otherwise")
-        if it["target"] == "allgrp" { it.leave(["target"], "any node runs it, as before") }
-        it.lose(
+        it.markLost(["target"], .nodes, "any node runs it; --on-node and --on-tag say otherwise")
+        if it["target"] == "allgrp" { it.ignore(["target"], "any node runs it, as before") }
+        it.markLost(
             ifOn: inherited("cpu_limit", "memory_limit"),
             .limits,
             "it has none; write shell.limits"
         )
-        it.lose(ifOn: inherited("log_max_size"), .limits, "a long log is cut, and the run goes on")
-        it.lose(ifOn: [category + ".max_children"], .limits, "its jobs share no limit; use a pool")
-        it.lose(ifOn: ["stagger"], .timing, "all nodes start at once")
-        it.leave(inherited("cpu_sustain", "memory_sustain"), "it is part of the limit")
-        it.lose(inherited("notify_success", "notify_fail", "web_hook"), .alerts, Translation.alerts)
-        it.leave(["algo"], "route says which node goes first")
-        it.leave(["detached"], "every task outlives a restart of its node")
-        it.leave([plugin + ".command"], "Rota runs the task itself")
-        it.leave(["id", "created", "modified", "api_key", "session_id", "salt"], Translation.state)
+        it.markLost(ifOn: inherited("log_max_size"), .limits, "a long log is cut, and the run goes on")
+        it.markLost(ifOn: [category + ".max_children"], .limits, "its jobs share no limit; use a pool")
+        it.markLost(ifOn: ["stagger"], .timing, "all nodes start at once")
+        it.ignore(inherited("cpu_sustain", "memory_sustain"), "it is part of the limit")
+        it.markLost(inherited("notify_success", "notify_fail", "web_hook"), .alerts, Translation.alerts)
+        it.ignore(["algo"], "route says which node goes first")
+        it.ignore(["detached"], "every task outlives a restart of its node")
+        it.ignore([plugin + ".command"], "Rota runs the task itself")
+        it.ignore(["id", "created", "modified", "api_key", "session_id", "salt"], Translation.state)
     }
 
     /// Translates user, directory and environment; the plugin's values override the event's.
-    private static func readSurroundings(_ it: inout Translation) {
+    private static func readProcessSettings(_ it: inout Translation) {
         for prefix in ["", plugin + "."] {
-            it.take(prefix + "uid", as: "shell.user") { $0.scalar == "0" ? "root" : .of($0.scalar) }
-            it.take(prefix + "cwd", as: "shell.directory")
+            it.map(prefix + "uid", as: "shell.user") { $0.scalar == "0" ? "root" : .of($0.scalar) }
+            it.map(prefix + "cwd", as: "shell.directory")
             let known = it.job.spec["shell"]?["environment"] ?? [:]
-            it.take(prefix + "env", as: "shell.environment") { $0.object.map(known.with) ?? $0 }
-            it.lose([prefix + "gid"], .user, "it has the groups of its user instead")
+            it.map(prefix + "env", as: "shell.environment") { $0.object.map(known.with) ?? $0 }
+            it.markLost([prefix + "gid"], .user, "it has the groups of its user instead")
         }
         guard it.job.spec["shell"]?["user"] == nil else { return }
-        it.change(
+        it.markChanged(
             plugin + ".uid",
             .user,
             "without it, Cronicle runs it as root, and Rota as the task user"
@@ -187,13 +187,13 @@ enum CronicleEvent {
     }
 
     private static func readScript(_ it: inout Translation) {
-        it.credit("plugin", to: "shell")
+        it.markMapped("plugin", to: "shell")
         guard let script = it["params.script"]?.string?.replacing("\r\n", with: "\n") else {
             return it.refuse("params.script", "this is missing")
         }
         let first = script.hasPrefix("#!") ? script.dropFirst(2).prefix { $0 != "\n" } : "/bin/sh"
         let program = first.split(separator: " ").map(String.init)
-        it.credit("params.script", to: "shell")
+        it.markMapped("params.script", to: "shell")
         let isShell = shells.contains(program.last?.split(separator: "/").last ?? "")
         if program.count == 1, isShell {
             it.set("shell", ["command": .string(script), "shell": .string(program[0])])
@@ -202,8 +202,8 @@ enum CronicleEvent {
         } else {
             it.set("shell", ["argv": .of(program + ["/dev/stdin"]), "input": .string(script)])
         }
-        it.leave(["params.annotate"], "every line of a log has its time")
-        it.lose(ifOn: ["params.json"], .outcome, "only its exit code counts; JSON is mere output")
+        it.ignore(["params.annotate"], "every line of a log has its time")
+        it.markLost(ifOn: ["params.json"], .outcome, "only its exit code counts; JSON is mere output")
     }
 
     /// The variables that Cronicle gives a script: its run's fields and its parameters.
@@ -222,41 +222,41 @@ enum CronicleEvent {
     }
 
     private static func refusePlaceholders(_ it: inout Translation) {
-        let marks = runFields.map { "[\($0)]" } + ["[params/", "[chain_data/"]
+        let placeholders = runFields.map { "[\($0)]" } + ["[params/", "[chain_data/"]
         let sent = ["url", "headers"] + (it["params.method"] == "POST" ? ["data"] : [])
         for path in sent.map({ "params." + $0 }) {
             let text = it[path]?.scalar ?? ""
-            guard let mark = marks.first(where: { text.contains($0) }) else { continue }
-            let shown = mark.hasSuffix("/") ? mark + "…]" : mark
+            guard let placeholder = placeholders.first(where: { text.contains($0) }) else { continue }
+            let shown = placeholder.hasSuffix("/") ? placeholder + "…]" : placeholder
             it.refuse(path, "only Cronicle fills in \(shown); remove it, and add a template later")
         }
     }
 
     private static func readRequest(_ it: inout Translation) {
-        it.credit("plugin", to: "http")
+        it.markMapped("plugin", to: "http")
         if it["params.url"] == nil { it.refuse("params.url", "this is missing") }
-        it.take("params.method", as: "http.method")
-        it.take("params.url", as: "http.url", ForeignURL.template)
-        it.leave(["params.data"], "only a POST has a body")
-        it.leave(
+        it.map("params.method", as: "http.method")
+        it.map("params.url", as: "http.url", ForeignURL.template)
+        it.ignore(["params.data"], "only a POST has a body")
+        it.ignore(
             ["uid", "gid", "cwd", "env"].map { "\(plugin).\($0)" },
             "a request starts no process"
         )
         if it["params.method"] == "POST" {
-            it.take("params.data", as: "http.body") { .escapingBraces($0.scalar ?? "") }
+            it.map("params.data", as: "http.body") { .escapingBraces($0.scalar ?? "") }
         }
-        it.take("params.headers", as: "http.headers") { text throws(Untranslatable) in
+        it.map("params.headers", as: "http.headers") { text throws(Untranslatable) in
             let lines = (text.scalar ?? "").split(whereSeparator: \.isNewline)
-            return .object(try CommandWords.mapping(lines, by: ":").mapValues(Value.escapingBraces))
+            return .object(try CommandParser.mapping(lines, by: ":").mapValues(Value.escapingBraces))
         }
         let ofEvent = it.job.spec.duration("timeout")
-        it.take(seconds: "params.timeout", as: "timeout")
+        it.map(seconds: "params.timeout", as: "timeout")
         if let ofEvent, let ofRequest = it.job.spec.duration("timeout") {
             it.set("timeout", .string(DurationText.format(min(ofEvent, ofRequest))))
         }
-        it.take("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }
-        it.take("params.success_match", as: SpecPath.expectedBody)
-        it.lose(["params.error_match"], .outcome, "an answer that has this text is no failure")
-        it.lose(ifOn: ["params.ssl_cert_bypass"], .request, "certificates are always checked")
+        it.map("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }
+        it.map("params.success_match", as: SpecPath.expectedBody)
+        it.markLost(["params.error_match"], .outcome, "an answer that has this text is no failure")
+        it.markLost(ifOn: ["params.ssl_cert_bypass"], .request, "certificates are always checked")
     }
 }

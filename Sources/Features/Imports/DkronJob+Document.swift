@@ -29,7 +29,7 @@ extension DkronJob {
                 }
             ),
             "metadata": .object(
-                (ifValid { try CommandWords.mapping(labels, by: "=") } ?? [:]).mapValues(
+                (ifValid { try CommandParser.mapping(labels, by: "=") } ?? [:]).mapValues(
                     Value.string
                 )
             ),
@@ -57,7 +57,7 @@ extension DkronJob {
     /// The `document` behind `spec`, without the settings that release 0.2.0 accepted but ignored.
     ///
     /// A client that detects drift, such as Terraform, then sends them again.
-    package static func obeyed(of document: Value, by spec: Value) -> Value {
+    package static func appliedFields(of document: Value, by spec: Value) -> Value {
         let later = tlsFiles.merging(["su": "shell.user", "payload": "shell.input"]) { $1 }
         let config = document["executor_config"]?.object?.filter { key, value in
             guard let path = later[key], path.hasPrefix(document.text("executor")) else {

@@ -29,21 +29,21 @@ package enum DkronJob {
     ) -> ImportedJob {
         let source = document.withLowercaseNames
         let title = source.text("name")
-        var it = Translation(source, title: title, name: ForeignName.standing(for: title))
-        it.credit("name", to: "name")
-        it.take("displayname", as: "description")
-        it.take("owner", as: "owner")
-        it.take(labels: "metadata")
-        it.take("parent_job", as: "after") { .string(ForeignName.standing(for: $0.scalar ?? "")) }
+        var it = Translation(source, title: title, name: ForeignName.uniqueSlug(for: title))
+        it.markMapped("name", to: "name")
+        it.map("displayname", as: "description")
+        it.map("owner", as: "owner")
+        it.map(labels: "metadata")
+        it.map("parent_job", as: "after") { .string(ForeignName.uniqueSlug(for: $0.scalar ?? "")) }
         readSchedule(&it)
         it.pause(if: it["disabled"]?.isOn == true, by: "disabled")
-        it.take(retries: "retries")
+        it.map(retries: "retries")
         it.set("overlap", "allow")
-        it.take("concurrency", as: "overlap", from: ["allow": "allow", "forbid": "forbid"])
+        it.map("concurrency", as: "overlap", from: ["allow": "allow", "forbid": "forbid"])
         readTags(&it)
-        it.lose(["owner_email"], .alerts, Translation.alerts)
-        it.leave(["processors"], "Rota keeps the output: rota run logs")
-        it.leave(
+        it.markLost(["owner_email"], .alerts, Translation.alerts)
+        it.ignore(["processors"], "Rota keeps the output: rota run logs")
+        it.ignore(
             [
                 "id", "status", "next", "success_count", "error_count", "last_success",
                 "last_error", "dependent_jobs",
@@ -55,7 +55,7 @@ package enum DkronJob {
         case "http": readHTTP(&it)
         case let other: it.refuse("executor", "this is \(other.quoted); write shell or http")
         }
-        return it.finished(other: .left("Dkron 4.0 passes over it too"))
+        return it.finished(other: .ignored("Dkron 4.0 passes over it too"))
     }
 
     /// Translates a Dkron job with Dkron's defaults; the API has always applied Rota's instead.
@@ -72,9 +72,9 @@ package enum DkronJob {
     }
 
     private static func readSchedule(_ it: inout Translation) {
-        it.take("timezone", as: SpecPath.timeZone) { $0 == "Local" ? .null : $0 }
+        it.map("timezone", as: SpecPath.timeZone) { $0 == "Local" ? .null : $0 }
         if it["parent_job"] == nil {
-            it.take("schedule", as: "schedule") { text throws(Untranslatable) in
+            it.map("schedule", as: "schedule") { text throws(Untranslatable) in
                 switch text.scalar ?? "" {
                 case "@manually": .null
                 case "@minutely": "0 * * * * *"
@@ -82,24 +82,24 @@ package enum DkronJob {
                 }
             }
         } else {
-            it.leave(["schedule"], "Dkron ignores the schedule of a job with a parent")
+            it.ignore(["schedule"], "Dkron ignores the schedule of a job with a parent")
         }
         let schedule = it.job.spec["schedule"]?.string
         for (path, target) in [("starts_at", SpecPath.firstDay), ("expires_at", SpecPath.lastDay)] {
             if it[path]?.string?.hasPrefix("0001-") == true {
-                it.credit(path, to: target)
+                it.markMapped(path, to: target)
             } else if schedule == nil {
-                it.lose([path], .timing, "only a schedule has a first and a last day")
+                it.markLost([path], .timing, "only a schedule has a first and a last day")
             } else {
-                it.take(path, as: target)
+                it.map(path, as: target)
             }
         }
         if it["ephemeral"]?.isOn != true {
-            it.credit("ephemeral", to: "a job that stays")
+            it.markMapped("ephemeral", to: "a job that stays")
         } else if it["parent_job"] == nil, schedule?.hasPrefix("@at ") ?? true {
-            it.leave(["ephemeral"], "the job is not due again, and stays until it is deleted")
+            it.ignore(["ephemeral"], "the job is not due again, and stays until it is deleted")
         } else {
-            it.change(
+            it.markChanged(
                 "ephemeral",
                 .timing,
                 "the job stays after a success, and runs again; use @at"
@@ -110,11 +110,11 @@ package enum DkronJob {
     /// Translates tags: `role: web:1` selects one node with the tag, and `role: web` all of them.
     private static func readTags(_ it: inout Translation) {
         let tags = (it["tags"]?.object ?? [:]).mapValues { ($0.scalar ?? "").split(separator: ":") }
-        it.take("tags", as: "where.tags") { _ in
+        it.map("tags", as: "where.tags") { _ in
             .object(tags.mapValues { .string(String($0.first ?? "")) })
         }
         guard !tags.isEmpty else {
-            return it.change(
+            return it.markChanged(
                 "tags",
                 .nodes,
                 "without tags it ran on every node, and now runs on one"
@@ -125,7 +125,7 @@ package enum DkronJob {
         case 1?: break
         case let count?:
             it.set("shards", .of(count))
-            it.change(
+            it.markChanged(
                 "tags",
                 .nodes,
                 "it runs as \(count) parts, of which one node may get several"
@@ -134,29 +134,29 @@ package enum DkronJob {
     }
 
     private static func readShell(_ it: inout Translation) {
-        it.credit("executor", to: "shell")
-        it.credit(config + "shell", to: "shell")
+        it.markMapped("executor", to: "shell")
+        it.markMapped(config + "shell", to: "shell")
         if it[config + "command"] == nil {
             it.refuse(config + "command", "this is missing")
         } else if it[config + "shell"]?.isOn == true {
-            it.take(config + "command", as: "shell.command")
+            it.map(config + "command", as: "shell.command")
         } else {
-            it.take(config + "command", as: "shell.argv") { line throws(Untranslatable) in
-                try CommandWords.argv(CommandWords.split(line.scalar ?? ""))
+            it.map(config + "command", as: "shell.argv") { line throws(Untranslatable) in
+                try CommandParser.argv(CommandParser.split(line.scalar ?? ""))
             }
         }
-        it.take(config + "env", as: "shell.environment") { list throws(Untranslatable) in
+        it.map(config + "env", as: "shell.environment") { list throws(Untranslatable) in
             let entries = (list.scalar ?? "").split(separator: ",")
-            return .object(try CommandWords.mapping(entries, by: "=").mapValues(Value.string))
+            return .object(try CommandParser.mapping(entries, by: "=").mapValues(Value.string))
         }
         it.set("shell.environment." + nameVariable, .string(it.job.title))
         // Paths are relative to `/`, where Dkron's own systemd unit and image start it.
-        it.take(config + "cwd", as: "shell.directory") {
+        it.map(config + "cwd", as: "shell.directory") {
             .of($0.scalar.map { "/" + $0.trimmingPrefix("/") })
         }
-        it.take(config + "timeout", as: "timeout", Quantity.duration)
-        it.take(config + "mem_limit", as: "shell.limits.memory", Quantity.size)
-        it.take(config + "payload", as: "shell.input") { payload throws(Untranslatable) in
+        it.map(config + "timeout", as: "timeout", Quantity.duration)
+        it.map(config + "mem_limit", as: "shell.limits.memory", Quantity.size)
+        it.map(config + "payload", as: "shell.input") { payload throws(Untranslatable) in
             let bytes = Base64Codec.bytes((payload.scalar ?? "").utf8.filter { $0 > 0x20 }[...])
             guard let text = bytes.flatMap({ String(validating: $0, as: UTF8.self) }) else {
                 throw Untranslatable("write a text in Base64")
@@ -167,37 +167,37 @@ package enum DkronJob {
             separator: ":",
             omittingEmptySubsequences: false
         )
-        it.take(config + "su", as: "shell.user") { _ in .string(String(names[0])) }
+        it.map(config + "su", as: "shell.user") { _ in .string(String(names[0])) }
         if Set(names).count > 1 {
-            it.change(config + "su", .user, "it has the groups of its user, and no other")
+            it.markChanged(config + "su", .user, "it has the groups of its user, and no other")
         }
     }
 
     private static func readHTTP(_ it: inout Translation) {
-        it.credit("executor", to: "http")
+        it.markMapped("executor", to: "http")
         if it[config + "url"] == nil { it.refuse(config + "url", "this is missing") }
-        it.take(config + "method", as: "http.method") { .of($0.scalar?.uppercased()) }
-        it.take(config + "url", as: "http.url", ForeignURL.template)
-        it.take(config + "body", as: "http.body") { .escapingBraces($0.scalar ?? "") }
-        it.take(config + "headers", as: "http.headers") { text throws(Untranslatable) in
+        it.map(config + "method", as: "http.method") { .of($0.scalar?.uppercased()) }
+        it.map(config + "url", as: "http.url", ForeignURL.template)
+        it.map(config + "body", as: "http.body") { .escapingBraces($0.scalar ?? "") }
+        it.map(config + "headers", as: "http.headers") { text throws(Untranslatable) in
             guard let lines = JSON.parseIfValid(Array((text.scalar ?? "").utf8))?.array else {
                 throw Untranslatable(#"write a list such as ["Accept: text/plain"]"#)
             }
-            let headers = try CommandWords.mapping(lines.compactMap(\.string), by: ":")
+            let headers = try CommandParser.mapping(lines.compactMap(\.string), by: ":")
             return headers.isEmpty ? .null : .object(headers.mapValues(Value.escapingBraces))
         }
         it.set("timeout", "30s")
-        it.take(seconds: config + "timeout", as: "timeout")
-        it.take(config + "expectCode", as: "http.expect") { codes in
+        it.map(seconds: config + "timeout", as: "timeout")
+        it.map(config + "expectCode", as: "http.expect") { codes in
             .array((codes.scalar ?? "").split(separator: ",").map { .of(Int($0.trimmed) ?? 0) })
         }
-        it.take(config + "expectBody", as: SpecPath.expectedBody)
-        for (key, target) in tlsFiles { it.take(config + key, as: target) }
-        it.lose(
+        it.map(config + "expectBody", as: SpecPath.expectedBody)
+        for (key, target) in tlsFiles { it.map(config + key, as: target) }
+        it.markLost(
             ifOn: [config + "tlsNoVerifyPeer"],
             .request,
             "certificates are always checked; name their authority in tlsRootCAsFile"
         )
-        it.leave([config + "debug"], "the run's log has the answer")
+        it.ignore([config + "debug"], "the run's log has the answer")
     }
 }

@@ -37,7 +37,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
         /// The jobs in export order; each is either refused or has a valid manifest.
         package var jobs: [ImportedJob] = []
         /// Skipped objects that are not jobs, such as `ConfigMap/shop`.
-        package var passedOver: [String] = []
+        package var skipped: [String] = []
     }
 
     /// The label added to every job imported from this scheduler.

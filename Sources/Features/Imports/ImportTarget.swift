@@ -21,11 +21,11 @@ package struct ImportTarget {
     /// Adds conflicts with existing jobs, and inherited defaults, to the report of `job`.
     ///
     /// `overwrites` allows replacing a job that was not created by an import of this `kind`.
-    package func meet(_ job: inout ImportedJob, of kind: ImportKind, overwrites: Bool) {
+    package func checkConflicts(_ job: inout ImportedJob, of kind: ImportKind, overwrites: Bool) {
         guard job.refusal == nil else { return }
         let present = jobs[job.name]
         let isOwn = present?.spec.texts("labels").contains(kind.label) == true
-        if isOwn || present?.pause != nil { job.isPresentPaused = present?.pause != nil }
+        if isOwn || present?.pause != nil { job.isExistingPaused = present?.pause != nil }
         if present != nil, !isOwn, !overwrites {
             job.fields["name"] = .refused("another job has it; add --prefix, or --yes to overwrite")
         }

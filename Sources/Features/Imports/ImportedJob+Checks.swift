@@ -13,12 +13,12 @@ extension ImportedJob {
         guard refusal == nil else { return }
         if !ObjectKey.isValid(name: name) { fields["name"] = .refused("\(name.quoted) is no name") }
         do throws(DocumentFaults) {
-            let idle = try JobDocument.decodeSpec(spec, zones: zones).fieldsWithoutEffect
-            drop(idle, because: "it does not apply to this task, or to the way the job starts")
+            let unused = try JobDocument.decodeSpec(spec, zones: zones).fieldsWithoutEffect
+            drop(unused, because: "it does not apply to this task, or to the way the job starts")
         } catch {
-            for fault in error.faults {
-                let target = fault.pointer.split(separator: "/").dropFirst(2).joined(separator: ".")
-                refuse(sourceOf: target, fault.detail)
+            for fieldError in error.faults {
+                let target = fieldError.pointer.split(separator: "/").dropFirst(2).joined(separator: ".")
+                refuse(sourceOf: target, fieldError.detail)
             }
         }
         for header in CredentialHeader.inClear(in: spec) {
@@ -55,8 +55,8 @@ extension ImportedJob {
     private mutating func drop(_ names: Set<String>, because reason: String) {
         remove(names)
         dropped.formUnion(names)
-        for case (let path, .taken(let target)) in fields where names.contains(target) {
-            fields[path] = .left(reason)
+        for case (let path, .imported(let target)) in fields where names.contains(target) {
+            fields[path] = .ignored(reason)
         }
     }
 
@@ -65,7 +65,7 @@ extension ImportedJob {
         let steps = target.split(separator: ".")
         let sources =
             steps.indices.reversed().map { last in
-                fields.filter { $1 == .taken(steps[...last].joined(separator: ".")) }.keys.sorted()
+                fields.filter { $1 == .imported(steps[...last].joined(separator: ".")) }.keys.sorted()
             }.first { !$0.isEmpty } ?? []
         fields[sources.count == 1 ? sources[0] : target] = .refused(reason)
     }
@@ -75,12 +75,12 @@ extension [ImportedJob] {
     /// Validates each job, and refuses duplicate names and children that would never start.
     mutating func check(_ zones: ZoneCatalog) {
         var names: Set<String> = []
-        for place in indices {
-            self[place].check(zones)
-            guard self[place].refusal == nil, !names.insert(self[place].name).inserted else {
+        for index in indices {
+            self[index].check(zones)
+            guard self[index].refusal == nil, !names.insert(self[index].name).inserted else {
                 continue
             }
-            self[place].fields["name"] = .refused("\(self[place].name.quoted) is there twice")
+            self[index].fields["name"] = .refused("\(self[index].name.quoted) is there twice")
         }
         refuseOrphans()
     }
@@ -89,16 +89,16 @@ extension [ImportedJob] {
     package mutating func refuseOrphans() {
         let names = filter { $0.refusal == nil }.map(\.name)
         let order = parentsFirst
-        for place in Set(indices).subtracting(order) {
-            self[place].fields["after"] = .refused(
+        for index in Set(indices).subtracting(order) {
+            self[index].fields["after"] = .refused(
                 "the jobs before it start each other in a circle"
             )
         }
         var refused = Set(map(\.name)).subtracting(names)
-        for place in order
-        where self[place].refusal == nil && self[place].parent.map(refused.contains) == true {
-            self[place].fields["after"] = .refused("the job before it is refused")
-            refused.insert(self[place].name)
+        for index in order
+        where self[index].refusal == nil && self[index].parent.map(refused.contains) == true {
+            self[index].fields["after"] = .refused("the job before it is refused")
+            refused.insert(self[index].name)
         }
     }
 }

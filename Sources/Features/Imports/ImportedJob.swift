@@ -7,9 +7,9 @@ package struct ImportedJob: Equatable, Sendable {
     /// The outcome of translating one field.
     package enum FieldOutcome: Equatable, Sendable {
         /// The field was translated into this manifest field.
-        case taken(String)
+        case imported(String)
         /// The field was dropped for this reason, without changing the job's behavior.
-        case left(String)
+        case ignored(String)
         /// The job behaves differently from the original, as described.
         case changed(Difference, String)
         /// The job cannot be imported, for this reason.
@@ -23,7 +23,7 @@ package struct ImportedJob: Equatable, Sendable {
     /// Whether the job is disabled in the original scheduler.
     package var isPaused = false
     /// Whether the existing job with this name is paused, if the cluster has one.
-    package internal(set) var isPresentPaused: Bool?
+    package internal(set) var isExistingPaused: Bool?
     /// The accepted differences, which do not cause the job to be paused.
     package var accepted: Set<Difference> = []
     /// The outcome by source path, such as `spec.jobTemplate.spec.backoffLimit`, subtree included.
@@ -37,10 +37,10 @@ package struct ImportedJob: Equatable, Sendable {
     }
 
     /// The refusal, or else any unaccepted difference, for API calls where no user can accept one.
-    package var objection: String? {
+    package var apiRefusal: String? {
         refusal
-            ?? sentence { fate in
-                guard case .changed(let kind, let how) = fate, !accepted.contains(kind) else {
+            ?? sentence { outcome in
+                guard case .changed(let kind, let how) = outcome, !accepted.contains(kind) else {
                     return nil
                 }
                 return "Rota cannot do this: \(how)"
@@ -58,9 +58,9 @@ package struct ImportedJob: Equatable, Sendable {
     }
 
     /// The sorted paths of the settings that are not applied as written.
-    package var leftOut: [String] {
-        fields.filter { _, fate in
-            if case .taken = fate { false } else { fate != .left(Translation.state) }
+    package var ignoredFields: [String] {
+        fields.filter { _, outcome in
+            if case .imported = outcome { false } else { outcome != .ignored(Translation.state) }
         }.keys.sorted()
     }
 
@@ -78,21 +78,21 @@ package struct ImportedJob: Equatable, Sendable {
         let kinds = unaccepted.map(\.rawValue).joined(separator: ", ")
         let change = "imported with changes (\(kinds)); read the import's --plan, then resume it"
         // Users disable the original after migrating, which must not pause the job on a reimport.
-        let isOff = isPaused && isPresentPaused == nil
+        let isOff = isPaused && isExistingPaused == nil
         let reasons = [isOff ? "disabled" : nil, kinds.isEmpty ? nil : change].compactMap(\.self)
         return reasons.isEmpty ? nil : reasons.joined(separator: ", and ")
     }
 
     /// The machine-readable import report for the job.
-    package var account: Value {
-        let changes = fields.sorted { $0.key < $1.key }.compactMap { path, fate -> Value? in
-            guard case .changed(let kind, let how) = fate else { return nil }
+    package var report: Value {
+        let changes = fields.sorted { $0.key < $1.key }.compactMap { path, outcome -> Value? in
+            guard case .changed(let kind, let how) = outcome else { return nil }
             return ["field": .string(path), "kind": .string(kind.rawValue), "detail": .string(how)]
         }
         return [
             "title": .string(title), "name": .string(name), "refusal": .of(refusal),
             "changes": .array(changes),
-            "paused": .bool(isPresentPaused == true || pauseReason != nil),
+            "paused": .bool(isExistingPaused == true || pauseReason != nil),
         ]
     }
 
@@ -100,8 +100,8 @@ package struct ImportedJob: Equatable, Sendable {
         spec = .object((spec.object ?? [:]).filter { !names.contains($0.key) })
     }
 
-    private func sentence(of words: (FieldOutcome) -> String?) -> String? {
-        let parts = fields.compactMap { path, fate in words(fate).map { "\(path): \($0)" } }
+    private func sentence(of text: (FieldOutcome) -> String?) -> String? {
+        let parts = fields.compactMap { path, outcome in text(outcome).map { "\(path): \($0)" } }
         return parts.isEmpty ? nil : parts.sorted().joined(separator: "; ")
     }
 }
@@ -110,8 +110,8 @@ extension [ImportedJob] {
     /// The job indexes with parents before children, omitting jobs whose ancestors form a cycle.
     package var parentsFirst: [Int] {
         let names = Set(map(\.name))
-        var children = Dictionary(grouping: indices) { place in
-            self[place].parent.flatMap { names.contains($0) ? $0 : nil }
+        var children = Dictionary(grouping: indices) { index in
+            self[index].parent.flatMap { names.contains($0) ? $0 : nil }
         }
         var order = children.removeValue(forKey: nil) ?? []
         var next = 0

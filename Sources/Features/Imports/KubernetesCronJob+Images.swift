@@ -11,26 +11,26 @@ extension KubernetesCronJob {
         it.set("pod.cluster", .string(cluster))
         it.set("pod.namespace", it["metadata.namespace"] ?? .string(PodSite.standardName))
         it.infer("pod.namespace: default, since it names none", fromMissing: "metadata.namespace")
-        it.credit("metadata.namespace", to: "pod.namespace")
+        it.markMapped("metadata.namespace", to: "pod.namespace")
         it.set(SpecPath.killGrace, standardGrace)
-        it.take(job + "template.spec", as: "pod.spec") { spec in
+        it.map(job + "template.spec", as: "pod.spec") { spec in
             .object((spec.object ?? [:]).filter { $0.key != "restartPolicy" })
         }
-        it.credit(job + "template.metadata", to: "pod")
+        it.markMapped(job + "template.metadata", to: "pod")
         for name in ["labels", "annotations"] {
-            it.take(job + "template.metadata." + name, as: "pod." + name)
+            it.map(job + "template.metadata." + name, as: "pod." + name)
         }
         if it[job + "completionMode"] == "Indexed", it.job.spec["shards"] == nil {
             it.set("pod.environment.JOB_COMPLETION_INDEX", "0")
         }
-        it.lose(
+        it.markLost(
             [pod + "containers.1"],
             .outcome,
             "the run ends with the first container; see pod.container"
         )
         let ofJobs = ["job-name']", "controller-uid']", "job-completion-index']"]
         if it.job.spec.allTexts.contains(where: { ofJobs.contains(where: $0.hasSuffix) }) {
-            it.change(pod + "containers", .variables, "it reads a label that only a Job sets")
+            it.markChanged(pod + "containers", .variables, "it reads a label that only a Job sets")
         }
     }
 
@@ -39,30 +39,30 @@ extension KubernetesCronJob {
         _ environment: [String: String],
         _ expansion: inout KubernetesExpansion
     ) {
-        it.take(container + "image", as: "container.image")
+        it.map(container + "image", as: "container.image")
         for (path, target) in [("command", "entrypoint"), ("args", "argv")] {
-            it.take(container + path, as: "container." + target) { words in
+            it.map(container + path, as: "container." + target) { words in
                 .of((words.array ?? []).map { expansion.text(of: $0, by: environment) })
             }
         }
         let image = ImageName(it[container + "image"]?.string ?? "")
         if image?.reference.hasSuffix(":latest") == true { it.set("container.pull", "always") }
-        it.take(
+        it.map(
             container + "imagePullPolicy",
             as: "container.pull",
             from: ["Always": "always", "IfNotPresent": "missing", "Never": "never"]
         )
-        it.take(pod + "hostNetwork", as: "container.network") { $0.isOn ? "host" : .null }
+        it.map(pod + "hostNetwork", as: "container.network") { $0.isOn ? "host" : .null }
         if it[pod + "terminationGracePeriodSeconds"] == nil {
             it.set(SpecPath.killGrace, standardGrace)
         }
-        it.lose([container + "workingDir"], .image, "nobody makes it if the image lacks it")
-        it.lose([pod + "imagePullSecrets"], .image, "each node has to sign in to the registry")
-        it.lose([pod + "volumes", container + "volumeMounts"], .image, "write container.mounts")
+        it.markLost([container + "workingDir"], .image, "nobody makes it if the image lacks it")
+        it.markLost([pod + "imagePullSecrets"], .image, "each node has to sign in to the registry")
+        it.markLost([pod + "volumes", container + "volumeMounts"], .image, "write container.mounts")
         // This overrides the difference recorded for a job that loses its image.
-        it.credit(container + "resources", to: "container")
-        it.lose([container + "resources"], .limits, "it has none; write container.limits")
-        it.lose(ifOn: [pod + "hostPID"], .image, "it sees only its own processes")
+        it.markMapped(container + "resources", to: "container")
+        it.markLost([container + "resources"], .limits, "it has none; write container.limits")
+        it.markLost(ifOn: [pod + "hostPID"], .image, "it sees only its own processes")
         if it[job + "completionMode"] == "Indexed" {
             it.refuse(job + "completionMode", "only a Pod gets its index; add --cluster NAME")
         }

@@ -23,7 +23,7 @@ enum KubernetesCronJob {
             if object["kind"] == "CronJob" || hasCronJob(object) {
                 plan.jobs.append(translate(object, as: form))
             } else if object["kind"] != nil {
-                plan.passedOver.append(
+                plan.skipped.append(
                     object.text("kind") + "/" + (object.text(at: "metadata.name") ?? "")
                 )
             }
@@ -35,10 +35,10 @@ enum KubernetesCronJob {
         _ source: Value,
         as form: ImportKind.CronJobForm = .command
     ) -> ImportedJob {
-        let space = source.text(at: "metadata.namespace") ?? "default"
+        let namespace = source.text(at: "metadata.namespace") ?? "default"
         let title =
-            (space == "default" ? "" : space + "/") + (source.text(at: "metadata.name") ?? "")
-        var it = Translation(source, title: title, name: ForeignName.like(title))
+            (namespace == "default" ? "" : namespace + "/") + (source.text(at: "metadata.name") ?? "")
+        var it = Translation(source, title: title, name: ForeignName.slug(title))
         guard source["kind"] ?? "CronJob" == "CronJob" else {
             it.refuse("kind", "this is \(source.text("kind").quoted); take the CronJob out of it")
             return it.job
@@ -47,33 +47,33 @@ enum KubernetesCronJob {
             it.refuse("spec", "its texts come to more than \(SizeText.format(byteLimit))")
             return it.job
         }
-        it.leave(["apiVersion", "kind"], "it only says that this is a CronJob")
-        it.credit("metadata.name", to: "name")
-        it.credit("metadata.namespace", to: "name")
-        it.take(labels: "metadata.labels")
+        it.ignore(["apiVersion", "kind"], "it only says that this is a CronJob")
+        it.markMapped("metadata.name", to: "name")
+        it.markMapped("metadata.namespace", to: "name")
+        it.map(labels: "metadata.labels")
         let records = [
             "uid", "resourceVersion", "generation", "creationTimestamp", "managedFields",
             "selfLink", "ownerReferences", "finalizers",
         ]
-        it.leave(records.map { "metadata." + $0 } + ["status"], Translation.state)
-        it.leave(
+        it.ignore(records.map { "metadata." + $0 } + ["status"], Translation.state)
+        it.ignore(
             ["metadata.annotations", "spec.jobTemplate.metadata", job + "template.metadata"],
             "it is for the tools of Kubernetes"
         )
-        it.take("spec.schedule", as: "schedule") { text throws(Untranslatable) in
+        it.map("spec.schedule", as: "schedule") { text throws(Untranslatable) in
             .string(try GoSchedule.text(text.scalar ?? ""))
         }
-        it.take("spec.timeZone", as: SpecPath.timeZone)
+        it.map("spec.timeZone", as: SpecPath.timeZone)
         it.set("overlap", "allow")
-        it.take(
+        it.map(
             "spec.concurrencyPolicy",
             as: "overlap",
             from: ["Allow": "allow", "Forbid": "forbid", "Replace": "replace"]
         )
-        it.take(seconds: "spec.startingDeadlineSeconds", as: SpecPath.startDeadline)
+        it.map(seconds: "spec.startingDeadlineSeconds", as: SpecPath.startDeadline)
         if it.job.spec[SpecPath.startDeadline] != nil { it.set("misfire", "skip") }
         it.pause(if: it["spec.suspend"]?.isOn == true, by: "spec.suspend")
-        it.leave(
+        it.ignore(
             [
                 "spec.successfulJobsHistoryLimit", "spec.failedJobsHistoryLimit",
                 job + "ttlSecondsAfterFinished",
@@ -87,32 +87,32 @@ enum KubernetesCronJob {
 
     private static func readJob(_ it: inout Translation) {
         if it[job + "backoffLimit"] == nil { it.set("retries.limit", 6) }
-        it.take(retries: job + "backoffLimit")
-        it.take(seconds: job + "activeDeadlineSeconds", as: "timeout")
+        it.map(retries: job + "backoffLimit")
+        it.map(seconds: job + "activeDeadlineSeconds", as: "timeout")
         if it.job.spec["retries"] != nil {
-            it.lose(
+            it.markLost(
                 [job + "activeDeadlineSeconds"],
                 .timing,
                 "it limits each attempt, not all together"
             )
         }
-        it.lose([job + "podFailurePolicy"], .outcome, "every failure is tried again")
-        it.credit(job + "completionMode", to: "shards")
-        it.take(job + "completions", as: "shards") { value throws(Untranslatable) in
-            try value.whole(in: 1...Sharding.limit) == 1 ? .null : value
+        it.markLost([job + "podFailurePolicy"], .outcome, "every failure is tried again")
+        it.markMapped(job + "completionMode", to: "shards")
+        it.map(job + "completions", as: "shards") { value throws(Untranslatable) in
+            try value.wholeNumber(in: 1...Sharding.limit) == 1 ? .null : value
         }
-        it.credit(job + "parallelism", to: "shards")
+        it.markMapped(job + "parallelism", to: "shards")
         let atOnce = it[job + "parallelism"]?.integer ?? 1
         if it[job + "completions"].map({ atOnce < $0.integer ?? 1 }) ?? (atOnce != 1) {
-            it.change(job + "parallelism", .limits, "one part for each completion starts at once")
+            it.markChanged(job + "parallelism", .limits, "one part for each completion starts at once")
         }
-        it.credit(pod + "restartPolicy", to: "retries.limit")
+        it.markMapped(pod + "restartPolicy", to: "retries.limit")
     }
 
     private static func readTask(_ it: inout Translation, as form: ImportKind.CronJobForm) {
         if case .pod(let cluster) = form { return readTemplate(&it, for: cluster) }
-        it.take(seconds: pod + "terminationGracePeriodSeconds", as: SpecPath.killGrace)
-        it.take(pod + "nodeSelector", as: "where.tags")
+        it.map(seconds: pod + "terminationGracePeriodSeconds", as: SpecPath.killGrace)
+        it.map(pod + "nodeSelector", as: "where.tags")
         readPod(&it)
         for path in [pod + "initContainers", pod + "containers.1"] where it[path] != nil {
             it.refuse(path, "a job has one task; add --cluster NAME to keep the whole Pod")
@@ -122,20 +122,20 @@ enum KubernetesCronJob {
 
     private static func readPod(_ it: inout Translation) {
         func paths(_ keys: String...) -> [String] { keys.flatMap { [pod + $0, container + $0] } }
-        it.lose(paths("volumes", "volumeMounts"), .image, "the node needs these files itself")
-        it.lose(
+        it.markLost(paths("volumes", "volumeMounts"), .image, "the node needs these files itself")
+        it.markLost(
             paths("serviceAccount", "serviceAccountName", "securityContext"),
             .image,
             "it has the rights of the node's task user instead"
         )
-        it.lose(paths("resources"), .image, "it has no limits; write shell.limits")
-        it.lose(paths("hostAliases", "dnsConfig", "hostname"), .image, "it has the node's network")
-        it.lose(
+        it.markLost(paths("resources"), .image, "it has no limits; write shell.limits")
+        it.markLost(paths("hostAliases", "dnsConfig", "hostname"), .image, "it has the node's network")
+        it.markLost(
             paths("affinity", "nodeName"),
             .nodes,
             "any node runs it; see --on-node and --on-tag"
         )
-        it.leave(
+        it.ignore(
             paths(
                 "dnsPolicy",
                 "schedulerName",
@@ -154,10 +154,10 @@ enum KubernetesCronJob {
     }
 
     private static func readContainer(_ it: inout Translation, keepingImage: Bool) {
-        it.leave([container + "name"], "the job's name is enough")
-        it.leave([container + "imagePullPolicy", pod + "imagePullSecrets"], "no image is pulled")
+        it.ignore([container + "name"], "the job's name is enough")
+        it.ignore([container + "imagePullPolicy", pod + "imagePullSecrets"], "no image is pulled")
         let task = keepingImage ? "container" : "shell"
-        it.take(container + "workingDir", as: task + ".directory")
+        it.map(container + "workingDir", as: task + ".directory")
         var expansion = KubernetesExpansion()
         let (environment, missing) = readVariables(&it, &expansion, into: task + ".environment")
         if keepingImage {
@@ -177,7 +177,7 @@ enum KubernetesCronJob {
         guard !keepingImage else { return }
         let unset = Set(command.flatMap(it.texts).flatMap { VariableUses(in: $0).inherited })
             .subtracting(missing.kept).subtracting(missing.names)
-        it.change(
+        it.markChanged(
             container + "image",
             .image,
             "the command runs on the node itself, which needs its programs"
@@ -191,7 +191,7 @@ enum KubernetesCronJob {
         _ expansion: inout KubernetesExpansion,
         into target: String
     ) -> (environment: [String: String], missing: MissingVariables) {
-        it.lose([container + "envFrom"], .image, "put these into secrets or " + target)
+        it.markLost([container + "envFrom"], .image, "put these into secrets or " + target)
         var missing = MissingVariables()
         missing.unlisted = (it[container + "envFrom"]?.array ?? []).map {
             ($0.text("prefix"), "envFrom")
@@ -203,19 +203,19 @@ enum KubernetesCronJob {
             let path = container + "env.\(index)"
             let name = entry.text("name")
             guard entry["valueFrom"] ?? .null == .null else {
-                it.change(path, .image, "put \(name) into secrets")
+                it.markChanged(path, .image, "put \(name) into secrets")
                 environment[name] = nil
                 missing.names.insert(name)
                 missing.kept.remove(name)
                 continue
             }
             let text = expansion.text(of: entry["value"], by: environment)
-            it.credit(path, to: target)
+            it.markMapped(path, to: target)
             if let value = it[path + ".value"], value.scalar == nil {
                 it.refuse(path, "write its value in quotes")
             }
             let others = Set((entry.object ?? [:]).keys).subtracting(["name", "value"])
-            it.lose(others.map { "\(path).\($0)" }, .unknown, Translation.unknown)
+            it.markLost(others.map { "\(path).\($0)" }, .unknown, Translation.unknown)
             // Kubernetes expands references to the variables defined before this one.
             if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
             valued.append((path, text))
@@ -244,9 +244,9 @@ enum KubernetesCronJob {
         // An indexed Job numbers its Pods from 0, but Rota numbers shards from 1.
         let index = #"JOB_COMPLETION_INDEX=$((${ROTA_SHARD%/*} - 1)) exec "$@""#
         let prelude = it[job + "completionMode"] == "Indexed" ? ["/bin/sh", "-c", index, "sh"] : []
-        it.credit(container + "args", to: "shell.argv")
-        it.take(container + "command", as: "shell.argv") { command throws(Untranslatable) in
-            try CommandWords.argv(
+        it.markMapped(container + "args", to: "shell.argv")
+        it.map(container + "command", as: "shell.argv") { command throws(Untranslatable) in
+            try CommandParser.argv(
                 prelude
                     + ((command.array ?? [command]) + arguments).map {
                         expansion.text(of: $0, by: environment)

@@ -31,12 +31,12 @@ struct Translation {
     }
 
     /// Records that the field at `path`, if present, was translated into `target`.
-    mutating func credit(_ path: String, to target: String) {
-        if self[path] != nil { job.fields[path] = .taken(target) }
+    mutating func markMapped(_ path: String, to target: String) {
+        if self[path] != nil { job.fields[path] = .imported(target) }
     }
 
     /// Imports a field; `convert` returns null if Rota's default is equivalent.
-    mutating func take(
+    mutating func map(
         _ path: String,
         as target: String,
         _ convert: (Value) throws(Untranslatable) -> Value = { $0.scalar.map(Value.string) ?? $0 }
@@ -45,54 +45,54 @@ struct Translation {
         do {
             let converted = try convert(value)
             if converted != .null { set(target, converted) }
-            job.fields[path] = .taken(target)
+            job.fields[path] = .imported(target)
         } catch { refuse(path, error.reason) }
     }
 
-    mutating func take(_ path: String, as target: String, from words: [String: Value]) {
-        take(path, as: target) { value throws(Untranslatable) in
-            guard let word = words[value.scalar ?? ""] else {
-                throw Untranslatable(value, write: words.keys.sorted().joined(separator: ", "))
+    mutating func map(_ path: String, as target: String, from choices: [String: Value]) {
+        map(path, as: target) { value throws(Untranslatable) in
+            guard let word = choices[value.scalar ?? ""] else {
+                throw Untranslatable(value, write: choices.keys.sorted().joined(separator: ", "))
             }
             return word
         }
     }
 
     /// Imports a number of seconds as a duration; zero leaves `target` unset.
-    mutating func take(seconds path: String, as target: String) {
-        take(path, as: target) { value throws(Untranslatable) in
-            let count = try value.whole(in: 0...366 * 86_400)
+    mutating func map(seconds path: String, as target: String) {
+        map(path, as: target) { value throws(Untranslatable) in
+            let count = try value.wholeNumber(in: 0...366 * 86_400)
             return count == 0 ? .null : .string(DurationText.format(.seconds(count)))
         }
     }
 
-    mutating func take(retries path: String) {
+    mutating func map(retries path: String) {
         let most = Limits.retries.upperBound
         var count = 0
-        take(path, as: "retries.limit") { value throws(Untranslatable) in
-            count = try value.whole(in: 0...Int(Int32.max))
+        map(path, as: "retries.limit") { value throws(Untranslatable) in
+            count = try value.wholeNumber(in: 0...Int(Int32.max))
             return count == 0 ? .null : .of(min(most, count))
         }
-        if count > most { change(path, .limits, "it is tried again \(most) times at most") }
+        if count > most { markChanged(path, .limits, "it is tried again \(most) times at most") }
     }
 
     /// Imports a mapping as `KEY=VALUE` labels, up to the limits on labels.
-    mutating func take(labels path: String) {
+    mutating func map(labels path: String) {
         let all = (self[path]?.object ?? [:]).map { (key: $0, text: "\($0)=\($1.scalar ?? "")") }
         // Reserve one slot for the label that the import adds.
         let kept = all.map(\.text).filter { $0.utf8.count <= Limits.labelBytes }.sorted()
             .prefix(Limits.labels - 1)
-        take(path, as: "labels") { _ in .of(Array(kept)) }
+        map(path, as: "labels") { _ in .of(Array(kept)) }
         for label in all where !kept.contains(label.text) {
-            job.fields["\(path).\(label.key)"] = .left("a job's labels have no room for it")
+            job.fields["\(path).\(label.key)"] = .ignored("a job's labels have no room for it")
         }
     }
 
     /// Imports a catch-up flag; if it is on, `policy` applies to missed starts of any age.
-    mutating func take(catchUp path: String, as policy: Value) {
+    mutating func map(catchUp path: String, as policy: Value) {
         let isOn = self[path]?.isOn == true
         set("misfire", isOn ? policy : "skip")
-        credit(path, to: "misfire")
+        markMapped(path, to: "misfire")
         guard isOn else { return }
         set(SpecPath.catchUpWindow, .string(DurationText.format(Limits.catchUpWindow.upperBound)))
     }
@@ -106,26 +106,26 @@ struct Translation {
 
     mutating func pause(if isPaused: Bool, by path: String) {
         job.isPaused = job.isPaused || isPaused
-        credit(path, to: isPaused ? "pause" : "no pause")
+        markMapped(path, to: isPaused ? "pause" : "no pause")
     }
 
-    mutating func leave(_ paths: [String], _ reason: String) {
-        for path in paths where self[path] != nil { job.fields[path] = .left(reason) }
+    mutating func ignore(_ paths: [String], _ reason: String) {
+        for path in paths where self[path] != nil { job.fields[path] = .ignored(reason) }
     }
 
     /// Records a difference in behavior for each of `paths` that is present.
-    mutating func lose(_ paths: [String], _ kind: Difference, _ how: String) {
-        for path in paths where self[path] != nil { change(path, kind, how) }
+    mutating func markLost(_ paths: [String], _ kind: Difference, _ how: String) {
+        for path in paths where self[path] != nil { markChanged(path, kind, how) }
     }
 
     /// Records a difference for each of `paths` that is present and not zero or off.
-    mutating func lose(ifOn paths: [String], _ kind: Difference, _ how: String) {
-        lose(paths, kind, how)
-        leave(paths.filter { self[$0]?.isOff == true }, "it is off")
+    mutating func markLost(ifOn paths: [String], _ kind: Difference, _ how: String) {
+        markLost(paths, kind, how)
+        ignore(paths.filter { self[$0]?.isOff == true }, "it is off")
     }
 
     /// Records a difference at `path`, even if the field is absent; never overwrites a refusal.
-    mutating func change(_ path: String, _ kind: Difference, _ how: String) {
+    mutating func markChanged(_ path: String, _ kind: Difference, _ how: String) {
         if case .refused = job.fields[path] { return }
         // Each kind of difference is accepted separately, so one must not hide another.
         if case .changed(let former, _) = job.fields[path], ![kind, .unknown].contains(former) {
@@ -136,7 +136,7 @@ struct Translation {
 
     /// Records that `target` was inferred from the absence of `path`.
     mutating func infer(_ target: String, fromMissing path: String) {
-        job.fields[path] = .taken(target)
+        job.fields[path] = .imported(target)
     }
 
     mutating func refuse(_ path: String, _ reason: String) { job.fields[path] = .refused(reason) }
@@ -187,7 +187,7 @@ extension Value {
     var isOn: Bool { ["1", "true", "t", "yes", "y", "on"].contains(scalar?.lowercased()) }
     var isOff: Bool { ["0", "false", "f", "no", "n", "off"].contains(scalar?.lowercased()) }
 
-    func whole(in range: ClosedRange<Int>) throws(Untranslatable) -> Int {
+    func wholeNumber(in range: ClosedRange<Int>) throws(Untranslatable) -> Int {
         guard let number = scalar.flatMap({ Int($0) }), range.contains(number) else {
             throw Untranslatable(self, write: "\(range.lowerBound) to \(range.upperBound)")
         }

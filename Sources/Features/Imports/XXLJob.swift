@@ -63,7 +63,7 @@ package enum XXLJob {
             guard !ids.isEmpty else { continue }
             jobs[parent].fields["childJobId"] =
                 left.isEmpty
-                ? .taken("after, of the child")
+                ? .imported("after, of the child")
                 : .changed(
                     .chain,
                     "it does not start \(left.joined(separator: ", ")): "
@@ -77,50 +77,50 @@ package enum XXLJob {
     package static func translate(_ source: Value, app: String?) -> ImportedJob {
         let id = source.text(at: "id") ?? ""
         let handler = source.text("executorHandler")
-        let name = [ForeignName.like(handler.lowercased()), id].filter { !$0.isEmpty }
+        let name = [ForeignName.slug(handler.lowercased()), id].filter { !$0.isEmpty }
         var it = Translation(source, title: "\(id) \(handler)", name: name.joined(separator: "-"))
-        it.take("id", as: "executor.id") { id throws(Untranslatable) in
-            .of(try id.whole(in: 1...Int(Int32.max)))
+        it.map("id", as: "executor.id") { id throws(Untranslatable) in
+            .of(try id.wholeNumber(in: 1...Int(Int32.max)))
         }
         let group = source.text(at: "jobGroup") ?? ""
         it.set("executor.app", .string(app.map(ForeignName.app) ?? "group-\(group)"))
-        for path in ["jobGroup", "appname", "appName"] { it.credit(path, to: "executor.app") }
+        for path in ["jobGroup", "appname", "appName"] { it.markMapped(path, to: "executor.app") }
         if app == nil {
-            it.change("jobGroup", .executors, "its app is unknown; write --app \(group)=APPNAME")
+            it.markChanged("jobGroup", .executors, "its app is unknown; write --app \(group)=APPNAME")
         }
-        it.take("jobDesc", as: "description")
-        it.take("author", as: "owner")
-        it.take("executorHandler", as: "executor.handler")
-        it.take("executorParam", as: "executor.param")
+        it.map("jobDesc", as: "description")
+        it.map("author", as: "owner")
+        it.map("executorHandler", as: "executor.handler")
+        it.map("executorParam", as: "executor.param")
         it.pause(if: it["triggerStatus"]?.scalar == "0", by: "triggerStatus")
         it.set("misfire", "skip")
-        it.take(
+        it.map(
             "misfireStrategy",
             as: "misfire",
             from: ["DO_NOTHING": "skip", "FIRE_ONCE_NOW": "latest"]
         )
         it.set("overlap", "queue")
-        it.take("executorBlockStrategy", as: "overlap", from: overlaps)
+        it.map("executorBlockStrategy", as: "overlap", from: overlaps)
         if it.job.spec["overlap"] == "queue" {
-            it.credit("executorBlockStrategy", to: "overlap, under which one scheduled start waits")
+            it.markMapped("executorBlockStrategy", to: "overlap, under which one scheduled start waits")
         }
         readSchedule(&it)
         if it["executorRouteStrategy"] == "SHARDING_BROADCAST" {
-            it.take("executorRouteStrategy", as: "shards") { _ in "executors" }
+            it.map("executorRouteStrategy", as: "shards") { _ in "executors" }
         } else {
-            it.take("executorRouteStrategy", as: "executor.pick", from: picks)
+            it.map("executorRouteStrategy", as: "executor.pick", from: picks)
         }
-        it.take(seconds: "executorTimeout", as: "timeout")
-        it.take(retries: "executorFailRetryCount")
-        it.lose(["alarmEmail"], .alerts, Translation.alerts)
-        it.credit("glueType", to: "executor")
+        it.map(seconds: "executorTimeout", as: "timeout")
+        it.map(retries: "executorFailRetryCount")
+        it.markLost(["alarmEmail"], .alerts, Translation.alerts)
+        it.markMapped("glueType", to: "executor")
         if it["glueType"] ?? "BEAN" != "BEAN" {
             it.refuse("glueType", "Rota sends no code to executors; write a handler or a shell job")
         } else if handler.isEmpty {
             it.refuse("executorHandler", "this is missing")
         }
-        it.leave(["glueSource", "glueRemark", "glueUpdatetime"], "only glue jobs use it")
-        it.leave(
+        it.ignore(["glueSource", "glueRemark", "glueUpdatetime"], "only glue jobs use it")
+        it.ignore(
             ["addTime", "updateTime", "triggerLastTime", "triggerNextTime"],
             Translation.state
         )
@@ -128,21 +128,21 @@ package enum XXLJob {
     }
 
     private static func readSchedule(_ it: inout Translation) {
-        it.credit("scheduleType", to: "schedule")
+        it.markMapped("scheduleType", to: "schedule")
         let path = it["jobCron"] == nil ? "scheduleConf" : "jobCron"
         switch it["scheduleType"]?.scalar ?? (it[path] == nil ? "NONE" : "CRON") {
-        case "NONE": it.leave([path], "the job has no schedule")
+        case "NONE": it.ignore([path], "the job has no schedule")
         case _ where it[path] == nil: it.refuse(path, "this is missing")
         case "CRON":
-            it.take(path, as: "schedule") { text throws(Untranslatable) in
+            it.map(path, as: "schedule") { text throws(Untranslatable) in
                 .string(try schedule(ofQuartz: text.scalar ?? ""))
             }
         case "FIX_RATE":
-            it.take(path, as: "schedule") { rate throws(Untranslatable) in
-                .string("@every \(try rate.whole(in: 1...366 * 86_400))s")
+            it.map(path, as: "schedule") { rate throws(Untranslatable) in
+                .string("@every \(try rate.wholeNumber(in: 1...366 * 86_400))s")
             }
         case "FIX_DELAY":
-            it.take(seconds: path, as: SpecPath.cooldown)
+            it.map(seconds: path, as: SpecPath.cooldown)
             it.set(fixedDelay: it.job.spec.text(SpecPath.cooldown))
         case let other:
             it.refuse(

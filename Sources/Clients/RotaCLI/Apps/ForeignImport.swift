@@ -36,7 +36,7 @@ enum ForeignImport {
             session.print(format.text(ofAll: manifests, as: OutputFormat.title) ?? "")
             session.notePreviews(ofPlanned: manifests)
         } else {
-            let account = ["jobs": Value.array(plan.jobs.map(\.account))]
+            let account = ["jobs": Value.array(plan.jobs.map(\.report))]
             if manifests.isEmpty {
                 session.print(format.text(of: .object(account), as: []) ?? "")
             } else {
@@ -73,7 +73,7 @@ enum ForeignImport {
             target.add(job.head.name, spec: job.spec.value, pause: job.status.pause?.content.pause)
         }
         for place in jobs.indices {
-            target.meet(&jobs[place], of: kind, overwrites: given.has(RotaTable.confirmed))
+            target.checkConflicts(&jobs[place], of: kind, overwrites: given.has(RotaTable.confirmed))
         }
         jobs.refuseOrphans()
         try await consultCluster(about: &jobs, session)
@@ -157,7 +157,7 @@ enum ForeignImport {
             throw Failure(
                 .failed,
                 "\(shown) has no job of \(kind.rawValue)",
-                why: ImportReport.sentence(passingOver: plan.passedOver),
+                why: ImportReport.sentence(passingOver: plan.skipped),
                 next: "rota help job import \(kind.rawValue)"
             )
         }

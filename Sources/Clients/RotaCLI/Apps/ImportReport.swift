@@ -24,7 +24,7 @@ struct ImportReport {
         guard !jobs.isEmpty || !users.isEmpty else { return "" }
         let hint = "See the manifests: add -o yaml. Import them: the same without --plan."
         let end = [
-            Self.sentence(passingOver: plan.passedOver), users, pauses,
+            Self.sentence(passingOver: plan.skipped), users, pauses,
             isPlan && withTaken ? hint : "", count,
         ]
         return (jobs + end.filter { !$0.isEmpty }).map { $0 + "\n" }.joined()
@@ -63,8 +63,8 @@ struct ImportReport {
             case .refused(let why): (0, path.plain, styler.apply(.bad, "refused: ") + why.plain)
             case .changed(let kind, let how):
                 (1, path.plain, styler.apply(.bad, "changes \(kind.rawValue): ") + how.plain)
-            case .left(let why): (2, path.plain, "no effect: " + why.plain)
-            case .taken(let target): withTaken ? (3, path.plain, "→ " + target.plain) : nil
+            case .ignored(let why): (2, path.plain, "no effect: " + why.plain)
+            case .imported(let target): withTaken ? (3, path.plain, "→ " + target.plain) : nil
             }
         }.sorted(by: <)
         guard let longest = fields.map(\.1.count).max() else { return [] }
@@ -80,7 +80,7 @@ struct ImportReport {
         let sign = job.differences.isEmpty ? styler.apply(.good, "+") : styler.apply(.bad, "!")
         let schedule = job.spec.texts("schedule").joined(separator: " | ")
         let pause =
-            switch (job.isPresentPaused, job.isPaused) {
+            switch (job.isExistingPaused, job.isPaused) {
             case (true?, _): "(stays paused)"
             case (nil, true): "(paused, as it was)"
             case _ where job.pauseReason != nil: "(paused)"

@@ -44,7 +44,7 @@ extension DkronEndpoint {
             var view = DkronJob.document(name, JobDocument.encodeSpec(job.spec))
             if let original {
                 let former = DkronJob.document(name, original.spec)
-                let sent = DkronJob.obeyed(of: original.document, by: original.spec)
+                let sent = DkronJob.appliedFields(of: original.document, by: original.spec)
                 view = view.with(
                     (sent.object ?? [:]).filter { view[$0.key] == former[$0.key] }
                 )

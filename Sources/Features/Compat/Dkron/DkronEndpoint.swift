@@ -73,7 +73,7 @@ struct DkronEndpoint: Endpoint {
         // None of these calls uses a body.
         call.tracker.markIgnored(JSON.parseIfValid(call.request.body)?.fields(besides: []) ?? [])
         let operations = member.operations
-        let name = ForeignName.standing(for: title)
+        let name = ForeignName.uniqueSlug(for: title)
         var entry: Entry = try await operations.editor.job(name, tenant: caller.tenant)
         guard Self.isShown(entry.job.spec) else {
             throw Refusals.compat.notShellOrHTTP(name)
@@ -140,7 +140,7 @@ struct DkronEndpoint: Endpoint {
         var job = DkronJob.translate(with(url: password?.bare))
         // Most clients send no tags, and release 0.2.0 has run their jobs on one node.
         job.accepted = [.nodes, .alerts]
-        if let objection = job.objection { throw Problem(.badRequest, .relaying(objection)) }
+        if let objection = job.apiRefusal { throw Problem(.badRequest, .relaying(objection)) }
         if let parent = job.parent {
             _ = try await member.operations.editor.job(parent, tenant: caller.tenant)
         }
@@ -157,11 +157,11 @@ struct DkronEndpoint: Endpoint {
             isPaused: job.isPaused,
             original: with(url: password?.masked),
             // Do not report absent tags as ignored: the client has no field to remove.
-            leftOut: job.leftOut.filter { $0 != "tags" || !document.pairs("tags").isEmpty },
+            leftOut: job.ignoredFields.filter { $0 != "tags" || !document.pairs("tags").isEmpty },
             password: password?.text,
             as: caller
         )
-        return (entry, job.leftOut)
+        return (entry, job.ignoredFields)
     }
 
     /// Imports each job independently and returns a JSON list inside a string, as Dkron does.

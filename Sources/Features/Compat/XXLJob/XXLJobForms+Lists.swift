@@ -115,7 +115,7 @@ extension XXLJobForms {
                 let wall = time.advanced(by: .seconds(zones.offset(at: time, in: zone) ?? 0))
                 return String(wall.description.prefix(19).replacing("T", with: " "))
             }
-        return XXLJobEndpoint.reply(.of(times)).reportingIgnored(job.leftOut)
+        return XXLJobEndpoint.reply(.of(times)).reportingIgnored(job.ignoredFields)
     }
 
     static func matchesText(_ row: Value, _ form: Value, _ fields: [String]) -> Bool {

@@ -173,8 +173,8 @@ struct XXLJobForms: Sendable {
         var job = XXLJob.translate(form, app: app)
         // XXL-JOB ignores unknown form fields, and most forms include an alarm address.
         job.accepted = [.unknown, .alerts]
-        if let refusal = job.objection { throw Problem(.badRequest, .relaying(refusal)) }
-        let leftOut = job.leftOut + (form.text("triggerStatus").isEmpty ? [] : ["triggerStatus"])
+        if let refusal = job.apiRefusal { throw Problem(.badRequest, .relaying(refusal)) }
+        let leftOut = job.ignoredFields + (form.text("triggerStatus").isEmpty ? [] : ["triggerStatus"])
         // A new job is stopped until it is started.
         _ = try await member.operations.adopt(
             entry?.record.key.name ?? job.name,

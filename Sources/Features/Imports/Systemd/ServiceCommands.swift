@@ -22,7 +22,7 @@ struct ServiceCommands {
         let step: String
         /// The prefix characters before the program.
         let flags: Substring
-        let words: [String]
+        let argv: [String]
     }
 
     private var commands: [Command] = []
@@ -46,7 +46,7 @@ struct ServiceCommands {
         }
         var lines = service.commands.map(service.line)
         if let written = it[section + "WorkingDirectory"]?.string, written.hasPrefix("-"),
-            let folder = ifValid({ try unit.filling(String(written.dropFirst())) })
+            let folder = ifValid({ try unit.expanding(String(written.dropFirst())) })
         {
             lines.insert(
                 "{ cd \(folder == "~" ? folder : folder.shellQuoted) 2>/dev/null || true; }",
@@ -62,8 +62,8 @@ struct ServiceCommands {
         }
         if it[section + "ExecCondition"] != nil { it.set("shell.skip", [.of(skipCode)]) }
         if it[section + "Type"] != "oneshot" {
-            it.lose([section + "ExecStartPost"], .timing, "it runs after ExecStart, not beside it")
-            it.lose(
+            it.markLost([section + "ExecStartPost"], .timing, "it runs after ExecStart, not beside it")
+            it.markLost(
                 [section + "ExecStop"],
                 .outcome,
                 "it runs only if ExecStart succeeds, right after it"
@@ -74,9 +74,9 @@ struct ServiceCommands {
     private mutating func readFiles(_ it: inout Translation, of unit: UnitName) {
         let user = it.job.spec.text(at: "shell.user") ?? "the task user"
         let target = "shell.command, which reads it on the node as \(user)"
-        it.take(Self.section + "EnvironmentFile", as: target) { lines throws(Untranslatable) in
+        it.map(Self.section + "EnvironmentFile", as: target) { lines throws(Untranslatable) in
             for line in lines.allTexts {
-                let path = try unit.filling(String(line.trimmingPrefix("-")))
+                let path = try unit.expanding(String(line.trimmingPrefix("-")))
                 guard path.hasPrefix("/") else {
                     throw Untranslatable(.string(path), write: "a path from /")
                 }
@@ -91,47 +91,47 @@ struct ServiceCommands {
 
     private mutating func readSuccessCodes(_ it: inout Translation) {
         let path = Self.section + "SuccessExitStatus"
-        let words: [Substring] = it.texts(at: path).flatMap { $0.split(separator: " ") }
-        let codes = words.map { word -> Int? in
+        let argv: [Substring] = it.texts(at: path).flatMap { $0.split(separator: " ") }
+        let codes = argv.map { word -> Int? in
             if let number = UInt8(word) { return Int(number) }
             if let index = Self.codeNames.firstIndex(of: word) { return index + 64 }
             return ["SUCCESS", "FAILURE"].firstIndex(of: word)
         }
         successCodes = Set(codes.compactMap(\.self)).subtracting([0]).sorted()
-        it.credit(path, to: "shell")
+        it.markMapped(path, to: "shell")
         if codes.contains(nil) {
-            it.change(path, .outcome, "only its exit codes count as success, and no signal")
+            it.markChanged(path, .outcome, "only its exit codes count as success, and no signal")
         }
     }
 
     private mutating func read(_ step: String, _ it: inout Translation, of unit: UnitName) {
         let path = Self.section + step
-        it.take(path, as: "shell.command") { lines throws(Untranslatable) in
+        it.map(path, as: "shell.command") { lines throws(Untranslatable) in
             for line in lines.allTexts {
-                for part in try UnitWords.split(line).split(whereSeparator: \.isSeparator) {
-                    var words = part.map(\.text)
-                    let flags = words[0].prefix { "-@+!:".contains($0) }
-                    words[0].removeFirst(flags.count)
-                    words = try words.map(unit.filling)
-                    guard let first = words[0].first,
+                for part in try UnitTokenizer.split(line).split(whereSeparator: \.isSeparator) {
+                    var argv = part.map(\.text)
+                    let flags = argv[0].prefix { "-@+!:".contains($0) }
+                    argv[0].removeFirst(flags.count)
+                    argv = try argv.map(unit.expanding)
+                    guard let first = argv[0].first,
                         first == "/" || first.isLetter || first.isNumber || first == "[",
-                        words.count > 1 || !flags.contains("@")
-                    else { throw Untranslatable(.string(words[0]), write: "a program") }
-                    commands.append(Command(step: step, flags: flags, words: words))
+                        argv.count > 1 || !flags.contains("@")
+                    else { throw Untranslatable(.string(argv[0]), write: "a program") }
+                    commands.append(Command(step: step, flags: flags, argv: argv))
                 }
             }
             return .null
         }
-        let isSearched = commands.contains { $0.step == step && $0.words[0].first != "/" }
+        let isSearched = commands.contains { $0.step == step && $0.argv[0].first != "/" }
         if isSearched, it.job.spec.text(at: "shell.environment.PATH") != nil {
-            it.change(path, .variables, "its own PATH now finds the program; write the whole path")
+            it.markChanged(path, .variables, "its own PATH now finds the program; write the whole path")
         }
         // `!!` is for kernels without ambient capabilities.
         let isPrivileged = commands.contains { command in
             command.step == step && command.flags.count { "+!".contains($0) } == 1
         }
         if isPrivileged, it.job.spec["shell"]?["user"] != "root" {
-            it.change(
+            it.markChanged(
                 path,
                 .user,
                 "a command with + or ! ran as root, and now runs as the job's user"
@@ -140,10 +140,10 @@ struct ServiceCommands {
     }
 
     private func line(for command: Command) -> String {
-        let words =
+        let argv =
             plainWords(of: command) ?? [VariableScript.call] + files + ["--"]
             + Self.arguments(of: command).map(\.shellQuoted)
-        let call = words.joined(separator: " ")
+        let call = argv.joined(separator: " ")
         if command.flags.contains("-") { return "{ \(call) || true; }" }
         let codes = ([0] + successCodes).map(String.init).joined(separator: "|")
         if command.step == "ExecCondition" {
@@ -161,7 +161,7 @@ struct ServiceCommands {
         func literal(_ text: String) -> String {
             text.unicodeScalars.map { $0 == "$" ? "$$" : "\($0)" }.joined()
         }
-        var start = [command.words[0]]
+        var start = [command.argv[0]]
         if command.flags.contains("@") {
             start = ["/bin/bash", "-c", #"exec -a "$1" "$0" "${@:2}""#] + start
         } else if start[0].first != "/" {
@@ -169,14 +169,14 @@ struct ServiceCommands {
             start.insert("/usr/bin/env", at: 0)
         }
         return start.map(literal)
-            + command.words.dropFirst().map { command.flags.contains(":") ? literal($0) : $0 }
+            + command.argv.dropFirst().map { command.flags.contains(":") ? literal($0) : $0 }
     }
 
     /// The command as shell words, or `nil` if a shell would expand variables differently from
     /// systemd.
     private func plainWords(of command: Command) -> [String]? {
-        let words = Self.arguments(of: command).map(Self.plainWord)
-        return files.isEmpty && !words.contains(nil) ? words.compactMap(\.self) : nil
+        let argv = Self.arguments(of: command).map(Self.plainWord)
+        return files.isEmpty && !argv.contains(nil) ? argv.compactMap(\.self) : nil
     }
 
     private static func plainWord(_ text: String) -> String? {

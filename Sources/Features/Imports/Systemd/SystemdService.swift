@@ -9,21 +9,21 @@ enum SystemdService {
 
     static func read(_ it: inout Translation, of unit: UnitName) {
         readUser(&it, of: unit)
-        readSurroundings(&it, of: unit)
+        readProcessSettings(&it, of: unit)
         readLimits(&it)
-        readEnd(&it)
+        readTermination(&it)
         ServiceCommands.read(&it, of: unit)
-        UnitLosses.checkVariables(&it)
+        UnsupportedSettings.checkVariables(&it)
     }
 
     private static func readUser(_ it: inout Translation, of unit: UnitName) {
         let path = section + "User"
         if it[path] != nil {
-            it.take(path, as: "shell.user") { name throws(Untranslatable) in
-                name == "0" ? "root" : .string(try unit.filling(name.scalar ?? ""))
+            it.map(path, as: "shell.user") { name throws(Untranslatable) in
+                name == "0" ? "root" : .string(try unit.expanding(name.scalar ?? ""))
             }
-        } else if unit.isOfUser {
-            it.change(
+        } else if unit.isUserUnit {
+            it.markChanged(
                 path,
                 .user,
                 "it ran as its owner, and now as the task user; write shell.user"
@@ -35,82 +35,82 @@ enum SystemdService {
             let texts = (it["service"]?.allTexts ?? []).map { $0.replacing("%%", with: "") }
             let isPersonal = texts.contains { $0.contains("%h") || $0 == "default.target" }
             if it["enabled"] == nil, isPersonal {
-                it.change(path, .user, "it runs as root, but looks like a user's unit; write User=")
+                it.markChanged(path, .user, "it runs as root, but looks like a user's unit; write User=")
             }
         }
         let group = it[section + "Group"]?.string.flatMap { text in
-            ifValid { try unit.filling(text) }
+            ifValid { try unit.expanding(text) }
         }
         if group == it.job.spec.text(at: "shell.user") {
-            it.leave([section + "Group"], "it has the groups of its user")
+            it.ignore([section + "Group"], "it has the groups of its user")
         }
     }
 
-    private static func readSurroundings(_ it: inout Translation, of unit: UnitName) {
-        it.set("shell.directory", unit.isOfUser ? "~" : "/")
-        it.take(section + "WorkingDirectory", as: "shell.directory") {
+    private static func readProcessSettings(_ it: inout Translation, of unit: UnitName) {
+        it.set("shell.directory", unit.isUserUnit ? "~" : "/")
+        it.map(section + "WorkingDirectory", as: "shell.directory") {
             path throws(Untranslatable) in
-            let text = try unit.filling(path.scalar ?? "")
+            let text = try unit.expanding(path.scalar ?? "")
             // The command itself changes into an optional directory.
             return text.hasPrefix("-") ? "/" : .string(text)
         }
-        it.take(section + "UMask", as: "shell.umask") {
+        it.map(section + "UMask", as: "shell.umask") {
             .string(String(("00" + ($0.scalar ?? "")).suffix(3)))
         }
-        it.take(section + "Nice", as: "shell.nice") { nice throws(Untranslatable) in
-            .of(try nice.whole(in: -20...19))
+        it.map(section + "Nice", as: "shell.nice") { nice throws(Untranslatable) in
+            .of(try nice.wholeNumber(in: -20...19))
         }
-        it.take(section + "Environment", as: "shell.environment") { lines throws(Untranslatable) in
-            let entries = try lines.allTexts.map(UnitWords.split).joined().map(\.text).map(
-                unit.filling
+        it.map(section + "Environment", as: "shell.environment") { lines throws(Untranslatable) in
+            let entries = try lines.allTexts.map(UnitTokenizer.split).joined().map(\.text).map(
+                unit.expanding
             )
-            return .object(try CommandWords.mapping(entries, by: "=").mapValues(Value.string))
+            return .object(try CommandParser.mapping(entries, by: "=").mapValues(Value.string))
         }
         if it[section + "StandardInput"] == "null" {
-            it.credit(section + "StandardInput", to: "shell")
+            it.markMapped(section + "StandardInput", to: "shell")
         }
     }
 
     /// Translates absolute limits; percentages and soft:hard pairs remain reported as differences.
     private static func readLimits(_ it: inout Translation) {
         for (key, target) in [("LimitNOFILE", "files"), ("TasksMax", "processes")] {
-            guard let count = ifValid({ try it[section + key]?.whole(in: 16...1 << 20) }) else {
+            guard let count = ifValid({ try it[section + key]?.wholeNumber(in: 16...1 << 20) }) else {
                 continue
             }
-            it.take(section + key, as: "shell.limits." + target) { _ in .of(count) }
+            it.map(section + key, as: "shell.limits." + target) { _ in .of(count) }
         }
         guard let size = ifValid({ try it[section + "MemoryMax"].map(Quantity.size) }) else {
             return
         }
-        it.take(section + "MemoryMax", as: "shell.limits.memory") { _ in size }
+        it.map(section + "MemoryMax", as: "shell.limits.memory") { _ in size }
     }
 
-    private static func readEnd(_ it: inout Translation) {
+    private static func readTermination(_ it: inout Translation) {
         let type = it[section + "Type"]?.string
-        it.leave([section + "Type"], "a run lasts as long as its command")
-        it.take(section + "KillMode", as: "shell.leftovers") {
+        it.ignore([section + "Type"], "a run lasts as long as its command")
+        it.map(section + "KillMode", as: "shell.leftovers") {
             ["process", "none"].contains($0) ? "leave" : .null
         }
-        if type == "forking" { it.take(section + "Type", as: "shell.leftovers") { _ in "wait" } }
+        if type == "forking" { it.map(section + "Type", as: "shell.leftovers") { _ in "wait" } }
         let limits = ["TimeoutStartSec", "TimeoutSec", "RuntimeMaxSec"].map { section + $0 }
-        it.leave(limits, "it does not limit this service under systemd either")
+        it.ignore(limits, "it does not limit this service under systemd either")
         let graces = ["TimeoutStopSec", "TimeoutSec"].map { section + $0 }
         if let path = graces.first(where: { it[$0] != nil }) {
             let most = Limits.killGrace.upperBound
             var isCut = false
-            it.take(path, as: SpecPath.killGrace) { span throws(Untranslatable) in
+            it.map(path, as: SpecPath.killGrace) { span throws(Untranslatable) in
                 let length = try Quantity.duration(span).string.flatMap(DurationText.parse)
                 isCut = length.map { $0 > most } ?? true
                 return .string(DurationText.format(min(most, length ?? most)))
             }
             if isCut {
-                it.change(path, .outcome, "KILL follows TERM after \(DurationText.format(most))")
+                it.markChanged(path, .outcome, "KILL follows TERM after \(DurationText.format(most))")
             }
         }
         // A oneshot service counts as starting for its whole run; other types start immediately.
         let effective = type == "oneshot" ? limits.prefix(2) : limits.suffix(1)
         if let path = effective.first(where: { it[$0] != nil }) {
-            it.take(path, as: "timeout", Quantity.duration)
+            it.map(path, as: "timeout", Quantity.duration)
         }
     }
 }

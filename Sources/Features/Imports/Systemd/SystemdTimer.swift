@@ -11,38 +11,38 @@ enum SystemdTimer {
         starting service: UnitName
     ) -> ImportedJob {
         let spelled =
-            name.instance.isEmpty ? name.base : ifValid { try name.filling("%p@%I") } ?? name.base
-        var it = Translation(source, title: name.text, name: ForeignName.like(spelled))
-        UnitLosses.account(&it)
+            name.instance.isEmpty ? name.base : ifValid { try name.expanding("%p@%I") } ?? name.base
+        var it = Translation(source, title: name.text, name: ForeignName.slug(spelled))
+        UnsupportedSettings.recordDefaults(&it)
         for (section, unit) in [("", name), ("service.", service)] {
-            it.take(section + "Unit.Description", as: "description") { text in
-                .of(ifValid { try unit.filling(text.scalar ?? "") } ?? text.scalar)
+            it.map(section + "Unit.Description", as: "description") { text in
+                .of(ifValid { try unit.expanding(text.scalar ?? "") } ?? text.scalar)
             }
-            it.leave([section + "Install"], "a job is on unless it is paused")
+            it.ignore([section + "Install"], "a job is on unless it is paused")
         }
-        it.credit("Timer.Unit", to: "shell")
+        it.markMapped("Timer.Unit", to: "shell")
         it.pause(if: it["enabled"] == false, by: "enabled")
-        readLateness(&it)
+        readTimingOptions(&it)
         readSchedule(&it, of: name)
         SystemdService.read(&it, of: service)
         return it.finished()
     }
 
-    private static func readLateness(_ it: inout Translation) {
-        it.take(catchUp: "Timer.Persistent", as: "latest")
+    private static func readTimingOptions(_ it: inout Translation) {
+        it.map(catchUp: "Timer.Persistent", as: "latest")
         // If a timer elapses during a run, systemd starts the service again right after that run.
         it.set("overlap", "queue")
-        it.take("Timer.DeferReactivation", as: "overlap") { $0.isOn ? "forbid" : "queue" }
-        it.take("Timer.RandomizedDelaySec", as: "jitter", Quantity.duration)
-        it.credit("Timer.FixedRandomDelay", to: "jitter")
+        it.map("Timer.DeferReactivation", as: "overlap") { $0.isOn ? "forbid" : "queue" }
+        it.map("Timer.RandomizedDelaySec", as: "jitter", Quantity.duration)
+        it.markMapped("Timer.FixedRandomDelay", to: "jitter")
         if it.job.spec.duration("jitter") ?? .zero > ScheduleRules.jitterLimit {
             it.set("jitter", .string(DurationText.format(ScheduleRules.jitterLimit)))
-            it.change("Timer.RandomizedDelaySec", .timing, "it is delayed by a day at most")
+            it.markChanged("Timer.RandomizedDelaySec", .timing, "it is delayed by a day at most")
         }
-        it.leave(["Timer.AccuracySec"], "a job starts at its instant")
-        it.leave(["Timer.RemainAfterElapse"], "a job stays until it is deleted")
-        it.lose(ifOn: ["Timer.WakeSystem"], .timing, "no node is woken for it")
-        it.lose(
+        it.ignore(["Timer.AccuracySec"], "a job starts at its instant")
+        it.ignore(["Timer.RemainAfterElapse"], "a job stays until it is deleted")
+        it.markLost(ifOn: ["Timer.WakeSystem"], .timing, "no node is woken for it")
+        it.markLost(
             ifOn: ["Timer.OnClockChange", "Timer.OnTimezoneChange"],
             .timing,
             "that starts no job"
@@ -56,14 +56,14 @@ enum SystemdTimer {
         let schedules = events + (periods + delays).map { "@every " + $0 }
         if schedules.count > 1 {
             it.set("schedule", .of(schedules))
-            it.lose(
+            it.markLost(
                 ["Timer.OnUnitActiveSec", "Timer.OnUnitInactiveSec"],
                 .timing,
                 "beside another schedule, it does not count from the last run"
             )
         } else if let delay = delays.first {
             it.set(fixedDelay: delay)
-            it.credit("Timer.OnUnitInactiveSec", to: SpecPath.cooldown)
+            it.markMapped("Timer.OnUnitInactiveSec", to: SpecPath.cooldown)
         } else if let schedule = schedules.first {
             it.set("schedule", .string(schedule))
         } else if it.job.refusal == nil {
@@ -71,17 +71,17 @@ enum SystemdTimer {
         }
         let boots = ["Timer.OnBootSec", "Timer.OnStartupSec", "Timer.OnActiveSec"]
         if events.isEmpty {
-            it.leave(boots, "the schedule needs no first start")
+            it.ignore(boots, "the schedule needs no first start")
         } else {
-            it.lose(boots, .timing, "it does not start after a boot")
+            it.markLost(boots, .timing, "it does not start after a boot")
         }
     }
 
     private static func readEvents(_ it: inout Translation, of unit: UnitName) -> [String] {
         var found: [(cron: String, zone: String?)] = []
-        it.take("Timer.OnCalendar", as: "schedule") { events throws(Untranslatable) in
+        it.map("Timer.OnCalendar", as: "schedule") { events throws(Untranslatable) in
             for event in events.allTexts {
-                found.append(try SystemdTime.schedule(unit.filling(event)))
+                found.append(try SystemdTime.schedule(unit.expanding(event)))
             }
             return .null
         }
@@ -95,7 +95,7 @@ enum SystemdTimer {
 
     private static func spans(at path: String, _ it: inout Translation) -> [String] {
         var found: [String] = []
-        it.take(path, as: "schedule") { lines throws(Untranslatable) in
+        it.map(path, as: "schedule") { lines throws(Untranslatable) in
             found = try (lines.array ?? []).map(Quantity.duration).compactMap(\.string)
             return .null
         }

@@ -23,22 +23,22 @@ struct UnitFile {
     private(set) var sections: [String: [String: [String]]] = [:]
 
     /// Whether one file has two timers with their services, as `cat *` prints them.
-    private(set) var isJoined = false
+    private(set) var isConcatenated = false
 
     /// The units in one file, or in what `systemctl cat` prints, where a comment names each file.
     static func all(in text: String, named fileName: String) -> [String: Self] {
         var texts: [String: String] = [:]
         var name = fileName
         let all = lines(of: text)
-        for (place, line) in all.enumerated() {
+        for (index, line) in all.enumerated() {
             let isPath = line.hasPrefix("# /") && !line.dropFirst(2).contains(" ")
             let mayBeginFile =
-                place == 0 || all[place - 1].isEmpty || all[(place + 1)...].first?.first == "["
+                index == 0 || all[index - 1].isEmpty || all[(index + 1)...].first?.first == "["
             // A drop-in follows its unit, whichever folder it is in.
             if isPath, mayBeginFile, line.hasSuffix(".timer") || line.hasSuffix(".service") {
                 name = String(line.split(separator: "/").last ?? "")
                 // A service that two timers share is printed twice.
-                if texts[name]?.hasPrefix(line + "\n") == true, all[place - 1].isEmpty {
+                if texts[name]?.hasPrefix(line + "\n") == true, all[index - 1].isEmpty {
                     texts[name] = nil
                 }
             }
@@ -66,10 +66,10 @@ struct UnitFile {
             let whole = (exchange(&pending, with: "") + line).trimmed
             if whole.hasPrefix("["), whole.hasSuffix("]") {
                 section = String(whole.dropFirst().dropLast())
-                if ["Timer", "Service"].contains(section), !isJoined {
+                if ["Timer", "Service"].contains(section), !isConcatenated {
                     heads = heads.suffix(7) + [section]
                     let timers = heads.count { $0 == "Timer" }
-                    isJoined = timers > 1 && heads.count - timers > 1
+                    isConcatenated = timers > 1 && heads.count - timers > 1
                 }
             } else if let sign = whole.firstIndex(of: "=") {
                 set(

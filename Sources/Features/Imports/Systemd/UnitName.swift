@@ -12,7 +12,7 @@ struct UnitName {
 
     let text: String
     /// Whether the unit belongs to a per-user service manager.
-    var isOfUser = false
+    var isUserUnit = false
 
     var base: String { String(text[..<(text.lastIndex(of: ".") ?? text.endIndex)]) }
     var isTemplate: Bool { base.hasSuffix("@") }
@@ -23,21 +23,21 @@ struct UnitName {
     private var prefix: String { String(base.prefix { $0 != "@" }) }
 
     /// The names whose drop-ins apply to this unit, most specific first: `a-b.timer`, `a-.timer`.
-    var family: [String] {
+    var dropInNames: [String] {
         let prefix = prefix
         let dashes = prefix.indices.reversed().filter { prefix[$0] == "-" }
         return fileNames + dashes.map { "\(prefix[...$0]).\(type)" }
     }
 
     /// `text` with its specifiers filled in.
-    func filling(_ text: String) throws(Untranslatable) -> String {
+    func expanding(_ text: String) throws(Untranslatable) -> String {
         var result = ""
         var rest = text.unicodeScalars[...]
-        while let sign = rest.popFirst() {
-            if sign == "%", let letter = rest.popFirst() {
+        while let scalar = rest.popFirst() {
+            if scalar == "%", let letter = rest.popFirst() {
                 result += try value(of: letter)
             } else {
-                result.unicodeScalars.append(sign)
+                result.unicodeScalars.append(scalar)
             }
             guard result.utf8.count < 1 << 20 else {
                 throw Untranslatable("it is longer than 1 MiB")
@@ -62,13 +62,13 @@ struct UnitName {
             return "/"
                 + (try Self.unescaped(instance.isEmpty ? prefix : instance)).trimmingPrefix("/")
         case "a"..."z", "A"..."Z", "0"..."9":
-            if !isOfUser, let value = Self.systemSpecifiers[letter] { return value }
+            if !isUserUnit, let value = Self.systemSpecifiers[letter] { return value }
             throw Untranslatable("only systemd knows %\(letter); write it out, or %% for the sign")
         case _: return "%\(letter)"
         }
     }
 
     private static func unescaped(_ part: String) throws(Untranslatable) -> String {
-        try UnitWords.split(part.replacing("-", with: "/")).map(\.text).joined()
+        try UnitTokenizer.split(part.replacing("-", with: "/")).map(\.text).joined()
     }
 }

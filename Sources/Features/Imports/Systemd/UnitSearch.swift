@@ -30,7 +30,7 @@ struct UnitSearch {
     private var wanted: [String]?
     /// The units that any other unit wants, or `nil` for copied files, where that is unknown.
     private var enabled: Set<String>?
-    private let isOfUser: Bool
+    private let isUserUnit: Bool
 
     /// Starts a search at `path`; `text` is its content, unless it is a directory or an instance.
     init(_ text: String?, at path: String, among files: UnitFiles) {
@@ -43,7 +43,7 @@ struct UnitSearch {
         self.files = files
         self.home = home
         folders = root.map { root in Self.systemFolders.map { String(root) + $0 } } ?? [home]
-        isOfUser = home.hasSuffix("/systemd/user") || text?.contains("/systemd/user/") == true
+        isUserUnit = home.hasSuffix("/systemd/user") || text?.contains("/systemd/user/") == true
         wanted = name.map { [$0] }
         if let text, let name {
             let units = UnitFile.all(in: text, named: name)
@@ -55,7 +55,7 @@ struct UnitSearch {
             }
         }
         let links = folders.flatMap(linkFolders)
-        if root != nil || isOfUser || !links.isEmpty {
+        if root != nil || isUserUnit || !links.isEmpty {
             enabled = Set(links.flatMap { files.names($0) ?? [] })
         }
     }
@@ -65,15 +65,15 @@ struct UnitSearch {
         let own = wanted ?? (files.names(home) ?? []).filter { $0.hasSuffix(".timer") }
         let names = Set(own.flatMap(instances))
         for name in names.sorted() {
-            if let job = job(UnitName(text: name, isOfUser: isOfUser)) {
+            if let job = job(UnitName(text: name, isUserUnit: isUserUnit)) {
                 plan.jobs.append(job)
             } else {
-                plan.passedOver.append("\(name) (masked)")
+                plan.skipped.append("\(name) (masked)")
             }
         }
         guard wanted == nil else { return plan }
         let others = Set(linkFolders(in: home).flatMap { files.names($0) ?? [] }).subtracting(names)
-        plan.passedOver += others.filter { $0.hasSuffix(".timer") }.sorted().map {
+        plan.skipped += others.filter { $0.hasSuffix(".timer") }.sorted().map {
             "\($0) (in another folder)"
         }
         return plan
@@ -94,7 +94,7 @@ struct UnitSearch {
     private func job(_ name: UnitName) -> ImportedJob? {
         do throws(Untranslatable) {
             guard let timer = try unit(name) else { return nil }
-            guard !timer.isJoined else {
+            guard !timer.isConcatenated else {
                 throw Untranslatable("it has several units; give their folder, or systemctl cat")
             }
             guard !name.isTemplate else {
@@ -102,13 +102,13 @@ struct UnitSearch {
                     "it is a template; import an instance, as FOLDER/\(name.base)NAME.timer"
                 )
             }
-            var service = try name.filling(timer.sections["Timer"]?["Unit"]?.last ?? "%N.service")
+            var service = try name.expanding(timer.sections["Timer"]?["Unit"]?.last ?? "%N.service")
             service.replace("@.", with: "@\(name.instance).")
             guard service.hasSuffix(".service"), !service.contains("/"), service.utf8.count < 256
             else {
                 throw Untranslatable(.string(service), write: "a service in Timer.Unit")
             }
-            let serviceName = UnitName(text: service, isOfUser: isOfUser)
+            let serviceName = UnitName(text: service, isUserUnit: isUserUnit)
             var source = timer.value.object ?? [:]
             // Both units may have been written into one file.
             if let section = source.removeValue(forKey: "Service"),
@@ -150,7 +150,7 @@ struct UnitSearch {
 
     /// The unit's drop-in paths sorted by file name, keeping only the first found for each name.
     private func dropIns(of name: UnitName) throws(Untranslatable) -> [String] {
-        let own = folders.flatMap { folder in name.family.map { "\(folder)/\($0).d" } }
+        let own = folders.flatMap { folder in name.dropInNames.map { "\(folder)/\($0).d" } }
         var paths: [String: String] = [:]
         for folder in own + folders.map({ "\($0)/\(name.type).d" }) {
             guard let names = files.names(folder) else {

@@ -17,7 +17,7 @@ package enum ForeignName {
     /// The valid name closest to `text`, or an empty string if no characters remain.
     ///
     /// Accents are dropped, Cyrillic is transliterated to Latin letters, and Chinese to pinyin.
-    package static func like(_ text: String) -> String {
+    package static func slug(_ text: String) -> String {
         guard !ObjectKey.isValid(name: text) else { return text }
         let spelled = text.lowercased().unicodeScalars.prefix(1_000).map(spelling).joined()
         let words = spelled.split { !$0.isLetter && !$0.isNumber }
@@ -27,15 +27,15 @@ package enum ForeignName {
     /// Returns `text` if it is a valid name, or else its transliteration with a hash appended.
     ///
     /// This is for clients that keep using their own names, which must not collide.
-    package static func standing(for text: String) -> String {
+    package static func uniqueSlug(for text: String) -> String {
         guard !ObjectKey.isValid(name: text), !text.isEmpty else { return text }
         let hash = String(StableHash.of(text) >> 32, radix: 16)
-        return [like(text), hash].filter { !$0.isEmpty }.joined(separator: ".")
+        return [slug(text), hash].filter { !$0.isEmpty }.joined(separator: ".")
     }
 
-    /// Converts `text` to an app name like `standing(for:)`, except that uppercase is allowed.
+    /// Converts `text` to an app name like `uniqueSlug(for:)`, except that uppercase is allowed.
     package static func app(_ text: String) -> String {
-        AppName.isValid(text) ? text : standing(for: text)
+        AppName.isValid(text) ? text : uniqueSlug(for: text)
     }
 
     private static func spelling(of scalar: Unicode.Scalar) -> String {

@@ -9,7 +9,7 @@ struct SQLDump {
 
     private static let advice =
         "load it into a database, and dump that with the tables' definitions"
-    private static let narrowing = "dump only the tables in use, of one database"
+    private static let narrowingAdvice = "dump only the tables in use, of one database"
     private static let constraints: Set = [
         "primary", "key", "unique", "index", "constraint", "foreign", "check", "fulltext",
     ]
@@ -35,25 +35,25 @@ struct SQLDump {
 
     /// - Throws: If the rows of `tables` cannot be determined without executing the SQL.
     init(_ text: String, tables: [String]) throws(Untranslatable) {
-        func place(ofTableIn tokens: [SQLTokens.Token]) -> Int? {
-            tokens.prefix(12).prefix { $0 != .sign("(") }.firstIndex { token in
+        func position(ofTableIn tokens: [SQLTokens.Token]) -> Int? {
+            tokens.prefix(12).prefix { $0 != .symbol("(") }.firstIndex { token in
                 tables.contains { token.name?.hasSuffix($0) == true }
             }
         }
         var source = SQLTokens(text)
         var database = ""
-        while let tokens = try source.statement(if: { place(ofTableIn: $0) != nil }) {
+        while let tokens = try source.statement(if: { position(ofTableIn: $0) != nil }) {
             let verb = tokens.first?.name ?? ""
             let lines = verb == "copy" ? source.copiedLines() : []
             if verb == "use" { database = (tokens.last?.name ?? "") + "." }
-            guard let place = place(ofTableIn: tokens), let name = tokens[place].name else {
+            guard let position = position(ofTableIn: tokens), let name = tokens[position].name else {
                 continue
             }
-            let isQualified = place >= 2 && tokens[place - 1] == .sign(".")
-            let home = isQualified ? (tokens[place - 2].name ?? "") + "." : database
+            let isQualified = position >= 2 && tokens[position - 1] == .symbol(".")
+            let home = isQualified ? (tokens[position - 2].name ?? "") + "." : database
             let table = home + name
             columns[table] = columns[table] ?? columns[name]
-            var rest = tokens[(place + 1)...]
+            var rest = tokens[(position + 1)...]
             let names = Self.list(&rest)?.compactMap { $0.first?.name }
             switch verb {
             case "create" where tokens[1] == .word("table"):
@@ -68,7 +68,7 @@ struct SQLDump {
             }
         }
         for table in tables where ids.keys.count(where: { $0.hasSuffix(table) }) > 1 {
-            throw Untranslatable("this SQL has several tables like \(table); \(Self.narrowing)")
+            throw Untranslatable("this SQL has several tables like \(table); \(Self.narrowingAdvice)")
         }
     }
 
@@ -87,7 +87,7 @@ struct SQLDump {
             guard let row = Self.list(&rest) else { throw wrong }
             try add(row.map(Self.cell), named: names, to: table)
             next = rest.popFirst()
-        } while next == .sign(",")
+        } while next == .symbol(",")
         guard next == nil || next == .word("on") else { throw wrong }
     }
 
@@ -111,7 +111,7 @@ struct SQLDump {
         // Emulate auto-increment for rows without an id.
         let id = Int32(row.text("id")) ?? lastIDs[table, default: 0] &+ 1
         guard ids[table, default: []].insert(id).inserted else {
-            throw Untranslatable("\(table.prefix(80)) has the id \(id) twice; \(Self.narrowing)")
+            throw Untranslatable("\(table.prefix(80)) has the id \(id) twice; \(Self.narrowingAdvice)")
         }
         lastIDs[table] = max(id, lastIDs[table] ?? 0)
         rows.append(row.text("id").isEmpty ? row.with(["id": .string("\(id)")]) : row)
@@ -126,7 +126,7 @@ struct SQLDump {
         case (1, .text(let text), _), (2, .word("n"), .text(let text)): return text
         case (1, .word("null"), _), (1, .word("default"), _): return nil
         case (1, .word(let digits), _) where Int(digits) != nil: return digits
-        case (2, .sign("-"), .word(let digits)): return "-" + digits
+        case (2, .symbol("-"), .word(let digits)): return "-" + digits
         case (_, .word(let function), _) where clocks.contains(function): return function
         case _: throw Untranslatable("this SQL computes a value of a row; \(advice)")
         }
@@ -134,16 +134,16 @@ struct SQLDump {
 
     /// Consumes a leading list such as `(a, b(c, d))` and returns its entries.
     private static func list(_ tokens: inout Tokens) -> [Tokens]? {
-        guard tokens.first == .sign("(") else { return nil }
+        guard tokens.first == .symbol("(") else { return nil }
         var entries: [Tokens] = []
         var start = tokens.startIndex + 1
         var depth = 0
-        for place in tokens.indices {
-            if tokens[place] == .sign("(") { depth += 1 }
-            if tokens[place] == .sign(")") { depth -= 1 }
-            guard depth == 0 || depth == 1 && tokens[place] == .sign(",") else { continue }
-            entries.append(tokens[start..<place])
-            start = place + 1
+        for position in tokens.indices {
+            if tokens[position] == .symbol("(") { depth += 1 }
+            if tokens[position] == .symbol(")") { depth -= 1 }
+            guard depth == 0 || depth == 1 && tokens[position] == .symbol(",") else { continue }
+            entries.append(tokens[start..<position])
+            start = position + 1
             guard depth == 0 else { continue }
             tokens = tokens[start...]
             return entries

@@ -7,13 +7,13 @@ struct SQLTokens {
         case word(String)
         /// A string in single or double quotes.
         case text(String)
-        case sign(Unicode.Scalar)
+        case symbol(Unicode.Scalar)
 
         /// The token interpreted as a table or column name.
         var name: String? {
             switch self {
             case .word(let text), .text(let text): text.lowercased()
-            case .sign: nil
+            case .symbol: nil
             }
         }
     }
@@ -42,7 +42,7 @@ struct SQLTokens {
         var tokens: [Token] = []
         var isKept = true
         while let token = try next() {
-            if token == .sign(";") { return tokens }
+            if token == .symbol(";") { return tokens }
             guard isKept else { continue }
             tokens.append(token)
             if tokens.count == headLength { isKept = isWanted(tokens) }
@@ -83,9 +83,9 @@ struct SQLTokens {
             case "/" where rest.first == 0x2A: skip(through: "*/")
             case "'", "\"": return .text(try quoted(by: byte, hasEscapes: hasEscapes))
             case "`": return .word(try quoted(by: byte, hasEscapes: false).lowercased())
-            case let sign where !Self.isOfWord(byte): return .sign(sign)
+            case let symbol where !Self.isWordByte(byte): return .symbol(symbol)
             case _:
-                let more = rest.prefix(while: Self.isOfWord)
+                let more = rest.prefix(while: Self.isWordByte)
                 rest = rest[more.endIndex...]
                 return .word(String(decoding: [byte] + more, as: UTF8.self).lowercased())
             }
@@ -93,13 +93,13 @@ struct SQLTokens {
         return nil
     }
 
-    private static func isOfWord(_ byte: UInt8) -> Bool {
+    private static func isWordByte(_ byte: UInt8) -> Bool {
         byte > 0x7F || byte == 0x5F || (0x30...0x39) ~= byte || (0x61...0x7A) ~= byte | 0x20
     }
 
     @discardableResult
-    private mutating func skip(through mark: String) -> ArraySlice<UInt8> {
-        let found = rest.firstRange(of: mark.utf8) ?? rest.endIndex..<rest.endIndex
+    private mutating func skip(through terminator: String) -> ArraySlice<UInt8> {
+        let found = rest.firstRange(of: terminator.utf8) ?? rest.endIndex..<rest.endIndex
         return exchange(&rest, with: rest[found.upperBound...])[..<found.lowerBound]
     }
 

@@ -3,54 +3,54 @@
 internal import Vocabulary
 
 /// - SeeAlso: systemd.directives(7).
-enum UnitLosses {
+enum UnsupportedSettings {
     private struct Rule {
         /// Space-separated key patterns, in which `*` is a wildcard.
         let keys: String
         /// The resulting difference, or `nil` if dropping these settings does not change behavior.
         var kind: Difference?
-        let words: String
+        let text: String
         /// Whether the value `no` is equivalent to omitting the setting.
         var isSwitch = false
     }
 
     /// The rules, of which the first match applies.
     private static let rules = [
-        Rule(keys: "Documentation X-*", words: "it is for people and other programs"),
+        Rule(keys: "Documentation X-*", text: "it is for people and other programs"),
         Rule(
             keys: """
                 After Before DefaultDependencies PartOf RefuseManual* IgnoreOnIsolate CollectMode \
                 StopWhenUnneeded RestartSec NotifyAccess
                 """,
-            words: "it is about systemd's own starts and stops"
+            text: "it is about systemd's own starts and stops"
         ),
         Rule(
             keys: "Syslog* LogLevelMax LogRateLimit* LogExtraFields",
-            words: "Rota keeps the output"
+            text: "Rota keeps the output"
         ),
         Rule(
             keys: "IOScheduling* CPUScheduling* CPUWeight IOWeight OOMScoreAdjust *Accounting",
-            words: "it does the same work at the usual priority; see shell.nice"
+            text: "it does the same work at the usual priority; see shell.nice"
         ),
         Rule(
             keys: "RootDirectory RootImage",
             kind: .image,
-            words: "it sees the node's own files instead"
+            text: "it sees the node's own files instead"
         ),
         Rule(
             keys: "Condition* Assert* Requisite RequiresMountsFor",
             kind: .conditions,
-            words: "it starts without this test; put it into the command, with shell.skip"
+            text: "it starts without this test; put it into the command, with shell.skip"
         ),
         Rule(
             keys: "OnFailure",
             kind: .chain,
-            words: "that unit is not started; use an alert policy"
+            text: "that unit is not started; use an alert policy"
         ),
         Rule(
             keys: "Wants Requires BindsTo Upholds Conflicts OnSuccess",
             kind: .chain,
-            words: "no other unit is started or stopped with it"
+            text: "no other unit is started or stopped with it"
         ),
         Rule(
             keys: """
@@ -59,64 +59,64 @@ enum UnitLosses {
                 ProcSubset KeyringMode TemporaryFileSystem
                 """,
             kind: .sandbox,
-            words: "it may do all that its user may",
+            text: "it may do all that its user may",
             isSwitch: true
         ),
         Rule(
             keys: "RuntimeDirectory* StateDirectory* CacheDirectory* LogsDirectory* "
                 + "ConfigurationDirectory*",
             kind: .sandbox,
-            words: "nobody makes this folder"
+            text: "nobody makes this folder"
         ),
         Rule(
             keys: "Group SupplementaryGroups",
             kind: .user,
-            words: "it has the groups of its user instead"
+            text: "it has the groups of its user instead"
         ),
-        Rule(keys: "DynamicUser", kind: .user, words: "no user is made for it", isSwitch: true),
+        Rule(keys: "DynamicUser", kind: .user, text: "no user is made for it", isSwitch: true),
         Rule(
             keys: "AmbientCapabilities PermissionsStartOnly PAMName",
             kind: .user,
-            words: "every command has only the rights of its user",
+            text: "every command has only the rights of its user",
             isSwitch: true
         ),
         Rule(
             keys: "PassEnvironment UnsetEnvironment *Credential *CredentialEncrypted",
             kind: .variables,
-            words: "it is left out; see shell.environment and secrets"
+            text: "it is left out; see shell.environment and secrets"
         ),
         Rule(
             keys: "Limit* Memory* CPU* IO* Tasks* Slice",
             kind: .limits,
-            words: "it does not have this limit"
+            text: "it does not have this limit"
         ),
-        Rule(keys: "StartLimit*", kind: .limits, words: "it starts however often", isSwitch: true),
+        Rule(keys: "StartLimit*", kind: .limits, text: "it starts however often", isSwitch: true),
         Rule(
             keys: "Restart",
             kind: .outcome,
-            words: "it is not started again; write retries",
+            text: "it is not started again; write retries",
             isSwitch: true
         ),
-        Rule(keys: "ExecStopPost", kind: .outcome, words: "this command does not run"),
+        Rule(keys: "ExecStopPost", kind: .outcome, text: "this command does not run"),
         Rule(
             keys: "KillSignal SendSIG*",
             kind: .outcome,
-            words: "a run is ended by TERM, and then KILL"
+            text: "a run is ended by TERM, and then KILL"
         ),
         Rule(
             keys: "StandardOutput StandardError",
             kind: .outcome,
-            words: "the output goes to the run's log instead"
+            text: "the output goes to the run's log instead"
         ),
         Rule(
             keys: "RemainAfterExit",
             kind: .timing,
-            words: "it runs every time, not once",
+            text: "it runs every time, not once",
             isSwitch: true
         ),
     ]
     /// Targets that a running node has already reached, or outlives.
-    private static let givenTargets: Set<Substring> = [
+    private static let reachedTargets: Set<Substring> = [
         "network.target", "network-online.target", "local-fs.target", "time-sync.target",
         "shutdown.target", "initrd-switch-root.target",
     ]
@@ -133,43 +133,43 @@ enum UnitLosses {
         "ImportCredential": "CREDENTIALS_DIRECTORY", "PIDFile": "PIDFILE",
     ]
     /// Variables that systemd sets automatically, and Rota does not.
-    private static let ownVariables: Set = [
+    private static let systemdVariables: Set = [
         "INVOCATION_ID", "JOURNAL_STREAM", "MAINPID", "SYSTEMD_EXEC_PID", "TRIGGER_UNIT",
         "TRIGGER_TIMER_REALTIME_USEC", "TRIGGER_TIMER_MONOTONIC_USEC", "XDG_RUNTIME_DIR",
     ]
 
     /// Records each setting's default outcome from the rules; translating it later overrides that.
-    static func account(_ it: inout Translation) {
+    static func recordDefaults(_ it: inout Translation) {
         for section in ["Unit", "service.Unit", "service.Service"] {
             for key in (it[section]?.object ?? [:]).keys {
                 let path = "\(section).\(key)"
-                let rule = rules.first { $0.keys.split(separator: " ").contains { fits(key, $0) } }
+                let rule = rules.first { $0.keys.split(separator: " ").contains { matches(key, $0) } }
                 guard let rule, let kind = rule.kind else {
-                    it.lose([path], .unknown, Translation.unknown)
-                    if let rule { it.leave([path], rule.words) }
+                    it.markLost([path], .unknown, Translation.unknown)
+                    if let rule { it.ignore([path], rule.text) }
                     continue
                 }
-                let words = it.texts(at: path).flatMap { $0.split(separator: " ") }
+                let text = it.texts(at: path).flatMap { $0.split(separator: " ") }
                 if kind == .chain,
-                    words.allSatisfy({ givenTargets.contains($0) || $0 == it.job.title })
+                    text.allSatisfy({ reachedTargets.contains($0) || $0 == it.job.title })
                 {
-                    it.leave([path], "a node is up when it starts a job")
-                } else if key.hasPrefix("Standard"), logs.contains(words.joined()) {
-                    it.leave([path], "Rota keeps the output")
+                    it.ignore([path], "a node is up when it starts a job")
+                } else if key.hasPrefix("Standard"), logs.contains(text.joined()) {
+                    it.ignore([path], "Rota keeps the output")
                 } else if rule.isSwitch {
-                    it.lose(ifOn: [path], kind, rule.words)
+                    it.markLost(ifOn: [path], kind, rule.text)
                 } else {
-                    it.lose([path], kind, rule.words)
+                    it.markLost([path], kind, rule.text)
                 }
             }
         }
         let order = "service.Unit.After"
         if it.texts(at: order).contains(where: { $0.contains(".service") }) {
-            it.change(order, .chain, "it does not wait for a service that is just starting")
+            it.markChanged(order, .chain, "it does not wait for a service that is just starting")
         }
     }
 
-    private static func fits(_ key: String, _ pattern: Substring) -> Bool {
+    private static func matches(_ key: String, _ pattern: Substring) -> Bool {
         if pattern.first == "*" { return key.hasSuffix(pattern.dropFirst()) }
         return pattern.last == "*" ? key.hasPrefix(pattern.dropLast()) : key == pattern
     }
@@ -179,7 +179,7 @@ enum UnitLosses {
         let service = SystemdService.section
         let passed = it.texts(at: service + "PassEnvironment").flatMap { $0.split(separator: " ") }
         var missing = MissingVariables()
-        missing.names = ownVariables.union(passed.map(String.init))
+        missing.names = systemdVariables.union(passed.map(String.init))
             .union(variablesOfSettings.filter { it[service + $0.key] != nil }.values)
         missing.kept = Set((it.job.spec["shell"]?["environment"]?.object ?? [:]).keys)
         let keys = ServiceCommands.steps + ["Environment", "WorkingDirectory"]

@@ -1,7 +1,7 @@
 // Quotes and escapes in units.
 
 /// - SeeAlso: systemd.syntax(7), "Quoting".
-enum UnitWords {
+enum UnitTokenizer {
     struct Word {
         let text: String
         /// Whether it is a bare `;`, which ends a command.

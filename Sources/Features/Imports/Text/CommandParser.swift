@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-enum CommandWords {
+enum CommandParser {
     /// Splits `line` into words by blanks, quotes and backslashes, even if an accent follows these.
     static func split(_ line: String) throws(Untranslatable) -> [String] {
         var (words, word, quote, isEscaped) = ([String](), String?.none, Character?.none, false)
@@ -43,11 +43,11 @@ enum CommandWords {
     ) throws(Untranslatable) -> [String: String] {
         var mapping: [String: String] = [:]
         for entry in entries.map({ String($0) }) where !entry.trimmed.isEmpty {
-            guard let place = entry.firstIndex(of: separator) else {
+            guard let index = entry.firstIndex(of: separator) else {
                 throw Untranslatable("an entry has no \(separator); write NAME\(separator)VALUE")
             }
-            let value = entry[place...].dropFirst()
-            mapping[String(entry[..<place].trimmed)] = String(
+            let value = entry[index...].dropFirst()
+            mapping[String(entry[..<index].trimmed)] = String(
                 separator == ":" ? value.trimmed : value
             )
         }
