@@ -73,7 +73,7 @@ import Vocabulary
         table.put("a", due: at(10), hasCalendar: false)
         table.put("b", due: at(20), hasCalendar: true)
         table.put("c", due: at(30), hasCalendar: false)
-        table.doubtCalendars()
+        table.invalidateCalendarJobs()
         var order = table.inOrder(after: at(10))
         #expect(order.next()?.name == "c")
         #expect(order.next() == nil)
@@ -83,16 +83,16 @@ import Vocabulary
         var table = UpcomingTable()
         table.put("a", due: at(10), hasCalendar: false)
         table.put("b", due: at(20), hasCalendar: true)
-        #expect(table.passed(at: at(9)) == nil)
-        #expect(table.passed(at: at(10)) == "a")
+        #expect(table.firstOutdated(at: at(9)) == nil)
+        #expect(table.firstOutdated(at: at(10)) == "a")
         // Until somebody has done so.
-        #expect(table.passed(at: at(10)) == "a")
+        #expect(table.firstOutdated(at: at(10)) == "a")
         table.put("a", due: at(70), hasCalendar: false)
-        #expect(table.passed(at: at(10)) == nil)
-        table.doubtCalendars()
-        #expect(table.passed(at: at(10)) == "b")
+        #expect(table.firstOutdated(at: at(10)) == nil)
+        table.invalidateCalendarJobs()
+        #expect(table.firstOutdated(at: at(10)) == "b")
         table.put("b", due: nil, hasCalendar: true)
-        #expect(table.passed(at: at(10)) == nil)
+        #expect(table.firstOutdated(at: at(10)) == nil)
         #expect(names(table) == ["a"])
     }
 
@@ -117,7 +117,7 @@ import Vocabulary
             }
             guard step % 50 == 0 else { continue }
             var order = table.inOrder(after: .startOfTime)
-            var found: [UpcomingTable.Turn] = []
+            var found: [UpcomingTable.DueJob] = []
             while let turn = order.next() { found.append(turn) }
             #expect(found.map(\.due) == plain.values.sorted())
             #expect(found.allSatisfy { plain[$0.name] == $0.due })

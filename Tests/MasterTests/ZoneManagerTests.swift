@@ -43,10 +43,10 @@ import Vocabulary
         table.put("never", due: nil, hasCalendar: false)
         table.put("gone", due: nil, hasCalendar: false)
         table.remove("gone")
-        #expect(table.passed(at: now) == nil)
+        #expect(table.firstOutdated(at: now) == nil)
         table.invalidateAll()
         var doubtful: [String] = []
-        while let name = table.passed(at: now) {
+        while let name = table.firstOutdated(at: now) {
             doubtful.append(name)
             table.put(name, due: Instant(unixSeconds: 300), hasCalendar: false)
         }

@@ -7,7 +7,7 @@ package import Vocabulary
 
 /// Keeps the jobs that start first in a time range, out of any number that are added.
 package struct AgendaTable {
-    private static let instantLimit = 50
+    private static let listedTimesLimit = 50
     private static let tick = Duration.milliseconds(1)
 
     private let span: Range<Instant>
@@ -45,19 +45,19 @@ package struct AgendaTable {
         item.job = name
         item.timeZone = schedule.zoneName
         var start = span.lowerBound
-        for stretch in job.stretches where start <= stretch.through && start < span.upperBound {
+        for period in job.stretches where start <= period.through && start < span.upperBound {
             let end =
-                stretch.through < span.upperBound
-                ? stretch.through.advanced(by: Self.tick) : span.upperBound
+                period.through < span.upperBound
+                ? period.through.advanced(by: Self.tick) : span.upperBound
             defer { start = end }
             let count = schedule.count(in: start..<end)
-            guard !stretch.isPaused else {
+            guard !period.isPaused else {
                 item.suppressedStarts += count
                 continue
             }
             item.starts += count
             var last = start.advanced(by: .zero - Self.tick)
-            while item.scheduledTimes.count < Self.instantLimit, let due = schedule.next(after: last),
+            while item.scheduledTimes.count < Self.listedTimesLimit, let due = schedule.next(after: last),
                 due < end
             {
                 item.scheduledTimes.append(due)
@@ -127,14 +127,14 @@ package struct SharedPauses {
                 item.jobs = Set(members.map(\.name)).sorted()
             }
         }
-        var room = nameLimit
+        var remaining = nameLimit
         for var item in all.sorted(by: {
             ($0.from, $0.until, $0.reason) < ($1.from, $1.until, $1.reason)
         }) {
-            isComplete = item.jobs.count <= room && items.count < PageLimits.items
-            guard room > 0, items.count < PageLimits.items else { break }
-            item.jobs = Array(item.jobs.prefix(room))
-            room -= item.jobs.count
+            isComplete = item.jobs.count <= remaining && items.count < PageLimits.items
+            guard remaining > 0, items.count < PageLimits.items else { break }
+            item.jobs = Array(item.jobs.prefix(remaining))
+            remaining -= item.jobs.count
             items.append(item)
         }
     }

@@ -21,7 +21,7 @@ package struct JobFilter: Sendable {
     }
 
     /// Whether the job matches; a job that cannot be decoded is matched by name only.
-    package func wants(_ record: ObjectRecord) -> Bool {
+    package func matches(_ record: ObjectRecord) -> Bool {
         if text.isEmpty || needle.isIn(record.key.name.utf8) { return true }
         guard let spec = ifValid({ try JobDocument.decodeBody(record.body).spec }) else {
             return false

@@ -33,7 +33,7 @@ package final class JobJSONCache: Sendable {
 
     private static let limit = 2_000
     /// The spec fields that keep a job from being cached.
-    private static let fleeting = [ScheduleRules.name(of: \.calendar), TaskKind.ping.rawValue]
+    private static let uncacheableFields = [ScheduleRules.name(of: \.calendar), TaskKind.ping.rawValue]
 
     private let texts = Mutex<[UID: (source: Source, span: Range<Instant>, bytes: [UInt8])]>([:])
 
@@ -50,7 +50,7 @@ package final class JobJSONCache: Sendable {
     ///
     /// Entries last at most five seconds, since time zones may change. Jobs that use a calendar are
     /// not cached, nor are ping jobs, whose view depends on the caller.
-    package func keep(
+    package func store(
         _ bytes: [UInt8],
         _ view: JobView,
         of job: UID,
@@ -59,8 +59,8 @@ package final class JobJSONCache: Sendable {
     ) {
         let ends = [view.status.next] + (view.status.pause?.parts ?? []).map(\.until)
         let end = ends.compactMap(\.self).reduce(now.advanced(by: .seconds(5)), min)
-        let mayBeKept = Self.fleeting.allSatisfy { view.spec.value[$0] == nil }
-        guard mayBeKept, now < end, bytes.count < 16_384 else { return }
+        let isCacheable = Self.uncacheableFields.allSatisfy { view.spec.value[$0] == nil }
+        guard isCacheable, now < end, bytes.count < 16_384 else { return }
         texts.withLock { texts in
             if texts.count >= Self.limit { texts = [:] }
             texts[job] = (source, now..<end, bytes)

@@ -33,16 +33,16 @@ package struct JobQuery: Sendable {
             return character.isWhitespace && !isQuoted
         }
         for word in words {
-            let isOpposite = word.count > 1 && word.hasPrefix("-")
-            let alternatives = try term(word.dropFirst(isOpposite ? 1 : 0), at: now)
-            tests.append { facts in alternatives.contains { $0(facts) } != isOpposite }
+            let isNegated = word.count > 1 && word.hasPrefix("-")
+            let alternatives = try term(word.dropFirst(isNegated ? 1 : 0), at: now)
+            tests.append { facts in alternatives.contains { $0(facts) } != isNegated }
         }
     }
 
     /// Adds a term for the search parameter `q`.
-    package mutating func demand(text: String) { tests.append(Self.mentions(text.lowercased())) }
+    package mutating func require(text: String) { tests.append(Self.mentions(text.lowercased())) }
 
-    package func wants(_ facts: JobFacts) -> Bool { tests.allSatisfy { $0(facts) } }
+    package func matches(_ facts: JobFacts) -> Bool { tests.allSatisfy { $0(facts) } }
 
     private static func mentions(_ text: String) -> Test {
         let needle = Needle(text.utf8)
@@ -80,20 +80,20 @@ package struct JobQuery: Sendable {
         case "state:": return try state(value, at: now)
         case "node:":
             needsRuns = true
-            let isIt: @Sendable (NodeName) -> Bool = { $0.text.lowercased() == value }
+            let isMatch: @Sendable (NodeName) -> Bool = { $0.text.lowercased() == value }
             return {
-                $0.running.contains(where: isIt) || $0.job.nodes.contains(where: isIt)
-                    || $0.last.map { isIt($0.node) } == true
+                $0.running.contains(where: isMatch) || $0.job.nodes.contains(where: isMatch)
+                    || $0.last.map { isMatch($0.node) } == true
             }
         case "next<", "next>":
             guard let span = DurationText.parse(value) else {
-                throw Self.wrong(key + value, ["next<90s"], or: "next>1h")
+                throw Self.invalidTerm(key + value, ["next<90s"], or: "next>1h")
             }
             needsNext = true
             let isWithin = key == "next<"
             return { $0.job.next.map { (now.duration(to: $0) < span) == isWithin } ?? false }
         case _:
-            throw Self.wrong(
+            throw Self.invalidTerm(
                 String(key),
                 ["state:", "label:", "owner:", "node:", "name:", "next<"],
                 or: "next>"
@@ -109,7 +109,7 @@ package struct JobQuery: Sendable {
         case ("new", _): return { $0.last == nil && $0.running.isEmpty }
         case (_, let state?) where !state.isOpen: return { $0.last?.state == state }
         case _:
-            throw Self.wrong(
+            throw Self.invalidTerm(
                 "state:" + word,
                 [
                     "running", "paused", "new", "succeeded", "skipped", "failed", "timed-out",
@@ -120,7 +120,7 @@ package struct JobQuery: Sendable {
         }
     }
 
-    private static func wrong(_ term: String, _ forms: [String], or last: String) -> Problem {
+    private static func invalidTerm(_ term: String, _ forms: [String], or last: String) -> Problem {
         Refusals.search.filterInvalid(term.showingTheInvisible, forms, last)
     }
 }

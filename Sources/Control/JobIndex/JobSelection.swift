@@ -56,14 +56,14 @@ package struct JobSelection {
             case .last: facts.last?.claimed
             case .updated: facts.job.updated
             }
-        let place = Place(
+        let sortKey = Place(
             time: time?.unixMilliseconds ?? (isDescending ? .min : .max),
             key: facts.job.key
         )
-        guard first.count <= limit || precedes(place, first[limit]),
-            after.map({ precedes($0, place) }) ?? true
+        guard first.count <= limit || precedes(sortKey, first[limit]),
+            after.map({ precedes($0, sortKey) }) ?? true
         else { return }
-        first.insert(place, at: first.firstIndex { precedes(place, $0) } ?? first.count)
+        first.insert(sortKey, at: first.firstIndex { precedes(sortKey, $0) } ?? first.count)
         if first.count > limit + 1 { first.removeLast() }
     }
 

@@ -29,10 +29,10 @@ package actor LastRuns {
 
     /// Returns the newest ended run of each of `jobs`, and possibly of other jobs.
     ///
-    /// `isTold` says whether every node writes events. If not, all jobs are queried again.
+    /// `hasAllEvents` says whether every node writes events. If not, all jobs are queried again.
     package func all(
         of jobs: [[String: JobSummary]],
-        isTold: Bool
+        hasAllEvents: Bool
     ) async throws(StoreError) -> [UID: Run?] {
         while isReading {
             do { try await Task.sleep(for: .milliseconds(2)) } catch {
@@ -41,8 +41,8 @@ package actor LastRuns {
         }
         isReading = true
         defer { isReading = false }
-        if !isTold { position = nil }
-        try await follow()
+        if !hasAllEvents { position = nil }
+        try await applyEvents()
         var unknown: [UID] = []
         for table in jobs {
             for job in table.values where runs.index(forKey: job.uid) == nil {
@@ -50,9 +50,9 @@ package actor LastRuns {
             }
         }
         for start in stride(from: 0, to: unknown.count, by: 500) {
-            let part = Array(unknown[start...].prefix(500))
-            let found = try await store.recentRuns(of: part, count: 1).runs
-            for job in part {
+            let batch = Array(unknown[start...].prefix(500))
+            let found = try await store.recentRuns(of: batch, count: 1).runs
+            for job in batch {
                 if let run = found[job]?.first(where: { !$0.state.isOpen }) {
                     runs[job] = Run(try await store.speaking(for: run), newest: run.id)
                 } else {
@@ -63,7 +63,7 @@ package actor LastRuns {
         return runs
     }
 
-    private func follow() async throws(StoreError) {
+    private func applyEvents() async throws(StoreError) {
         while let seen = position, let batches = try await store.events(after: seen, limit: 1_000) {
             for case .ended(let run, _) in batches.flatMap(\.events) {
                 if run.cause.isPart {

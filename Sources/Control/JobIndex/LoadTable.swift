@@ -14,7 +14,7 @@ package struct LoadTable {
 
     private static let namedJobs = 5
 
-    package private(set) var parts: [Part]
+    package private(set) var intervals: [Part]
     private let start: Instant
     private let step: Duration
 
@@ -22,12 +22,12 @@ package struct LoadTable {
     package init(from start: Instant, step: Duration, count: Int) {
         self.start = start
         self.step = step
-        parts = (0..<count).map {
+        intervals = (0..<count).map {
             Part(span: start.advanced(by: step * $0)..<start.advanced(by: step * ($0 + 1)))
         }
     }
 
-    package var end: Instant { parts.last?.span.upperBound ?? start }
+    package var end: Instant { intervals.last?.span.upperBound ?? start }
 
     /// Counts the scheduled times of `schedule` from `first` on, except those in `pauses`.
     ///
@@ -47,10 +47,10 @@ package struct LoadTable {
             }
             let index = Int(start.duration(to: due).milliseconds / step.milliseconds)
             let nextPause = pauses.first { due < $0.since }?.since
-            rest = min(parts[index].span.upperBound, nextPause ?? end)
-            parts[index].starts += schedule.count(in: due..<rest)
-            if parts[index].jobs.count < Self.namedJobs, parts[index].jobs.last != job {
-                parts[index].jobs.append(job)
+            rest = min(intervals[index].span.upperBound, nextPause ?? end)
+            intervals[index].starts += schedule.count(in: due..<rest)
+            if intervals[index].jobs.count < Self.namedJobs, intervals[index].jobs.last != job {
+                intervals[index].jobs.append(job)
             }
         }
     }

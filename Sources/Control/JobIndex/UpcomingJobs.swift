@@ -24,14 +24,14 @@ package actor UpcomingJobs {
     /// The job summaries, by tenant and name.
     private var summaries: [String: [String: JobSummary]] = [:]
     /// The names of each tenant's sharded jobs.
-    private var divided: [String: Set<String>] = [:]
+    private var shardedJobs: [String: Set<String>] = [:]
     private var cursor: FeedCursor?
     private var isListed = false
     private var isReading = false
     /// Whether the job list is being read in the background.
-    package private(set) var isCompleting = false
+    package private(set) var isIndexing = false
     /// The number of times that the time zone rules have changed.
-    private var renewals = 0
+    private var zoneUpdateCount = 0
 
     package init(feed: ChangeFeed, replica: Replica, schedules: JobSchedules) {
         self.feed = feed
@@ -45,7 +45,7 @@ package actor UpcomingJobs {
         after now: Instant,
         until deadline: MonotonicInstant
     ) async -> (order: UpcomingTable.Order, jobs: Int, isComplete: Bool) {
-        let isComplete = await update(renewing: { $0 == tenant }, at: now, until: deadline)
+        let isComplete = await update(refreshing: { $0 == tenant }, at: now, until: deadline)
         let table = tables[tenant] ?? UpcomingTable()
         return (table.inOrder(after: now), table.count, isComplete)
     }
@@ -61,7 +61,7 @@ package actor UpcomingJobs {
         let isWanted = { (name: String) in name == tenant ?? name }
         guard
             await update(
-                renewing: { withNext && isWanted($0) },
+                refreshing: { withNext && isWanted($0) },
                 at: now,
                 until: SystemClock.monotonic.advanced(by: .seconds(10))
             )
@@ -74,27 +74,27 @@ package actor UpcomingJobs {
     /// The sharded jobs of `tenant` that can be indexed within a second.
     ///
     /// If the result is incomplete, indexing continues in the background.
-    package func divided(
+    package func shardedJobs(
         of tenant: String,
         at now: Instant
     ) async -> (jobs: [String: JobSummary], isComplete: Bool) {
-        let isComplete = isCompleting ? false : await advance(at: now, for: .seconds(1))
-        if !isComplete, !exchange(&isCompleting, with: true) {
+        let isComplete = isIndexing ? false : await advance(at: now, for: .seconds(1))
+        if !isComplete, !exchange(&isIndexing, with: true) {
             Task {
                 // Pause between slices, so that other callers get a turn.
                 while await !advance(at: now, for: .milliseconds(200)), cursor != nil {
                     await Task.pause(for: .milliseconds(10))
                 }
-                isCompleting = false
+                isIndexing = false
             }
         }
-        let jobs = (divided[tenant] ?? []).compactMap { summaries[tenant]?[$0] }
+        let jobs = (shardedJobs[tenant] ?? []).compactMap { summaries[tenant]?[$0] }
         return (Dictionary(uniqueKeysWithValues: jobs.map { ($0.key.name, $0) }), isComplete)
     }
 
     private func advance(at now: Instant, for time: Duration) async -> Bool {
         await update(
-            renewing: { _ in false },
+            refreshing: { _ in false },
             at: now,
             until: SystemClock.monotonic.advanced(by: time)
         )
@@ -102,7 +102,7 @@ package actor UpcomingJobs {
 
     /// Updates the index, for one caller at a time, and returns whether it is up to date.
     private func update(
-        renewing isWanted: (String) -> Bool,
+        refreshing isWanted: (String) -> Bool,
         at now: Instant,
         until deadline: MonotonicInstant
     ) async -> Bool {
@@ -114,7 +114,7 @@ package actor UpcomingJobs {
         defer { isReading = false }
         var isComplete = await read(at: now, until: deadline)
         for tenant in Array(tables.keys).filter(isWanted) {
-            isComplete = await renew(tenant, at: now, until: deadline) && isComplete
+            isComplete = await refreshDueTimes(tenant, at: now, until: deadline) && isComplete
         }
         return isComplete
     }
@@ -125,7 +125,7 @@ package actor UpcomingJobs {
     /// The names of the jobs indexed so far that none of `nodes` may run.
     ///
     /// `members` supplies the nodes' releases.
-    package func unplaced(
+    package func unschedulable(
         of tenant: String,
         on nodes: [Candidate],
         among members: [Member]
@@ -135,7 +135,7 @@ package actor UpcomingJobs {
 
     /// Invalidates every job's due time, since the time zone rules may have changed.
     package func renewZones() {
-        renewals += 1
+        zoneUpdateCount += 1
         for tenant in tables.keys { tables[tenant]?.invalidateAll() }
     }
 
@@ -156,7 +156,7 @@ package actor UpcomingJobs {
             } catch {
                 // The replica was repaired or restored, or is too far ahead, so start over.
                 self.cursor = nil
-                (tables, unreadable, summaries, divided) = ([:], [:], [:], [:])
+                (tables, unreadable, summaries, shardedJobs) = ([:], [:], [:], [:])
                 isListed = false
                 return false
             }
@@ -178,7 +178,7 @@ package actor UpcomingJobs {
     @discardableResult
     private func put(_ record: ObjectRecord, at now: Instant) async -> Bool {
         guard record.key.kind == .job else {
-            tables[record.key.tenant]?.doubtCalendars()
+            tables[record.key.tenant]?.invalidateCalendarJobs()
             return true
         }
         guard let job = ifValid({ try Editor.decode(record) }) else {
@@ -191,16 +191,16 @@ package actor UpcomingJobs {
         }
         unreadable[record.key.tenant]?.remove(record.key.name)
         if job.spec.flow.shards == nil {
-            divided[record.key.tenant]?.remove(record.key.name)
+            shardedJobs[record.key.tenant]?.remove(record.key.name)
         } else {
-            divided[record.key.tenant, default: []].insert(record.key.name)
+            shardedJobs[record.key.tenant, default: []].insert(record.key.name)
         }
-        let known = renewals
+        let known = zoneUpdateCount
         var schedule: Schedule?
         var isRead = true
         do { schedule = try await schedules.schedule(of: record, job) } catch { isRead = false }
         // The time zone rules may have changed during the `await`.
-        let due = isRead && known == renewals ? job.next(after: now, by: schedule) : .startOfTime
+        let due = isRead && known == zoneUpdateCount ? job.next(after: now, by: schedule) : .startOfTime
         summaries[record.key.tenant, default: [:]][record.key.name] = JobSummary(
             record,
             job,
@@ -219,20 +219,20 @@ package actor UpcomingJobs {
         if record.key.kind == .job {
             tables[record.key.tenant]?.remove(record.key.name)
             summaries[record.key.tenant]?[record.key.name] = nil
-            divided[record.key.tenant]?.remove(record.key.name)
+            shardedJobs[record.key.tenant]?.remove(record.key.name)
             unreadable[record.key.tenant]?.remove(record.key.name)
         } else {
-            tables[record.key.tenant]?.doubtCalendars()
+            tables[record.key.tenant]?.invalidateCalendarJobs()
         }
     }
 
     /// Recomputes the due times that have passed, and returns whether it finished.
-    private func renew(
+    private func refreshDueTimes(
         _ tenant: String,
         at now: Instant,
         until deadline: MonotonicInstant
     ) async -> Bool {
-        while let name = tables[tenant]?.passed(at: now) {
+        while let name = tables[tenant]?.firstOutdated(at: now) {
             guard SystemClock.monotonic < deadline else { return false }
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             let record: ObjectRecord?

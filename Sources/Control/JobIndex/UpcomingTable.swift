@@ -9,7 +9,7 @@ package import Vocabulary
 /// entries in the heap, which are skipped. Once those outnumber the jobs, the heap is rebuilt.
 package struct UpcomingTable: Sendable {
     /// A job with its next due time.
-    package struct Turn: Equatable, Sendable {
+    package struct DueJob: Equatable, Sendable {
         package let due: Instant
         package let name: String
     }
@@ -33,15 +33,15 @@ package struct UpcomingTable: Sendable {
     }
 
     private var slots: [Slot] = []
-    private var places: [String: Int32] = [:]
+    private var indexes: [String: Int32] = [:]
     private var vacant: [Int32] = []
     private var heap: [Entry] = []
     /// The distinct requirements that jobs have of nodes; many jobs share the same few.
     private var terms: [JobRequirements] = []
-    private var termPlaces: [JobRequirements: Int32] = [:]
+    private var termIndexes: [JobRequirements: Int32] = [:]
 
     /// How many jobs there are, those that are never due included.
-    package var count: Int { places.count }
+    package var count: Int { indexes.count }
 
     /// Adds or updates a job; `terms` is what it requires of nodes, or `nil` if unknown.
     mutating func put(
@@ -52,30 +52,30 @@ package struct UpcomingTable: Sendable {
     ) {
         var slot = Slot(name: name, due: due, hasCalendar: hasCalendar)
         slot.terms = terms.map { number(of: $0) } ?? -1
-        let place: Int32
-        if let known = places[name] {
-            place = known
-            slots[Int(place)].terms = slot.terms
-            guard slots[Int(place)].due != due || slots[Int(place)].hasCalendar != hasCalendar
+        let position: Int32
+        if let known = indexes[name] {
+            position = known
+            slots[Int(position)].terms = slot.terms
+            guard slots[Int(position)].due != due || slots[Int(position)].hasCalendar != hasCalendar
             else { return }
-            slots[Int(place)] = slot
+            slots[Int(position)] = slot
         } else if let free = vacant.popLast() {
-            place = free
-            slots[Int(place)] = slot
+            position = free
+            slots[Int(position)] = slot
         } else {
-            place = Int32(slots.count)
+            position = Int32(slots.count)
             slots.append(slot)
         }
-        places[name] = place
-        if let due { insert(Entry(due: due, slot: place)) }
-        tidy()
+        indexes[name] = position
+        if let due { insert(Entry(due: due, slot: position)) }
+        compactIfNeeded()
     }
 
     package mutating func remove(_ name: String) {
-        guard let place = places.removeValue(forKey: name) else { return }
-        slots[Int(place)] = Slot(name: "", due: nil, hasCalendar: false)
-        vacant.append(place)
-        tidy()
+        guard let position = indexes.removeValue(forKey: name) else { return }
+        slots[Int(position)] = Slot(name: "", due: nil, hasCalendar: false)
+        vacant.append(position)
+        compactIfNeeded()
     }
 
     /// The sorted names of the jobs whose requirements satisfy `isWanted`.
@@ -97,18 +97,18 @@ package struct UpcomingTable: Sendable {
     }
 
     private mutating func number(of wanted: JobRequirements) -> Int32 {
-        if let known = termPlaces[wanted] { return known }
-        if terms.count > 2 * slots.count + 64 { forgetTerms() }
-        let place = Int32(terms.count)
+        if let known = termIndexes[wanted] { return known }
+        if terms.count > 2 * slots.count + 64 { pruneTerms() }
+        let position = Int32(terms.count)
         terms.append(wanted)
-        termPlaces[wanted] = place
-        return place
+        termIndexes[wanted] = position
+        return position
     }
 
     /// Drops the requirements that no job has any more.
-    private mutating func forgetTerms() {
+    private mutating func pruneTerms() {
         let old = terms
-        (terms, termPlaces) = ([], [:])
+        (terms, termIndexes) = ([], [:])
         for index in slots.indices where slots[index].terms >= 0 {
             slots[index].terms = number(of: old[Int(slots[index].terms)])
         }
@@ -117,25 +117,25 @@ package struct UpcomingTable: Sendable {
     /// Invalidates the due time of every job that uses a calendar.
     ///
     /// - Complexity: O(jobs).
-    mutating func doubtCalendars() { doubt(\.hasCalendar) }
+    mutating func invalidateCalendarJobs() { invalidate(\.hasCalendar) }
 
     /// Invalidates the due time of every job.
     ///
     /// - Complexity: O(jobs).
-    mutating func invalidateAll() { doubt { !$0.name.isEmpty } }
+    mutating func invalidateAll() { invalidate { !$0.name.isEmpty } }
 
-    private mutating func doubt(_ isDoubtful: (Slot) -> Bool) {
-        for (index, slot) in slots.enumerated() where isDoubtful(slot) {
+    private mutating func invalidate(_ isStale: (Slot) -> Bool) {
+        for (index, slot) in slots.enumerated() where isStale(slot) {
             slots[index].due = .startOfTime
             insert(Entry(due: .startOfTime, slot: Int32(index)))
         }
-        tidy()
+        compactIfNeeded()
     }
 
     /// The name of a job whose due time has passed at `now`, or was invalidated.
     ///
     /// The same job is returned until it is given a later time or removed.
-    package mutating func passed(at now: Instant) -> String? {
+    package mutating func firstOutdated(at now: Instant) -> String? {
         while let first = heap.first, first.due <= now {
             if isCurrent(first) { return slots[Int(first.slot)].name }
             removeFirst()
@@ -166,19 +166,19 @@ package struct UpcomingTable: Sendable {
             frontier = heap.isEmpty ? [] : [0]
         }
 
-        package mutating func next() -> Turn? {
-            while let place = frontier.popLast() {
-                for child in [2 * place + 1, 2 * place + 2] where child < heap.count {
+        package mutating func next() -> DueJob? {
+            while let position = frontier.popLast() {
+                for child in [2 * position + 1, 2 * position + 2] where child < heap.count {
                     // The frontier is short, and sorted with the soonest entry last.
                     let entry = heap[child]
                     let index = frontier.firstIndex { heap[$0] < entry } ?? frontier.count
                     frontier.insert(child, at: index)
                 }
-                let entry = heap[place]
+                let entry = heap[position]
                 // A job that was put twice with the same time has two equal entries.
                 guard entry.due > now, table.isCurrent(entry), entry != last else { continue }
                 last = entry
-                return Turn(due: entry.due, name: table.slots[Int(entry.slot)].name)
+                return DueJob(due: entry.due, name: table.slots[Int(entry.slot)].name)
             }
             return nil
         }
@@ -188,7 +188,7 @@ package struct UpcomingTable: Sendable {
 // MARK: - The heap
 
 extension UpcomingTable {
-    private mutating func tidy() {
+    private mutating func compactIfNeeded() {
         guard heap.count > 2 * slots.count + 64 else { return }
         // A sorted array is a valid heap.
         heap = slots.enumerated().compactMap { index, slot in

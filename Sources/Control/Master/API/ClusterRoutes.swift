@@ -70,7 +70,7 @@ struct ClusterRoutes: Sendable {
         }
         view.running = running.count + timers.count
         view.masters = members.count { $0.role == .master && $0.state == .alive }
-        view.isLoadingJobs = await master.upcoming.isCompleting
+        view.isLoadingJobs = await master.upcoming.isIndexing
         view.attention = troubles.items.map(\.namingItsMember)
         if call.principal.clusterRole != nil { view.otherTenants = troubles.elsewhere }
         return view

@@ -26,7 +26,7 @@ enum LastFailures {
             return try await remembered(among: jobs, besides: known, master)
         }
         // The store judges a job by its newest run, which may be a shard that succeeded.
-        let divided = await master.upcoming.divided(of: tenant, at: now).jobs
+        let divided = await master.upcoming.shardedJobs(of: tenant, at: now).jobs
         let parts = try await remembered(among: [divided], besides: known, master)
         return try await master.ask { store async throws(StoreError) in
             try await store.lastFailures(in: tenant) + parts

@@ -36,7 +36,7 @@ struct TenantSnapshot {
         await findUnreadable()
         await findMissingZones()
         try await findMissingValues()
-        if await !master.upcoming.divided(of: tenant, at: master.clock.now).isComplete {
+        if await !master.upcoming.shardedJobs(of: tenant, at: master.clock.now).isComplete {
             addOwn(Reasons.troubles.stillReading())
         }
         let homeless = try await UnstartableJobs(master: master, tenant: tenant).find()

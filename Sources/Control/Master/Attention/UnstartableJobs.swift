@@ -32,7 +32,7 @@ struct UnstartableJobs: Sendable {
     func find() async throws(Problem) -> (entries: [TroubleList.Entry], hasMore: Bool) {
         let members = master.gossip.members
         let nodes = members.aliveNodes.map { Candidate($0) }
-        let names = await master.upcoming.unplaced(of: tenant, on: nodes, among: members)
+        let names = await master.upcoming.unschedulable(of: tenant, on: nodes, among: members)
         guard !names.isEmpty else { return ([], false) }
         let listed = await master.listedMembers()
         let entries = try await waiting(names.prefix(Self.lookLimit), listed).map { job in

@@ -72,7 +72,7 @@ struct JobPage {
             )
             guard !records.isEmpty else { return Found(page: page) }
             for record in records {
-                if filter.wants(record) {
+                if filter.matches(record) {
                     let cursor = ListCursor.text(record.key, call)
                     guard page.add(record, bytes: record.body.count, cursor: cursor) else {
                         break reading
@@ -90,7 +90,7 @@ struct JobPage {
     private func search(_ limit: Int) async throws(Problem) -> Found {
         let now = master.clock.now
         var terms = try JobQuery(query.search.filter ?? "", at: now)
-        if let text = query.text { terms.demand(text: text) }
+        if let text = query.text { terms.require(text: text) }
         var selection = try JobSelection(
             sort: query.search.sort ?? JobOrder.name.rawValue,
             cursor: query.page.cursor,
@@ -139,7 +139,7 @@ struct JobPage {
             let view = try await viewer.view(record, recent, at: now)
             let bytes = JSON.bytes(paths.isEmpty ? view.value : view.value.keeping(paths))
             if paths.isEmpty {
-                master.jobTexts.keep(bytes, view, of: record.uid, from: source, at: now)
+                master.jobTexts.store(bytes, view, of: record.uid, from: source, at: now)
             }
             guard texts.add(bytes, bytes: bytes.count, cursor: cursor) else { break }
         }
@@ -156,7 +156,7 @@ extension MasterParts {
 
     func lastRuns(of jobs: [[String: JobSummary]]) async throws(Problem) -> [UID: LastRuns.Run?] {
         try await ask { _ async throws(StoreError) in
-            try await lastRuns.all(of: jobs, isTold: gossip.members.lacking(.runEvents).isEmpty)
+            try await lastRuns.all(of: jobs, hasAllEvents: gossip.members.lacking(.runEvents).isEmpty)
         }
     }
 }

@@ -36,7 +36,7 @@ extension MasterParts {
                 var facts = JobFacts(job: job)
                 if needsLast { facts.last = last[job.uid] ?? nil }
                 if !running.isEmpty { facts.running = running[job.uid]?.map(\.node) ?? [] }
-                if terms.wants(facts) { visit(facts) }
+                if terms.matches(facts) { visit(facts) }
             }
         }
     }

@@ -48,7 +48,7 @@ struct LoadRoutes: Sendable {
         }
         var load = StartLoadView()
         load.isComplete = isComplete
-        load.items = table.parts.map { part in
+        load.items = table.intervals.map { part in
             StartLoadView.Part { view in
                 view.from = part.span.lowerBound
                 view.starts = part.starts

@@ -121,7 +121,7 @@ struct NextRoutes: Sendable {
     }
 
     private func row(
-        _ turn: UpcomingTable.Turn,
+        _ turn: UpcomingTable.DueJob,
         _ filter: Filter,
         tenant: String
     ) async throws(Problem) -> Row? {

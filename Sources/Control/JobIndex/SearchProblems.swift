@@ -3,11 +3,11 @@
 package import Vocabulary
 
 extension Refusals {
-    package static let search = SearchRefusals()
+    package static let search = SearchProblems()
 }
 
 /// The refusals of filters and orders.
-package final class SearchRefusals: Catalogue {
+package final class SearchProblems: Catalogue {
     package let searchTooLong = Refusal<Int, Int>(
         "search-too-long",
         .badRequest,
