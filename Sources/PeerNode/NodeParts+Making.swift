@@ -282,7 +282,7 @@ extension NodeParts {
         }.map { Candidate($0) }
         for (uid, job) in onAllNodes {
             let terms = Eligibility.Terms(of: job.spec, in: job.name.tenant)
-            jobs[uid]?.unheardNodes = Eligibility(of: terms, among: nodes).selected
+            jobs[uid]?.unreachableNodes = Eligibility(of: terms, among: nodes).selected
         }
     }
 

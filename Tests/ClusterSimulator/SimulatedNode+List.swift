@@ -124,7 +124,7 @@ extension SimulatedNode {
     private func follow(_ plan: TailPlan) {
         var plan = plan
         switch plan.next {
-        case .done(.storeAway): caughtUp(after: 1_000)
+        case .done(.storeUnavailable): caughtUp(after: 1_000)
         case .done: caughtUp(after: nil)
         case .snapshot:
             ask(.snapshot) { [unowned self] reply in
@@ -142,10 +142,10 @@ extension SimulatedNode {
             ask(.changes(revision)) { [unowned self] reply in
                 switch reply {
                 case .changes(let batches):
-                    plan.took((batches, applied(batches)))
+                    plan.recordPage((batches, applied(batches)))
                     follow(plan)
                 case .failed(.compacted):
-                    plan.took(nil)
+                    plan.recordPage(nil)
                     follow(plan)
                 case _: caughtUp(after: 1_000)
                 }

@@ -75,7 +75,7 @@ import Vocabulary
         #expect(ours.root != others.root)
         let buckets = ours.differences(from: others)
         #expect(buckets.count == 1)
-        let marks = try await mine.marks(in: buckets).marks
+        let marks = try await mine.rowDigests(in: buckets).marks
         #expect(marks.contains { $0.key == History.key("job-000123") })
         #expect(marks.count < 10)
     }
@@ -170,7 +170,7 @@ import Vocabulary
         let key = History.key("job-000001")
         _ = try await replica.fix([(key, history.objects[key])])
         let head = history.head.revision
-        await #expect(throws: FeedError.compacted(floor: head, head: head)) {
+        await #expect(throws: FeedError.compacted(horizon: head, head: head)) {
             try await cursor.next(timeout: .zero)
         }
     }
@@ -193,7 +193,7 @@ import Vocabulary
         var replica = try Replica(ReplicaSettings(path: folder.database))
         let sent = [history.batches[0], history.batches[1], poison, history.batches[3]]
         func expectQuarantined(isNew: Bool) async {
-            let error = await #expect(throws: ReplicaError.self) { try await replica.take(sent) }
+            let error = await #expect(throws: ReplicaError.self) { try await replica.applyFromPeer(sent) }
             guard case .quarantined(poison.position.revision, _, isNew) = error else {
                 Issue.record("\(error.debugDescription)")
                 return
@@ -207,7 +207,7 @@ import Vocabulary
         await expectQuarantined(isNew: false)
         // Sound or not: of this revision only the store's word counts.
         let error = await #expect(throws: ReplicaError.self) {
-            try await replica.take(history.batches)
+            try await replica.applyFromPeer(history.batches)
         }
         guard case .quarantined = error else {
             Issue.record("\(error.debugDescription)")
@@ -217,6 +217,6 @@ import Vocabulary
         #expect(try await replica.apply(history.batches) == .applied(history.head))
         #expect(try await replica.everything() == history.records)
         history.commitJobs(1)
-        #expect(try await replica.take(history.batches) == .applied(history.head))
+        #expect(try await replica.applyFromPeer(history.batches) == .applied(history.head))
     }
 }

@@ -16,7 +16,7 @@ import Vocabulary
         folder = try ListFolder()
         replica = try Replica(ReplicaSettings(path: folder.database, keptBatches: 50))
         var settings = FeedSettings()
-        settings.futurePatience = .milliseconds(30)
+        settings.futureTimeout = .milliseconds(30)
         settings.pageLimit = 7
         feed = ChangeFeed(replica, settings: settings)
     }
@@ -121,13 +121,13 @@ import Vocabulary
         var history = History()
         history.commitJobs(70)
         _ = try await replica.apply(history.batches)
-        let floor = await replica.floor
+        let floor = await replica.horizon
         #expect(floor > .zero)
         for lost in [Revision.zero, Revision(epoch: 0, sequence: 60)] {
             let cursor = feed.cursor(since: lost)
             for _ in 1...2 {
                 await #expect(
-                    throws: FeedError.compacted(floor: floor, head: history.head.revision)
+                    throws: FeedError.compacted(horizon: floor, head: history.head.revision)
                 ) {
                     try await cursor.next(timeout: .zero)
                 }
@@ -144,8 +144,8 @@ import Vocabulary
         #expect(try await cursor.next(timeout: .zero).count == 7)
         history.commitJobs(100)
         _ = try await replica.apply(history.batches)
-        let floor = await replica.floor
-        await #expect(throws: FeedError.compacted(floor: floor, head: history.head.revision)) {
+        let floor = await replica.horizon
+        await #expect(throws: FeedError.compacted(horizon: floor, head: history.head.revision)) {
             try await cursor.next(timeout: .zero)
         }
     }
@@ -159,7 +159,7 @@ import Vocabulary
             try await early.prepare()
         }
         var settings = FeedSettings()
-        settings.futurePatience = .seconds(30)
+        settings.futureTimeout = .seconds(30)
         let patient = ChangeFeed(replica, settings: settings)
         let cursor = patient.cursor(since: Revision(epoch: 1, sequence: 2))
         let items = Task { try await cursor.next(timeout: .seconds(30)) }

@@ -25,7 +25,7 @@ import Vocabulary
 
     func feed(_ replica: Replica, pageLimit: Int = 7) -> ChangeFeed {
         var settings = FeedSettings()
-        settings.futurePatience = .milliseconds(30)
+        settings.futureTimeout = .milliseconds(30)
         settings.pageLimit = pageLimit
         // A test's history is from another year.
         settings.lagAge = .seconds(3_600_000_000)
@@ -143,8 +143,8 @@ import Vocabulary
         for batch in history.batches { _ = try await replica.apply([batch]) }
         let feed = feed(replica)
         let head = history.head.revision
-        #expect(await replica.floor > deleted)
-        await #expect(throws: FeedError.compacted(floor: replica.floor, head: head)) {
+        #expect(await replica.horizon > deleted)
+        await #expect(throws: FeedError.compacted(horizon: replica.horizon, head: head)) {
             try await feed.cursor(since: old).next(timeout: .zero)
         }
         let items = try await drain(feed.cursor(since: old, mode: .latest), to: head)
@@ -162,7 +162,7 @@ import Vocabulary
             _ = try await forgetful.apply(history.batches.suffix(1))
         }
         let later = self.feed(forgetful)
-        await #expect(throws: FeedError.compacted(floor: deleted, head: history.head.revision)) {
+        await #expect(throws: FeedError.compacted(horizon: deleted, head: history.head.revision)) {
             try await later.cursor(since: old, mode: .latest).next(timeout: .zero)
         }
         _ = try await later.cursor(since: deleted, mode: .latest).next(timeout: .zero)
@@ -281,8 +281,8 @@ import Vocabulary
         history.commit([(History.key("job-000008"), nil)])
         history.commitJobs(100)
         for batch in history.batches[10...] { _ = try await replica.apply([batch]) }
-        let floor = mode == .every ? await replica.floor : await replica.tombFloor
-        await #expect(throws: FeedError.compacted(floor: floor, head: history.head.revision)) {
+        let floor = mode == .every ? await replica.horizon : await replica.tombstoneHorizon
+        await #expect(throws: FeedError.compacted(horizon: floor, head: history.head.revision)) {
             try await cursor.next(timeout: .zero)
         }
     }
@@ -381,7 +381,7 @@ import Vocabulary
                 if case .bookmark(let revision) = item { place = revision }
             }
         }
-        #expect(await replica.floor > history.batches[100].position.revision)
+        #expect(await replica.horizon > history.batches[100].position.revision)
         try await feed.cursor(since: place, filter: filter).prepare()
     }
 }

@@ -16,7 +16,7 @@ import Vocabulary
     }
 
     func kept(_ replica: Replica) async throws -> Int {
-        try await replica.changes(after: replica.floor, limit: 10_000).count
+        try await replica.changes(after: replica.horizon, limit: 10_000).count
     }
 
     @Test func `the least of count, age and bytes decides how much is kept`() async throws {
@@ -49,7 +49,7 @@ import Vocabulary
         let replica = try Replica(settings)
         try await replica.keep(neededAfter: history.batches[9].position.revision)
         _ = try await replica.apply(history.batches)
-        #expect(await replica.floor == history.batches[9].position.revision)
+        #expect(await replica.horizon == history.batches[9].position.revision)
         history.commitJobs(100)
         _ = try await replica.apply(history.batches)
         #expect(try await kept(replica) == 100)
@@ -74,19 +74,19 @@ import Vocabulary
         try await replica.keep(neededAfter: deleted)
         _ = try await replica.apply(Array(history.batches[..<100]))
         // Below the log's floor, but too young.
-        #expect(await replica.floor >= deleted)
+        #expect(await replica.horizon >= deleted)
         #expect(try await tombstones() == 2)
-        #expect(await replica.tombFloor == .zero)
+        #expect(await replica.tombstoneHorizon == .zero)
         for batch in history.batches[100...] { _ = try await replica.apply([batch]) }
         // Old enough by now, but a member that stands before the second has not heard of it.
         #expect(try await tombstones() == 1)
-        #expect(await replica.tombFloor == deleted)
+        #expect(await replica.tombstoneHorizon == deleted)
         try await replica.keep(neededAfter: later)
         history.commitJobs(60)
         _ = try await replica.apply(history.batches)
         #expect(try await tombstones() == 0)
-        #expect(await replica.tombFloor == later)
-        #expect(await replica.tombFloor <= replica.floor)
+        #expect(await replica.tombstoneHorizon == later)
+        #expect(await replica.tombstoneHorizon <= replica.horizon)
     }
 
     @Test func `a copy from before a forgotten deletion brings nothing back`() async throws {
@@ -101,10 +101,10 @@ import Vocabulary
         let replica = try Replica(settings)
         for batch in history.batches { _ = try await replica.apply([batch]) }
         #expect(try await replica.everything().allSatisfy { !$0.isDeleted })
-        #expect(await stale.position().revision < replica.tombFloor)
+        #expect(await stale.position().revision < replica.tombstoneHorizon)
         // Neither its history nor its objects are to be had from there: only the whole list is.
         let have = await stale.position().revision
-        await #expect(throws: ReplicaError.compacted(floor: replica.floor)) {
+        await #expect(throws: ReplicaError.compacted(horizon: replica.horizon)) {
             _ = try await replica.changes(after: have, limit: 1)
         }
         let records = try await replica.everything()
@@ -128,7 +128,7 @@ import Vocabulary
             try await installation.add(replica.chunk(after: key, limit: 7).chunk)
         }
         _ = try await second.finishInstallation()
-        #expect(await second.tombFloor == replica.tombFloor)
-        #expect(await second.tombFloor > .zero)
+        #expect(await second.tombstoneHorizon == replica.tombstoneHorizon)
+        #expect(await second.tombstoneHorizon > .zero)
     }
 }

@@ -32,10 +32,10 @@ import Vocabulary
     }
 
     /// All of the new list beside the old one, which changes from now on.
-    private func loaded() async throws -> FreshCopy {
+    private func loaded() async throws -> ReplicaBuilder {
         let installation = try await replica.beginInstallation()
         try await installation.add(SnapshotChunk(new.records, at: new.head, isLast: true))
-        return try #require(installation as? FreshCopy)
+        return try #require(installation as? ReplicaBuilder)
     }
 
     private func image() throws -> ListFolder {
@@ -75,7 +75,7 @@ import Vocabulary
         async throws
     {
         let installation = try await replica.beginInstallation()
-        let copy = try #require(installation as? FreshCopy)
+        let copy = try #require(installation as? ReplicaBuilder)
         try await expect(old, in: try image())
         let half = Array(new.records.prefix(40))
         try await copy.add(SnapshotChunk(half, at: new.head, isLast: false))
@@ -83,13 +83,13 @@ import Vocabulary
         let rest = Array(new.records.dropFirst(40))
         try await copy.add(SnapshotChunk(rest, at: new.head, isLast: true))
         try await expect(old, in: try image())
-        _ = try await copy.seal()
+        _ = try await copy.finalize()
         // Whole and on the disk: and still it is not the list before it has its name.
         try await expect(old, in: try image())
     }
 
     @Test func `is the old list between its closing and the renaming`() async throws {
-        let (path, _) = try await loaded().seal()
+        let (path, _) = try await loaded().finalize()
         let fresh = try image()
         await replica.close()
         let closed = try image()
@@ -102,7 +102,7 @@ import Vocabulary
     }
 
     @Test func `is the new list from the renaming on`() async throws {
-        let (path, position) = try await loaded().seal()
+        let (path, position) = try await loaded().finalize()
         #expect(position == new.head)
         let fresh = try image()
         await replica.close()

@@ -41,7 +41,7 @@ import Vocabulary
                 edit(&history)
                 try await installation.add(chunk(history, after: key))
             case .changes(let revision):
-                try await installation.amend(
+                try await installation.replay(
                     Array(history.batches.filter { $0.position.revision > revision }.prefix(3))
                 )
             case .finished: return
@@ -166,7 +166,7 @@ import Vocabulary
         try await installation.add(chunk(later, after: History.key("a")))
         try await installation.add(chunk(later, after: History.key("b")))
         await #expect(throws: ReplicaError.self) {
-            try await installation.amend([later.batches[1]])
+            try await installation.replay([later.batches[1]])
         }
         await #expect(throws: ReplicaError.self) { _ = try await replica.finishInstallation() }
         await replica.dropInstallation()

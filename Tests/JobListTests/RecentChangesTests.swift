@@ -100,13 +100,13 @@ import Vocabulary
         let history = history(100)
         let replica = try Replica(ReplicaSettings(path: folder.database, keptBatches: 20))
         for batch in history.batches { _ = try await replica.apply([batch]) }
-        let floor = await replica.floor
+        let floor = await replica.horizon
         #expect(floor > .zero)
         #expect(replica.recent(after: floor, limit: 1)?.isEmpty == false)
         let before = history.batches.last { $0.position.revision < floor }
         let below = try #require(before).position.revision
         #expect(replica.recent(after: below, limit: 1) == nil)
-        await #expect(throws: ReplicaError.compacted(floor: floor)) {
+        await #expect(throws: ReplicaError.compacted(horizon: floor)) {
             _ = try await replica.changes(after: below, limit: 1)
         }
     }

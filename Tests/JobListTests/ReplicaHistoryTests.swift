@@ -34,7 +34,7 @@ import Vocabulary
         #expect(try await replica.everything() == new.records)
         #expect(try await replica.changes(after: new.head.revision, limit: 9).isEmpty)
         for lost in [Revision.zero, old.head.revision, new.batches[0].position.revision] {
-            await #expect(throws: ReplicaError.compacted(floor: new.head.revision)) {
+            await #expect(throws: ReplicaError.compacted(horizon: new.head.revision)) {
                 _ = try await replica.changes(after: lost, limit: 9)
             }
         }
@@ -61,15 +61,15 @@ import Vocabulary
         settings.tombstonesKept = .zero
         let replica = try Replica(settings)
         _ = try await replica.apply(history.batches)
-        #expect(await replica.floor == history.batches[50].position.revision)
+        #expect(await replica.horizon == history.batches[50].position.revision)
         history.commitJobs(60)
         for batch in history.batches[101...] { _ = try await replica.apply([batch]) }
-        let floor = await replica.floor
+        let floor = await replica.horizon
         let kept = try await replica.changes(after: floor, limit: 1_000)
         #expect((50...55).contains(kept.count))
         #expect(kept == Array(history.batches.suffix(kept.count)))
         let before = Revision(epoch: 1, sequence: floor.sequence - 1)
-        await #expect(throws: ReplicaError.compacted(floor: floor)) {
+        await #expect(throws: ReplicaError.compacted(horizon: floor)) {
             _ = try await replica.changes(after: before, limit: 1)
         }
         // The tombstone of a deletion below the floor is of no use to anybody.

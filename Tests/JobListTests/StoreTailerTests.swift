@@ -66,7 +66,7 @@ import Vocabulary
         _ = calls
         for (number, size) in commits.enumerated() { commit(size, number) }
         var settings = TailerSettings()
-        settings.leastForSnapshot = 50
+        settings.snapshotThreshold = 50
         #expect(
             await StoreTailer(store: store, list: replica, settings: settings).catchUp()
                 == .current(store.head)
@@ -81,7 +81,7 @@ import Vocabulary
         store.edit { $0.history.commitJobs(60) }
         try FileStore.makeFolder(folder.database + ".fresh", mode: 0o700)
         var settings = TailerSettings()
-        settings.leastForSnapshot = 50
+        settings.snapshotThreshold = 50
         let tailer = StoreTailer(store: store, list: replica, settings: settings)
         #expect(await tailer.catchUp() != .current(store.head))
         #expect(await tailer.catchUp() == .current(store.head))
@@ -103,7 +103,7 @@ import Vocabulary
             $0.floor = Revision(epoch: 1, sequence: 20)
         }
         try await expectCaughtUp()
-        #expect(await replica.floor == store.head.revision)
+        #expect(await replica.horizon == store.head.revision)
     }
 
     @Test func `a whole copy waits for whoever has the old one open, and is not read again`()
@@ -185,7 +185,7 @@ import Vocabulary
         let have = store.head
         store.edit { $0.failure = .unavailable("gone fishing") }
         let report = await tailer.catchUp()
-        #expect(report == .storeAway(have: have, .unavailable("gone fishing")))
+        #expect(report == .storeUnavailable(have: have, .unavailable("gone fishing")))
     }
 
     @Test func `a store whose pages contradict its snapshot is given up on, not asked for ever`() {
@@ -193,11 +193,11 @@ import Vocabulary
         let head = Position(revision: Revision(epoch: 1, sequence: 9), digest: .zero)
         var plan = TailPlan(have: have, head: head)
         #expect(plan.next == .changes(after: have.revision))
-        plan.took((batches: [], outcome: .diverged(have: have)))
+        plan.recordPage((batches: [], outcome: .diverged(have: have)))
         #expect(plan.next == .snapshot)
         plan.installed(head)
         #expect(plan.next == .changes(after: head.revision))
-        plan.took((batches: [], outcome: .gap(have: head, next: head)))
+        plan.recordPage((batches: [], outcome: .gap(have: head, next: head)))
         guard case .done(.replicaFailed) = plan.next else {
             Issue.record("\(plan.next)")
             return
@@ -225,7 +225,7 @@ import Vocabulary
         async throws
     {
         var settings = TailerSettings()
-        settings.installationPatience = .seconds(50)
+        settings.installationTimeout = .seconds(50)
         let tailer = StoreTailer(store: store, list: replica, settings: settings)
         store.edit { $0.history.commitJobs(3) }
         _ = try await replica.beginInstallation()
@@ -239,7 +239,7 @@ import Vocabulary
         async throws
     {
         var settings = TailerSettings()
-        settings.installationPatience = .zero
+        settings.installationTimeout = .zero
         store.edit { $0.history.commitJobs(3) }
         _ = try await replica.beginInstallation()
         let report = await StoreTailer(store: store, list: replica, settings: settings).catchUp()

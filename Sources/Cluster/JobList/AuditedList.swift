@@ -10,7 +10,7 @@ package protocol AuditedList: ReplicatedList {
     /// Returns the digests of the live rows in `buckets`, as read from disk.
     ///
     /// - Complexity: One scan of all rows, on the reader's thread: about 2 s for a million.
-    func marks(
+    func rowDigests(
         in buckets: [Int]
     ) async throws(ReplicaError) -> (marks: [RowDigest], position: Position)
     /// Replaces local rows with the store's; a `nil` record means that the object does not exist.

@@ -60,8 +60,8 @@ package struct BucketSums: Equatable, Sendable {
     /// Decodes the format of ``bytes``; returns `nil` if the length is wrong.
     package init?(bytes: [UInt8]) {
         guard bytes.count == Self.count * 24 else { return nil }
-        let numbers = stride(from: 0, to: bytes.count, by: 8).map { place in
-            bytes[place..<place + 8].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+        let numbers = stride(from: 0, to: bytes.count, by: 8).map { offset in
+            bytes[offset..<offset + 8].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
         }
         buckets = stride(from: 0, to: numbers.count, by: 3).map { (first: Int) in
             let high = UInt128(numbers[first + 1])

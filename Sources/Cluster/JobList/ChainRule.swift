@@ -15,27 +15,27 @@ enum ChainRule {
         case refused(String)
     }
 
-    /// Classifies `batch` for a replica at the position `have`.
+    /// Classifies `batch` for a replica at the position `current`.
     ///
     /// An inconsistent batch indicates a faulty sender, not a problem with this replica. A valid
     /// batch that does not link to this history means that one of the two histories is not the
     /// store's. `digest` returns the digest of a revision from this replica's log, if it is there.
-    static func judge(
+    static func classify(
         _ batch: ChangeBatch,
-        at have: Position,
+        at current: Position,
         logged digest: (Revision) -> Digest?
     ) -> Verdict {
         let revision = batch.position.revision
         if let why = validationError(in: batch) { return .refused(why) }
-        if revision == have.revision {
-            return batch.position.digest == have.digest ? .known : .diverged
+        if revision == current.revision {
+            return batch.position.digest == current.digest ? .known : .diverged
         }
-        if revision < have.revision {
+        if revision < current.revision {
             guard let logged = digest(revision) else { return .known }
             return logged == batch.position.digest ? .known : .diverged
         }
-        if batch.previous == have { return .follows }
-        return batch.previous.revision > have.revision ? .gap : .diverged
+        if batch.previous == current { return .follows }
+        return batch.previous.revision > current.revision ? .gap : .diverged
     }
 
     /// Whether each of `batches` is valid, assuming that they are already known to be consecutive.

@@ -37,7 +37,7 @@ package enum FeedItem: Equatable, Sendable {
 /// The reason a watch ended.
 package enum FeedError: Error, Equatable, Sendable {
     /// The requested revision was compacted or was never in this history; list again.
-    case compacted(floor: Revision, head: Revision)
+    case compacted(horizon: Revision, head: Revision)
     /// The requested revision belongs to a history that the store no longer has; list again.
     case reset(head: Revision)
     /// This replica did not reach the revision in time; retry later or on another member.
@@ -49,9 +49,9 @@ package enum FeedError: Error, Equatable, Sendable {
 extension FeedError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .compacted(let floor, let head):
+        case .compacted(let horizon, let head):
             """
-            that revision is not in the kept history, which goes from \(floor) to \(head). \
+            that revision is not in the kept history, which goes from \(horizon) to \(head). \
             List again and watch from the list's revision
             """
         case .reset(let head):
@@ -69,7 +69,7 @@ extension FeedError: CustomStringConvertible {
 /// Settings of one ``ChangeFeed``.
 package struct FeedSettings: Equatable, Sendable {
     /// How long a watcher may wait for a revision that this copy has not seen yet.
-    package var futurePatience = Duration.seconds(5)
+    package var futureTimeout = Duration.seconds(5)
     /// How many batches or records a cursor reads at a time; also bounded by the replica's bytes.
     package var pageLimit = 1_000
     /// A watcher that exceeds either of these thresholds is notified that it is lagging.
@@ -135,7 +135,7 @@ package final class ChangeFeed: Sendable {
     package var waiting: Int { state.withLock { $0.waiters.count } }
 
     /// Whether the last revision that the replica reported is `revision`.
-    func isKnown(toStandAt revision: Revision) -> Bool {
+    func isKnown(toBeAt revision: Revision) -> Bool {
         state.withLock { $0.head == revision }
     }
 
@@ -171,11 +171,11 @@ package final class ChangeFeed: Sendable {
     }
 
     private func arm(_ due: MonotonicInstant) {
-        replica.loop.call(at: due) { [weak self] in self?.ring(at: due) }
+        replica.loop.call(at: due) { [weak self] in self?.wakeExpired(at: due) }
     }
 
     /// Wakes the waiters whose deadline has passed, and arms one timer for the rest.
-    private func ring(at due: MonotonicInstant) {
+    private func wakeExpired(at due: MonotonicInstant) {
         let (expired, next) = state.withLock { state -> ([Waiter], MonotonicInstant?) in
             let expired = state.waiters.filter { $0.value.deadline <= due }
             for number in expired.keys { state.waiters[number] = nil }

@@ -18,7 +18,7 @@ package final class FeedCursor: Sendable {
         /// Delivering the job list as of `base`, continuing after the key `after`.
         case listing(base: Revision, after: ObjectKey?)
         /// The listing is done; changes made during it, up to `goal`, precede the bookmark.
-        case settling(at: Revision, goal: Revision)
+        case catchingUp(at: Revision, goal: Revision)
         case live(Revision)
         case ended(FeedError)
     }
@@ -57,7 +57,7 @@ package final class FeedCursor: Sendable {
         switch state.withLock({ $0.phase }) {
         case .starting(let revision): revision
         case .live(let revision): revision
-        case .listing, .settling, .ended: nil
+        case .listing, .catchingUp, .ended: nil
         }
     }
 
@@ -92,7 +92,7 @@ package final class FeedCursor: Sendable {
     /// Validates the start revision, waiting if this replica has not reached it yet, so that any
     /// error is thrown before data is sent.
     ///
-    /// - Throws: ``FeedError/compacted(floor:head:)``, ``FeedError/reset(head:)``,
+    /// - Throws: ``FeedError/compacted(horizon:head:)``, ``FeedError/reset(head:)``,
     ///   ``FeedError/future(head:)``.
     package func prepare() async throws(FeedError) {
         guard case .starting(let revision) = state.withLock({ $0.phase }) else { return }
@@ -106,20 +106,20 @@ package final class FeedCursor: Sendable {
 
     /// Advances by one page; returns `nil` if it has no items for this watcher.
     func step(until deadline: MonotonicInstant) async throws(FeedError) -> [FeedItem]? {
-        try await noticeFixing()
+        try await checkForRepairs()
         switch state.withLock({ $0.phase }) {
         case .starting(let revision):
             try await start(revision)
             return nil
         case .listing(let base, let key): return try await list(base: base, after: key)
-        case .settling(let revision, let goal): return try await settle(at: revision, goal: goal)
+        case .catchingUp(let revision, let goal): return try await catchUp(at: revision, goal: goal)
         case .live(let revision): return try await follow(after: revision, until: deadline)
         case .ended(let error): throw error
         }
     }
 
     /// Forces a new listing if rows were fixed, because a fix has no revision to deliver it.
-    private func noticeFixing() async throws(FeedError) {
+    private func checkForRepairs() async throws(FeedError) {
         let fixes = feed.replica.fixCount.withLock(\.self)
         let before = state.withLock { state in
             state.fixes = state.fixes ?? fixes
@@ -127,7 +127,7 @@ package final class FeedCursor: Sendable {
         }
         guard before != fixes else { return }
         let head = await feed.replica.position().revision
-        throw .compacted(floor: head, head: head)
+        throw .compacted(horizon: head, head: head)
     }
 
     private func start(_ revision: Revision?) async throws(FeedError) {
@@ -135,20 +135,20 @@ package final class FeedCursor: Sendable {
             let head = await feed.replica.position().revision
             return try advance(to: .listing(base: head, after: nil))
         }
-        let deadline = SystemClock.monotonic.advanced(by: feed.settings.futurePatience)
-        var place = try await place(of: revision)
-        while place.head < revision {
-            guard SystemClock.monotonic < deadline else { throw .future(head: place.head) }
-            try await wait(whileAt: place.head, until: deadline)
-            place = try await self.place(of: revision)
+        let deadline = SystemClock.monotonic.advanced(by: feed.settings.futureTimeout)
+        var bounds = try await bounds(of: revision)
+        while bounds.head < revision {
+            guard SystemClock.monotonic < deadline else { throw .future(head: bounds.head) }
+            try await wait(whileAt: bounds.head, until: deadline)
+            bounds = try await self.bounds(of: revision)
         }
-        if let error = mode.refusal(of: revision, place) { throw error }
+        if let error = mode.startError(of: revision, bounds) { throw error }
         try advance(to: .live(revision))
     }
 
-    private func place(of revision: Revision) async throws(FeedError) -> FeedPlace {
-        try await reading(at: revision) { () async throws(ReplicaError) -> FeedPlace in
-            try await feed.replica.place(of: revision)
+    private func bounds(of revision: Revision) async throws(FeedError) -> HistoryBounds {
+        try await reading(at: revision) { () async throws(ReplicaError) -> HistoryBounds in
+            try await feed.replica.bounds(of: revision)
         }
     }
 
@@ -165,10 +165,10 @@ package final class FeedCursor: Sendable {
         }
         // The replica was reset in the meantime, so the listing cannot continue.
         guard position.revision >= base else {
-            throw .compacted(floor: position.revision, head: position.revision)
+            throw .compacted(horizon: position.revision, head: position.revision)
         }
         guard let last = records.last else {
-            try advance(to: .settling(at: base, goal: position.revision))
+            try advance(to: .catchingUp(at: base, goal: position.revision))
             return nil
         }
         // Skip unwatched kinds, so a key or calendar watcher reads at most one job page per tenant.
@@ -183,7 +183,7 @@ package final class FeedCursor: Sendable {
         return items.isEmpty ? nil : items
     }
 
-    private func settle(
+    private func catchUp(
         at revision: Revision,
         goal: Revision
     ) async throws(FeedError) -> [FeedItem]? {
@@ -192,7 +192,7 @@ package final class FeedCursor: Sendable {
             return [.bookmark(revision)]
         }
         let page = try await page(after: revision)
-        try advance(to: .settling(at: page?.reached ?? goal, goal: goal))
+        try advance(to: .catchingUp(at: page?.reached ?? goal, goal: goal))
         let items = items(of: page?.records ?? [])
         return items.isEmpty ? nil : items
     }
@@ -202,7 +202,7 @@ package final class FeedCursor: Sendable {
         until deadline: MonotonicInstant
     ) async throws(FeedError) -> [FeedItem]? {
         // Skip the read if the replica is known to have no new changes.
-        if feed.isKnown(toStandAt: revision), SystemClock.monotonic < deadline {
+        if feed.isKnown(toBeAt: revision), SystemClock.monotonic < deadline {
             state.withLock { $0.isLagging = false }
             try await wait(whileAt: revision, until: deadline)
             return nil
@@ -212,7 +212,7 @@ package final class FeedCursor: Sendable {
             let head = await feed.replica.position().revision
             // The replica went backwards: a damaged file was replaced by an empty one.
             guard head >= revision else {
-                throw .compacted(floor: await feed.replica.floor, head: head)
+                throw .compacted(horizon: await feed.replica.horizon, head: head)
             }
             guard head == revision else { return nil }
             guard SystemClock.monotonic < deadline else { return [.bookmark(revision)] }
@@ -285,7 +285,7 @@ package final class FeedCursor: Sendable {
             }
             let head = await feed.replica.position().revision
             guard revision.isOfOtherEpoch(than: head) else {
-                throw .compacted(floor: floor, head: head)
+                throw .compacted(horizon: floor, head: head)
             }
             throw .reset(head: head)
         }
@@ -325,17 +325,17 @@ package final class FeedCursor: Sendable {
 
 extension FeedMode {
     /// Returns an error if a watch cannot start after `revision`.
-    fileprivate func refusal(of revision: Revision, _ place: FeedPlace) -> FeedError? {
+    fileprivate func startError(of revision: Revision, _ bounds: HistoryBounds) -> FeedError? {
         // Only the log records where an earlier epoch ended.
-        if !place.isKnown, revision.isOfOtherEpoch(than: place.head) {
-            return .reset(head: place.head)
+        if !bounds.isKnown, revision.isOfOtherEpoch(than: bounds.head) {
+            return .reset(head: bounds.head)
         }
         switch self {
         case .every:
-            return place.isKnown ? nil : .compacted(floor: place.floor, head: place.head)
+            return bounds.isKnown ? nil : .compacted(horizon: bounds.horizon, head: bounds.head)
         case .latest:
-            guard revision < place.tombFloor else { return nil }
-            return .compacted(floor: place.tombFloor, head: place.head)
+            guard revision < bounds.tombstoneHorizon else { return nil }
+            return .compacted(horizon: bounds.tombstoneHorizon, head: bounds.head)
         }
     }
 }

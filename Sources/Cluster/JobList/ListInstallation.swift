@@ -25,7 +25,7 @@ package struct InstallProgress: Equatable, Sendable {
     /// The position up to which changes have been replayed.
     package private(set) var reached = Position.start
     /// The highest tombstone floor of any chunk.
-    package private(set) var tombFloor = Revision.zero
+    package private(set) var tombstoneHorizon = Revision.zero
     package private(set) var count = 0
 
     package init() {}
@@ -40,7 +40,7 @@ package struct InstallProgress: Equatable, Sendable {
     ///
     /// - Throws: ``ReplicaError/refused(_:)`` if the chunk is older than the first, because
     ///   replaying the changes since the first would not bring it up to date.
-    package mutating func took(
+    package mutating func recordChunk(
         _ chunk: SnapshotChunk,
         lastKey key: ObjectKey?
     ) throws(ReplicaError) {
@@ -51,13 +51,13 @@ package struct InstallProgress: Equatable, Sendable {
         guard chunk.isLast || key != nil else { throw .refused("a chunk without rows") }
         base = start
         goal = max(goal, chunk.position.revision)
-        tombFloor = max(tombFloor, chunk.tombstoneCutoff)
+        tombstoneHorizon = max(tombstoneHorizon, chunk.tombstoneCutoff)
         lastKey = key ?? lastKey
         isListed = chunk.isLast
         count += chunk.count
     }
 
-    package mutating func amended(to position: Position) {
+    package mutating func recordReplay(to position: Position) {
         reached = position
     }
 
@@ -82,7 +82,7 @@ package protocol ListInstallation: Sendable {
     ///
     /// - Throws: ``ReplicaError/refused(_:)`` if they do not continue this history; start over with
     ///   ``ReplicatedList/dropInstallation()``.
-    func amend(_ batches: [ChangeBatch]) async throws(ReplicaError)
+    func replay(_ batches: [ChangeBatch]) async throws(ReplicaError)
 }
 
 extension SnapshotChunk {
@@ -90,14 +90,14 @@ extension SnapshotChunk {
     package init(
         _ records: [ObjectRecord],
         at position: Position,
-        tombFloor: Revision = .zero,
+        tombstoneHorizon: Revision = .zero,
         isLast: Bool
     ) {
         var rows: [UInt8] = []
-        for record in records { RowForm.append(record, to: &rows) }
+        for record in records { RowCodec.append(record, to: &rows) }
         self.init(
             position: position,
-            tombstoneCutoff: tombFloor,
+            tombstoneCutoff: tombstoneHorizon,
             count: records.count,
             isLast: isLast,
             digest: Hashing.digest(rows),
@@ -132,18 +132,18 @@ extension SnapshotChunk {
         return records
     }
 
-    /// Calls `take` for each row in key order, after verifying the chunk's digest and the row's.
+    /// Calls `body` for each row in key order, after verifying the chunk's digest and the row's.
     func forEachRow(
-        _ take: (RawRow, ObjectKey) throws(ReplicaError) -> Void
+        _ body: (RawRow, ObjectKey) throws(ReplicaError) -> Void
     ) throws(ReplicaError) {
         guard Hashing.digest(rows) == digest else {
             throw .refused("the digest of a chunk of \(count) rows does not match")
         }
-        var place = 0
+        var offset = 0
         var last: RawRow?
         for _ in 0..<count {
-            guard let row = RawRow(rows, at: &place), let key = row.key(in: rows) else {
-                throw .refused("byte \(place) of a chunk is no row")
+            guard let row = RawRow(rows, at: &offset), let key = row.key(in: rows) else {
+                throw .refused("byte \(offset) of a chunk is no row")
             }
             if let last, !row.follows(last, in: rows) { throw .refused("\(key) is out of order") }
             guard !row.isDeleted || row.body.isEmpty else {
@@ -156,9 +156,9 @@ extension SnapshotChunk {
             guard row.revision <= position.revision else {
                 throw .refused("\(key) is newer than its chunk's \(position.revision)")
             }
-            try take(row, key)
+            try body(row, key)
             last = row
         }
-        guard place == rows.count else { throw .refused("a chunk has bytes behind its rows") }
+        guard offset == rows.count else { throw .refused("a chunk has bytes behind its rows") }
     }
 }

@@ -5,43 +5,43 @@ package import Vocabulary
 /// The commits that a copy lacks.
 package struct MissedCommits {
     /// Below this estimated number of changes, replay is preferred so watchers keep their position.
-    package static let leastForSnapshot = 100_000
+    package static let snapshotThreshold = 100_000
     private static let samples: UInt64 = 3
     private static let largeCommit = 2_500
 
-    private let have: Revision
+    private let current: Revision
     private let commits: UInt64
-    private let least: Int
+    private let threshold: Int
 
     package init(
-        from have: Revision,
+        from current: Revision,
         to head: Revision,
 
-        least: Int = Self.leastForSnapshot
+        threshold: Int = Self.snapshotThreshold
     ) {
-        self.have = have
-        commits = have.epoch == head.epoch && have < head ? head.sequence - have.sequence : 0
-        self.least = least
+        self.current = current
+        commits = current.epoch == head.epoch && current < head ? head.sequence - current.sequence : 0
+        self.threshold = threshold
     }
 
     /// Whether a snapshot is cheaper than replaying the missed commits.
     ///
     /// Uses the median size of a few commits, so that one import does not skew the estimate. `read`
     /// returns the commit after a revision, and is not called for a short backlog.
-    package func callsForSnapshot<Failure>(
+    package func prefersSnapshot<Failure>(
         of list: any ReplicatedList,
         read: (Revision) async throws(Failure) -> ChangeBatch?
     ) async throws(Failure) -> Bool {
-        guard commits >= Self.samples, reaches(least, at: Self.largeCommit) else { return false }
+        guard commits >= Self.samples, reaches(threshold, at: Self.largeCommit) else { return false }
         var sizes: [Int] = []
         for sample in 0..<Self.samples {
-            let sequence = have.sequence + commits / (Self.samples + 1) * (sample + 1)
+            let sequence = current.sequence + commits / (Self.samples + 1) * (sample + 1)
             sizes.append(
-                try await read(Revision(epoch: have.epoch, sequence: sequence))?.records.count ?? 0
+                try await read(Revision(epoch: current.epoch, sequence: sequence))?.records.count ?? 0
             )
         }
         // A change costs about three times what a row of a snapshot does.
-        return reaches(max(least, await list.count / 3), at: sizes.sorted()[sizes.count / 2])
+        return reaches(max(threshold, await list.count / 3), at: sizes.sorted()[sizes.count / 2])
     }
 
     /// Whether the missed commits total at least `changes`, if each has `size` changes.

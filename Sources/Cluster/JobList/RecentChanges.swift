@@ -17,7 +17,7 @@ final class RecentChanges: Sendable {
         var bytes = 0
         var isClosed = false
         /// Whether some batches are logged but not yet applied to the objects.
-        var isWaiting = false
+        var hasPending = false
     }
 
     /// The cache's limits, in approximate bytes and in batches.
@@ -26,15 +26,15 @@ final class RecentChanges: Sendable {
 
     private let state: Mutex<State>
 
-    init(at position: Position, isWaiting: Bool = false) {
-        state = Mutex(State(position: position, start: position, isWaiting: isWaiting))
+    init(at position: Position, hasPending: Bool = false) {
+        state = Mutex(State(position: position, start: position, hasPending: hasPending))
     }
 
     /// Whether the objects on the disk are behind the log.
-    var isWaiting: Bool { state.withLock { $0.isWaiting } }
+    var hasPending: Bool { state.withLock { $0.hasPending } }
 
     /// Records that the objects on disk have caught up with the log.
-    func settled() { state.withLock { $0.isWaiting = false } }
+    func markFlushed() { state.withLock { $0.hasPending = false } }
 
     var position: Position { state.withLock { $0.position } }
 
@@ -52,7 +52,7 @@ final class RecentChanges: Sendable {
     }
 
     /// Records newly committed `batches`, which must be consecutive.
-    func append(_ batches: [ChangeBatch], isWaiting: Bool = false) {
+    func append(_ batches: [ChangeBatch], hasPending: Bool = false) {
         guard let last = batches.last else { return }
         state.withLock { state in
             for batch in batches {
@@ -62,7 +62,7 @@ final class RecentChanges: Sendable {
                 state.bytes += size
             }
             state.position = last.position
-            state.isWaiting = isWaiting
+            state.hasPending = hasPending
             let isTooMuch =
                 state.bytes > Self.byteLimit || state.batches.count > Self.countLimit
             guard isTooMuch else { return }
@@ -78,10 +78,10 @@ final class RecentChanges: Sendable {
         }
     }
 
-    /// Drops the batches up to and including `floor`.
-    func forget(through floor: Revision) {
+    /// Drops the batches up to and including `revision`.
+    func forget(through revision: Revision) {
         state.withLock { state in
-            let count = state.batches.prefix { $0.position.revision <= floor }.count
+            let count = state.batches.prefix { $0.position.revision <= revision }.count
             if count > 0 { state.drop(count) }
         }
     }
@@ -92,7 +92,7 @@ final class RecentChanges: Sendable {
         state.withLock { state in
             guard !state.isClosed else { return nil }
             if revision >= state.position.revision { return [] }
-            guard let first = state.place(after: revision) else { return nil }
+            guard let first = state.index(after: revision) else { return nil }
             var (end, sum) = (first, 0)
             while end < state.batches.count, end - first < limit {
                 sum += state.sizes[end]
@@ -118,7 +118,7 @@ extension RecentChanges.State {
     }
 
     /// Returns the index of the batch after `revision`, or `nil` if that revision is not cached.
-    fileprivate func place(after revision: Revision) -> Int? {
+    fileprivate func index(after revision: Revision) -> Int? {
         if revision == start.revision { return 0 }
         var (low, high) = (0, batches.count)
         while low < high {

@@ -9,40 +9,40 @@ package import Vocabulary
 
 extension Replica: AuditedList {
     /// The maximum number of row digests returned; more suggests a different job list, not damage.
-    static let markLimit = 200_000
+    static let digestLimit = 200_000
 
     package func audit() -> (position: Position, sums: BucketSums) {
         // Checksums that lag the log are not valid for the position.
-        guard ifSuccessful({ try settle() }) != nil else { return (.start, file.sums) }
+        guard ifSuccessful({ try flush() }) != nil else { return (.start, file.sums) }
         return (file.meta.position, file.sums)
     }
 
-    package nonisolated func marks(
+    package nonisolated func rowDigests(
         in buckets: [Int]
     ) async throws(ReplicaError) -> (marks: [RowDigest], position: Position) {
         let wanted = Set(buckets)
         return try await reading { connection throws(SQLiteError) in
-            let position = try connection.soundMeta().position
+            let position = try connection.requireMeta().position
             let sql = """
-                SELECT \(RowForm.columns) FROM object WHERE deleted=0
+                SELECT \(RowCodec.columns) FROM object WHERE deleted=0
                 ORDER BY tenant, kind, name
                 """
             let statement = try connection.prepare(sql)
             defer { statement.reset() }
-            var marks: [RowDigest] = []
-            while try statement.step(), marks.count < Self.markLimit {
+            var rowDigests: [RowDigest] = []
+            while try statement.step(), rowDigests.count < Self.digestLimit {
                 guard let record = statement.row.record,
                     wanted.contains(BucketSums.bucket(of: record.key))
                 else { continue }
-                marks.append(
+                rowDigests.append(
                     RowDigest(
                         key: record.key,
                         revision: record.revision,
-                        digest: RowForm.digest(of: record)
+                        digest: RowCodec.digest(of: record)
                     )
                 )
             }
-            return (marks, position)
+            return (rowDigests, position)
         }
     }
 
@@ -76,12 +76,12 @@ extension Replica: AuditedList {
         guard !fixed.isEmpty else { return [] }
         // Readers have seen the old rows, and no new revision will notify them of the fix.
         fixCount.withLock { $0 += 1 }
-        announce()
+        notifyObservers()
         return fixed
     }
 
     package func scrub(limit: Int) throws(ReplicaError) -> ScrubReport? {
-        try settle()
+        try flush()
         var pass = file.scrub ?? ScrubPass()
         let records = try attempt { file throws(SQLiteError) in
             try file.connection.records(
@@ -95,7 +95,7 @@ extension Replica: AuditedList {
                 pass.damaged.append(record.key)
             }
             guard !record.isDeleted else { continue }
-            pass.count(BucketSums.bucket(of: record.key)) { $0.add(RowForm.digest(of: record)) }
+            pass.count(BucketSums.bucket(of: record.key)) { $0.add(RowCodec.digest(of: record)) }
         }
         guard records.count < limit else {
             file.scrub = pass

@@ -37,11 +37,11 @@ package struct JobDefinition: Equatable, Sendable {
     /// For an executor task, the tokens of the app's executors, keyed by address.
     package var executors: [String: String] = [:]
     /// With `shards: nodes`, the eligible nodes that hold a session but are unreachable by gossip.
-    package var unheardNodes: [NodeName] = []
+    package var unreachableNodes: [NodeName] = []
     /// The values of the tenant secrets that the job references, where available.
     package var secrets = OpenedSecrets()
     /// The creation times of the first jobs of this job's preconditions, keyed by uid.
-    package var births: [UID: Instant] = [:]
+    package var upstreamCreatedAt: [UID: Instant] = [:]
 
     package init(name: ObjectKey, digest: Digest, spec: JobSpec, links: JobLinks = JobLinks()) {
         self.links = links
@@ -65,7 +65,7 @@ extension Replica {
     ) async throws(ReplicaError) -> EntryPage {
         try await reading { connection throws(SQLiteError) in
             var page = EntryPage()
-            page.total = Int(try connection.soundMeta().live)
+            page.total = Int(try connection.requireMeta().live)
             page.entries.reserveCapacity(limit)
             let sql = """
                 SELECT number, high, low, odd, outline, epoch, sequence, created FROM entry
@@ -139,7 +139,7 @@ extension Replica {
                         where: "uid=? AND deleted=0",
                         [.text(first.text)]
                     )
-                    definition.births[first] = firsts.first?.createdAt
+                    definition.upstreamCreatedAt[first] = firsts.first?.createdAt
                 }
                 found[uid] = .success(definition)
             }

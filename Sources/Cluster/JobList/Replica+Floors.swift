@@ -15,19 +15,19 @@ extension Replica {
     ///   if no member needs changes.
     /// - Throws: ``ReplicaError`` if the file cannot be written.
     package func keep(neededAfter revision: Revision?) throws(ReplicaError) {
-        needed = revision
+        neededAfter = revision
         try compact(afterApplying: 0)
     }
 
     /// The revision below which tombstones may have been dropped.
-    package var tombFloor: Revision { file.meta.tombFloor }
+    package var tombstoneHorizon: Revision { file.meta.tombstoneHorizon }
 
     /// Compacts once retention is exceeded by a tenth, dropping at most twice `count` batches or
     /// `dropLimit`, whichever is more.
     func compact(afterApplying count: Int) throws(ReplicaError) {
         let meta = file.meta
         guard meta.nextLogged > meta.firstLogged else { return }
-        let rule = FloorRule(settings: settings, needed: needed, newest: try newestLogged())
+        let rule = RetentionRule(settings: settings, needed: neededAfter, newest: try newestLogged())
         guard let oldest = try oldestLogged(), rule.isWorthDropping(oldest, in: meta) else {
             return
         }
@@ -38,23 +38,23 @@ extension Replica {
                 guard rule.isSurplus(entry, in: meta) else { break }
                 meta.firstLogged = entry.number + 1
                 meta.logBytes -= entry.bytes
-                meta.floor = entry.position
+                meta.horizon = entry.position
             }
             try file.connection.run(
                 "DELETE FROM log WHERE number<?",
                 [.integer(meta.firstLogged)]
             )
-            if let floor = try file.tombstonesEnd(below: meta.floor.revision, by: rule, limit) {
+            if let horizon = try file.tombstonesEnd(below: meta.horizon.revision, by: rule, limit) {
                 try file.connection.run(
                     "DELETE FROM object WHERE deleted=1 AND (epoch, sequence)<=(?, ?)",
-                    floor.columns
+                    horizon.columns
                 )
-                meta.tombFloor = max(meta.tombFloor, floor)
+                meta.tombstoneHorizon = max(meta.tombstoneHorizon, horizon)
             }
             return meta
         }
         file.oldest = nil
-        recent.forget(through: file.meta.floor.revision)
+        recent.forget(through: file.meta.horizon.revision)
     }
 
     private func newestLogged() throws(ReplicaError) -> Instant {
@@ -89,7 +89,7 @@ struct LogEntry: Equatable {
 /// Decides which log entries and tombstones may be dropped.
 ///
 /// Ages are measured from the store's timestamp on the newest batch, never by the local clock.
-struct FloorRule {
+struct RetentionRule {
     let settings: ReplicaSettings
     /// The revision after which members still need changes.
     let needed: Revision?
@@ -118,7 +118,7 @@ struct FloorRule {
         return count > 2 * most || meta.logBytes > 2 * bytes
     }
 
-    func isForgettable(_ revision: Revision, deletedAt at: Instant) -> Bool {
+    func isExpired(_ revision: Revision, deletedAt at: Instant) -> Bool {
         at.duration(to: newest) >= settings.tombstonesKept
             && needed.map { revision <= $0 } ?? true
     }
@@ -127,8 +127,8 @@ struct FloorRule {
 extension ReplicaFile {
     /// Returns the highest revision whose tombstones may be dropped, or `nil` if there is none.
     fileprivate func tombstonesEnd(
-        below floor: Revision,
-        by rule: FloorRule,
+        below horizon: Revision,
+        by rule: RetentionRule,
         _ limit: Int
     ) throws(SQLiteError) -> Revision? {
         let rows = try connection.query(
@@ -137,12 +137,12 @@ extension ReplicaFile {
             WHERE deleted=1 AND (epoch, sequence)<=(?, ?)
             GROUP BY epoch, sequence ORDER BY epoch, sequence LIMIT ?
             """,
-            floor.columns + [.integer(limit)]
+            horizon.columns + [.integer(limit)]
         ) { ($0.revision(at: 0), Instant(unixMilliseconds: $0.integer(2))) }
-        let forgettable = rows.prefix { revision, at in
-            revision.map { rule.isForgettable($0, deletedAt: at) } ?? false
+        let expired = rows.prefix { revision, at in
+            revision.map { rule.isExpired($0, deletedAt: at) } ?? false
         }
-        return forgettable.last?.0
+        return expired.last?.0
     }
 }
 

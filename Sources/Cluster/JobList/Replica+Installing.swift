@@ -14,8 +14,8 @@ extension Replica {
             self.fresh?.isTaken = true
             return fresh.copy
         }
-        FreshCopy.discard(settings.path)
-        let copy = FreshCopy(beside: settings.path, at: file.meta.position)
+        ReplicaBuilder.discard(settings.path)
+        let copy = ReplicaBuilder(beside: settings.path, at: file.meta.position)
         fresh = (copy, isTaken: true)
         return copy
     }
@@ -33,7 +33,7 @@ extension Replica {
     package func finishInstallation() async throws(ReplicaError) -> Position {
         guard let copy = fresh?.copy else { throw .refused("nothing is being installed") }
         do throws(ReplicaError) {
-            let position = try await takeOver(copy)
+            let position = try await adopt(copy)
             await dropInstallation()
             return position
         } catch {
@@ -47,12 +47,12 @@ extension Replica {
         }
     }
 
-    private func takeOver(_ copy: FreshCopy) async throws(ReplicaError) -> Position {
-        let (path, position) = try await copy.seal()
+    private func adopt(_ copy: ReplicaBuilder) async throws(ReplicaError) -> Position {
+        let (path, position) = try await copy.finalize()
         await reader.detach()
         let result: Result<Position, ReplicaError>
         do throws(ReplicaError) {
-            result = .success(try swapIn(path, at: position, unlessMovedFrom: copy.began))
+            result = .success(try swapIn(path, at: position, unlessMovedFrom: copy.startPosition))
         } catch {
             result = .failure(error)
         }
@@ -87,9 +87,9 @@ extension Replica {
             throw error
         }
         try reopen()
-        needed = nil
+        neededAfter = nil
         recent.restart(at: file.meta.position)
-        announce()
+        notifyObservers()
         return file.meta.position
     }
 

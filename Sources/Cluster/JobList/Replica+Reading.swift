@@ -37,18 +37,18 @@ extension Replica {
         after key: ObjectKey?,
         limit: Int
     ) async throws(ReplicaError) -> [ObjectRecord] {
-        let word = SQLValue.text(kind.rawValue)
+        let kindValue = SQLValue.text(kind.rawValue)
         guard let tenant else {
             let start = key ?? ObjectKey(tenant: "", kind: kind, name: "")
             // Without the unary plus, SQLite sorts all remaining jobs for each page. Other kinds
             // are looked up tenant by tenant, to avoid scanning a million jobs.
-            let place =
+            let bounds =
                 kind == .job
                 ? "(tenant, kind, name)>(?, ?, ?) AND +kind=?"
                 : "tenant IN (\(Self.tenants)) AND (+tenant, kind, name)>(?, ?, ?) AND kind=?"
             return try await page(
-                where: "\(place) AND deleted=0",
-                start.columns + [word],
+                where: "\(bounds) AND deleted=0",
+                start.columns + [kindValue],
                 limit: limit
             ).records
         }
@@ -58,7 +58,7 @@ extension Replica {
         let name = key.map { $0 > first ? $0.name : "" } ?? ""
         return try await page(
             where: "tenant=? AND kind=? AND name>? AND deleted=0",
-            [.text(tenant), word, .text(name)],
+            [.text(tenant), kindValue, .text(name)],
             limit: limit
         ).records
     }
@@ -122,9 +122,9 @@ extension Replica {
     ) async throws(ReplicaError) -> (chunk: SnapshotChunk, lastKey: ObjectKey?) {
         let pageBytes = settings.pageBytes
         return try await reading { connection throws(SQLiteError) in
-            let meta = try connection.soundMeta()
+            let meta = try connection.requireMeta()
             let sql = """
-                SELECT \(RowForm.columns) FROM object WHERE (tenant, kind, name)>(?, ?, ?)
+                SELECT \(RowCodec.columns) FROM object WHERE (tenant, kind, name)>(?, ?, ?)
                 ORDER BY tenant, kind, name LIMIT ?
                 """
             let start = key?.columns ?? [.text(""), .text(""), .text("")]
@@ -136,12 +136,12 @@ extension Replica {
             var (count, last) = (0, 0)
             while rows.count < pageBytes, try statement.step() {
                 last = rows.count
-                RowForm.append(statement.row, to: &rows, by: &head)
+                RowCodec.append(statement.row, to: &rows, by: &head)
                 count += 1
             }
             let chunk = SnapshotChunk(
                 position: meta.position,
-                tombstoneCutoff: meta.tombFloor,
+                tombstoneCutoff: meta.tombstoneHorizon,
                 count: count,
                 // Only an empty chunk marks the end, even if this one has the last rows.
                 isLast: count == 0,
@@ -160,14 +160,14 @@ extension Replica {
         if let known = recent.changes(after: revision, limit: limit, bytes: pageBytes) {
             return known
         }
-        let (found, floor) = try await reading {
+        let (found, horizon) = try await reading {
             connection throws(SQLiteError) -> ([ChangeBatch]?, Revision) in
-            let meta = try connection.soundMeta()
-            let floor = meta.floor.revision
-            if revision >= meta.position.revision { return ([], floor) }
-            var start = (position: meta.floor, number: meta.firstLogged)
-            if revision != floor {
-                guard let logged = try connection.logged(revision) else { return (nil, floor) }
+            let meta = try connection.requireMeta()
+            let horizon = meta.horizon.revision
+            if revision >= meta.position.revision { return ([], horizon) }
+            var start = (position: meta.horizon, number: meta.firstLogged)
+            if revision != horizon {
+                guard let logged = try connection.logged(revision) else { return (nil, horizon) }
                 start = (logged.position, logged.number + 1)
             }
             let sizes = try connection.query(
@@ -179,16 +179,16 @@ extension Replica {
                 start.number..<start.number + count,
                 after: start.position
             )
-            return (batches, floor)
+            return (batches, horizon)
         }
-        guard let found else { throw .compacted(floor: floor) }
+        guard let found else { throw .compacted(horizon: horizon) }
         return found
     }
 
     /// Returns the latest state of each object changed after `revision`, including tombstones, in
     /// order of change; about `limit` records, never splitting a revision.
     ///
-    /// - Throws: ``ReplicaError/compacted(floor:)`` below the tombstone floor, where a deletion
+    /// - Throws: ``ReplicaError/compacted(horizon:)`` below the tombstone floor, where a deletion
     ///   might be missing.
     nonisolated func latest(
         after revision: Revision,
@@ -196,8 +196,8 @@ extension Replica {
     ) async throws(ReplicaError) -> (records: [ObjectRecord], position: Position) {
         let (found, meta) = try await reading {
             connection throws(SQLiteError) -> ([ObjectRecord]?, ReplicaMeta) in
-            let meta = try connection.soundMeta()
-            guard revision >= meta.tombFloor else { return (nil, meta) }
+            let meta = try connection.requireMeta()
+            guard revision >= meta.tombstoneHorizon else { return (nil, meta) }
             let ends = try connection.query(
                 """
                 SELECT epoch, sequence FROM object WHERE (epoch, sequence)>(?, ?)
@@ -215,21 +215,21 @@ extension Replica {
             )
             return (records, meta)
         }
-        guard let found else { throw .compacted(floor: meta.tombFloor) }
+        guard let found else { throw .compacted(horizon: meta.tombstoneHorizon) }
         return (found, meta.position)
     }
 
     /// Locates an arbitrary `revision` relative to this replica's history.
-    nonisolated func place(of revision: Revision) async throws(ReplicaError) -> FeedPlace {
+    nonisolated func bounds(of revision: Revision) async throws(ReplicaError) -> HistoryBounds {
         try await reading { connection throws(SQLiteError) in
-            let meta = try connection.soundMeta()
-            let (head, floor) = (meta.position.revision, meta.floor.revision)
-            var isKnown = [head, floor].contains(revision)
+            let meta = try connection.requireMeta()
+            let (head, horizon) = (meta.position.revision, meta.horizon.revision)
+            var isKnown = [head, horizon].contains(revision)
             if !isKnown { isKnown = try connection.logged(revision) != nil }
-            return FeedPlace(
+            return HistoryBounds(
                 head: head,
-                floor: floor,
-                tombFloor: meta.tombFloor,
+                horizon: horizon,
+                tombstoneHorizon: meta.tombstoneHorizon,
                 isKnown: isKnown
             )
         }
@@ -253,7 +253,7 @@ extension Replica {
                 where: ordered,
                 values + [.integer(count)]
             )
-            return (records, try connection.soundMeta().position)
+            return (records, try connection.requireMeta().position)
         }
     }
 
@@ -261,29 +261,29 @@ extension Replica {
     nonisolated func reading<Result: Sendable>(
         _ work: @Sendable (Connection) throws(SQLiteError) -> Result
     ) async throws(ReplicaError) -> Result {
-        if recent.isWaiting { try await settle() }
+        if recent.hasPending { try await flush() }
         let generation = reader.generation.current
         do throws(ReplicaError) {
             return try await reader.read(work)
         } catch {
-            if case .corrupt = error { try await noticeDamage(in: generation) }
+            if case .corrupt = error { try await handleDamage(in: generation) }
             throw error
         }
     }
 }
 
 /// The bounds of a replica's history, and whether a given revision is part of it.
-struct FeedPlace: Equatable, Sendable {
+struct HistoryBounds: Equatable, Sendable {
     let head: Revision
-    let floor: Revision
-    let tombFloor: Revision
+    let horizon: Revision
+    let tombstoneHorizon: Revision
     /// Whether the revision is known to be part of this history.
     let isKnown: Bool
 }
 
 extension Connection {
     /// Returns the replica's metadata, treating a file without any as corrupt.
-    func soundMeta() throws(SQLiteError) -> ReplicaMeta {
+    func requireMeta() throws(SQLiteError) -> ReplicaMeta {
         guard let meta = try meta() else {
             throw SQLiteError(code: SQLiteError.corrupt, message: "there is no meta row", sql: "")
         }

@@ -25,16 +25,16 @@ package actor Replica: ReplicatedList {
     nonisolated let recent: RecentChanges
     private let lock: FileLock
     /// How long the objects may lag the log, unless a read forces them to catch up.
-    private static let settlingPause = Duration.milliseconds(200)
+    private static let flushDelay = Duration.milliseconds(200)
 
     var file: ReplicaFile
-    private var isSettlingPlanned = false
+    private var isFlushScheduled = false
     private var isClosed = false
     private var quarantineCount: Int64 = 0
     /// The revision after which members seen within the last hour still need changes.
-    var needed: Revision?
+    var neededAfter: Revision?
     /// The copy being built to replace this one, and whether a caller is working on it.
-    var fresh: (copy: FreshCopy, isTaken: Bool)?
+    var fresh: (copy: ReplicaBuilder, isTaken: Bool)?
     /// Where damaged files were put since this replica was opened.
     package var filesSetAside: [String] = []
 
@@ -57,13 +57,13 @@ package actor Replica: ReplicatedList {
             FileStore.discard(ReplicaLock.path(settings.path))
             throw error
         }
-        FreshCopy.discard(settings.path)
+        ReplicaBuilder.discard(settings.path)
         self.settings = settings
         self.file = file
         filesSetAside = damaged.map { [$0] } ?? []
         quarantineCount = file.quarantineCount
         reader = ReplicaReader(settings.path)
-        recent = RecentChanges(at: file.meta.position, isWaiting: !file.waiting.isEmpty)
+        recent = RecentChanges(at: file.meta.position, hasPending: !file.pending.isEmpty)
         loop = EventLoop(name: "replica")
     }
 
@@ -97,12 +97,12 @@ package actor Replica: ReplicatedList {
 
     /// How many objects are not deleted.
     package var count: Int {
-        bestEffort { try settle() }
+        bestEffort { try flush() }
         return Int(file.meta.live)
     }
 
     /// The oldest revision after which all changes are kept.
-    package var floor: Revision { file.meta.floor.revision }
+    package var horizon: Revision { file.meta.horizon.revision }
 
     package func apply(_ batches: [ChangeBatch]) throws(ReplicaError) -> ApplyOutcome {
         let result = try commit(batches)
@@ -112,54 +112,54 @@ package actor Replica: ReplicatedList {
     }
 
     /// Applies `batches` in one transaction and notifies the observers.
-    private func commit(_ batches: [ChangeBatch]) throws(ReplicaError) -> ReplicaFile.Application {
+    private func commit(_ batches: [ChangeBatch]) throws(ReplicaError) -> ReplicaFile.ApplyResult {
         let (result, applied) = try attempt { file throws(SQLiteError) in
-            try file.apply(batches, mayWait: true)
+            try file.apply(batches, mayDefer: true)
         }
         if let last = applied.last {
-            file.newestAt = last.madeAt
-            recent.append(applied, isWaiting: !file.waiting.isEmpty)
-            announce()
+            file.newestAt = last.committedAt
+            recent.append(applied, hasPending: !file.pending.isEmpty)
+            notifyObservers()
         }
         try compact(afterApplying: batches.count)
-        settleSoon()
+        scheduleFlush()
         return result
     }
 
     /// Applies the pending log entries to the objects.
-    func settle() throws(ReplicaError) {
-        guard !file.waiting.isEmpty else { return }
+    func flush() throws(ReplicaError) {
+        guard !file.pending.isEmpty else { return }
         try write { _, meta in meta }
     }
 
     /// Schedules applying the pending log entries, together with any that arrive in the meantime.
-    private func settleSoon() {
-        guard !file.waiting.isEmpty, !isSettlingPlanned else { return }
-        isSettlingPlanned = true
-        loop.call(at: SystemClock.monotonic.advanced(by: Self.settlingPause)) { [weak self] in
+    private func scheduleFlush() {
+        guard !file.pending.isEmpty, !isFlushScheduled else { return }
+        isFlushScheduled = true
+        loop.call(at: SystemClock.monotonic.advanced(by: Self.flushDelay)) { [weak self] in
             self?.assumeIsolated { replica in
-                replica.isSettlingPlanned = false
+                replica.isFlushScheduled = false
                 // Retry on failure; the next read or write reports the error.
-                do throws(ReplicaError) { try replica.settle() } catch { replica.settleSoon() }
+                do throws(ReplicaError) { try replica.flush() } catch { replica.scheduleFlush() }
             }
         }
     }
 
-    package func take(_ batches: [ChangeBatch]) throws(ReplicaError) -> ApplyOutcome {
-        var sound = batches
+    package func applyFromPeer(_ batches: [ChangeBatch]) throws(ReplicaError) -> ApplyOutcome {
+        var accepted = batches
         var known: (revision: Revision, why: String)?
         if quarantineCount > 0 {
-            for (place, batch) in batches.enumerated() {
+            for (index, batch) in batches.enumerated() {
                 let revision = batch.position.revision
                 guard revision > file.meta.position.revision,
                     let why = try quarantined(revision)
                 else { continue }
                 known = (revision, why)
-                sound.removeSubrange(place...)
+                accepted.removeSubrange(index...)
                 break
             }
         }
-        let result = try commit(sound)
+        let result = try commit(accepted)
         if case .refused(let revision, let why) = result {
             try quarantine(revision, why)
             throw .quarantined(revision, why: why, isNew: true)
@@ -170,14 +170,14 @@ package actor Replica: ReplicatedList {
         return result.outcome ?? .applied(file.meta.position)
     }
 
-    package nonisolated func take(
+    package nonisolated func applyFromPeer(
         _ batches: [ChangeBatch],
         report: @escaping @Sendable (Result<ApplyOutcome, ReplicaError>, Position) -> Void
     ) {
         loop.call {
             self.assumeIsolated { replica in
                 let result: Result<ApplyOutcome, ReplicaError>
-                do throws(ReplicaError) { result = .success(try replica.take(batches)) } catch {
+                do throws(ReplicaError) { result = .success(try replica.applyFromPeer(batches)) } catch {
                     result = .failure(error)
                 }
                 report(result, replica.file.meta.position)
@@ -220,7 +220,7 @@ package actor Replica: ReplicatedList {
         quarantineCount = file.quarantineCount
     }
 
-    func announce() {
+    func notifyObservers() {
         let position = file.meta.position
         if recent.position != position { recent.restart(at: position) }
         for observer in observers.withLock({ $0 }) { observer(position) }
@@ -232,7 +232,7 @@ package actor Replica: ReplicatedList {
         try attempt { file throws(SQLiteError) in
             try file.change { meta throws(SQLiteError) in try work(file, meta) }
         }
-        recent.settled()
+        recent.markFlushed()
     }
 
     /// Runs `work` on the file; if that shows the file to be damaged, starts a fresh one.
@@ -240,32 +240,32 @@ package actor Replica: ReplicatedList {
         _ work: (ReplicaFile) throws(SQLiteError) -> Result
     ) throws(ReplicaError) -> Result {
         guard !isClosed else { throw .unavailable("it was closed") }
-        if file.isClosed { try startAfresh() }
+        if file.isClosed { try recreateFile() }
         do throws(SQLiteError) {
             return try work(file)
         } catch {
             if error.isDamage {
                 do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
-                try startAfresh()
+                try recreateFile()
             }
             throw ReplicaError(error)
         }
     }
 
     /// Replaces the file after a reader found it corrupt, unless `generation` is already outdated.
-    func noticeDamage(in generation: Int) throws(ReplicaError) {
+    func handleDamage(in generation: Int) throws(ReplicaError) {
         guard !isClosed, reader.generation.current == generation else { return }
         do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
-        try startAfresh()
+        try recreateFile()
     }
 
-    private func startAfresh() throws(ReplicaError) {
+    private func recreateFile() throws(ReplicaError) {
         reader.generation.advance()
         let (fresh, damaged) = try ReplicaFile.replace(settings.path)
         file = fresh
         quarantineCount = 0
         filesSetAside.append(damaged)
-        announce()
+        notifyObservers()
     }
 }
 
@@ -286,7 +286,7 @@ private enum ReplicaLock {
 
 extension ReplicaFile {
     /// The result of applying batches in one transaction.
-    enum Application {
+    enum ApplyResult {
         case all
         case stopped(ApplyOutcome)
         /// The batch at this revision does not match its digests; earlier batches were applied.
@@ -299,18 +299,18 @@ extension ReplicaFile {
 
     /// Applies `batches` up to the first that does not follow, and also returns the applied ones.
     ///
-    /// With `mayWait`, a small set is only logged; the next ``change(_:)`` updates the objects.
+    /// With `mayDefer`, a small set is only logged; the next ``change(_:)`` updates the objects.
     func apply(
         _ batches: [ChangeBatch],
-        mayWait: Bool = false
-    ) throws(SQLiteError) -> (result: Application, applied: [ChangeBatch]) {
-        let waits = mayWait && waiting.hasRoom(for: batches)
-        var result = Application.all
+        mayDefer: Bool = false
+    ) throws(SQLiteError) -> (result: ApplyResult, applied: [ChangeBatch]) {
+        let waits = mayDefer && pending.hasCapacity(for: batches)
+        var result = ApplyResult.all
         var applied: [ChangeBatch] = []
         func accept(_ before: ReplicaMeta) throws(SQLiteError) -> ReplicaMeta {
             var meta = before
             for batch in batches {
-                switch try judge(batch, at: meta.position) {
+                switch try classify(batch, at: meta.position) {
                 case .follows:
                     let bytes = try connection.append(batch, number: meta.nextLogged)
                     meta.advance(over: [batch], bytes: bytes)
@@ -335,7 +335,7 @@ extension ReplicaFile {
         return (result, applied)
     }
 
-    private func judge(
+    private func classify(
         _ batch: ChangeBatch,
         at have: Position
     ) throws(SQLiteError) -> ChainRule.Verdict {
@@ -343,7 +343,7 @@ extension ReplicaFile {
         if batch.position.revision < have.revision {
             logged = try connection.logged(batch.position.revision)?.position.digest
         }
-        return ChainRule.judge(batch, at: have) { _ in logged }
+        return ChainRule.classify(batch, at: have) { _ in logged }
     }
 
     var quarantineCount: Int64 {
@@ -354,7 +354,7 @@ extension ReplicaFile {
 
 extension ChangeBatch {
     /// The batch's commit time, by the store's clock.
-    var madeAt: Instant { records.first?.updatedAt ?? .epoch }
+    var committedAt: Instant { records.first?.updatedAt ?? .epoch }
 }
 
 extension SQLiteError {

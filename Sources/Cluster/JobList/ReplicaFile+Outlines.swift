@@ -70,7 +70,7 @@ extension Connection {
     /// Updates the entry of the object in row `number` to match `record`.
     ///
     /// `isNew` means that the row did not exist before.
-    func enter(_ record: ObjectRecord, in number: Int64, isNew: Bool) throws(SQLiteError) {
+    func updateEntry(_ record: ObjectRecord, in number: Int64, isNew: Bool) throws(SQLiteError) {
         guard record.key.kind == .job else { return }
         let old = isNew ? nil : try outline(of: number)
         guard !record.isDeleted else {
@@ -80,7 +80,7 @@ extension Connection {
         }
         var outline: Int64?
         if let bytes = OutlineForm.bytes(of: record.body[...], in: record.key.tenant) {
-            outline = try takeOutline(bytes)
+            outline = try acquireOutline(bytes)
         }
         try write(
             EntryRow(
@@ -107,7 +107,7 @@ extension Connection {
     }
 
     /// Builds the entries from the job documents, for a file that has none.
-    func enterAll() throws(SQLiteError) {
+    func rebuildEntries() throws(SQLiteError) {
         let objects = try prepare(
             """
             SELECT number, tenant, uid, epoch, sequence, created, body FROM object
@@ -120,8 +120,8 @@ extension Connection {
             let row = objects.row
             guard let revision = row.revision(at: 3) else { continue }
             var outline: Int64?
-            if let cut = EncodedOutline(of: row.blob(6)[...], in: row.text(1)) {
-                outline = try counts.acquire(cut, in: self)
+            if let encoded = EncodedOutline(of: row.blob(6)[...], in: row.text(1)) {
+                outline = try counts.acquire(encoded, in: self)
             }
             try write(
                 EntryRow(
@@ -144,7 +144,7 @@ extension Connection {
         guard try integer(sql) == 1 else { return }
         try inTransaction { () throws(SQLiteError) in
             try execute("DELETE FROM outline")
-            try enterAll()
+            try rebuildEntries()
         }
     }
 
@@ -165,7 +165,7 @@ extension Connection {
         } ?? nil
     }
 
-    private func takeOutline(_ bytes: [UInt8]) throws(SQLiteError) -> Int64 {
+    private func acquireOutline(_ bytes: [UInt8]) throws(SQLiteError) -> Int64 {
         let digest = Hashing.digest(bytes)
         let known = try prepare("SELECT number FROM outline WHERE digest=?").first {
             $0.put(blob: digest.bytes[...])

@@ -31,13 +31,13 @@ extension Connection {
                    tomb_epoch, tomb_sequence, live, first, next, log_bytes FROM meta
             """
         let rows = try query(sql) { row -> ReplicaMeta? in
-            guard let position = row.position(at: 0), let floor = row.position(at: 3),
-                let tombFloor = row.revision(at: 6)
+            guard let position = row.position(at: 0), let horizon = row.position(at: 3),
+                let tombstoneHorizon = row.revision(at: 6)
             else { return nil }
             return ReplicaMeta(
                 position: position,
-                floor: floor,
-                tombFloor: tombFloor,
+                horizon: horizon,
+                tombstoneHorizon: tombstoneHorizon,
                 live: row.integer(8),
                 firstLogged: row.integer(9),
                 nextLogged: row.integer(10),
@@ -52,7 +52,7 @@ extension Connection {
         let numbers = [meta.live, meta.firstLogged, meta.nextLogged, meta.logBytes]
         try run(
             sql,
-            meta.position.columns + meta.floor.columns + meta.tombFloor.columns
+            meta.position.columns + meta.horizon.columns + meta.tombstoneHorizon.columns
                 + numbers.map { .integer($0) }
         )
     }
@@ -88,11 +88,11 @@ extension Connection {
 
     /// Appends `batch` to the log and returns its stored size in bytes.
     func append(_ batch: ChangeBatch, number: Int64) throws(SQLiteError) -> Int64 {
-        let bytes = BatchForm.bytes(batch.records)
+        let bytes = BatchCodec.bytes(batch.records)
         try run(
             "INSERT INTO log VALUES (?, ?, ?, ?, ?, ?)",
             [.integer(number)] + batch.position.columns
-                + [.integer(batch.madeAt.unixMilliseconds), .blob(bytes)]
+                + [.integer(batch.committedAt.unixMilliseconds), .blob(bytes)]
         )
         return Int64(bytes.count)
     }
@@ -111,7 +111,7 @@ extension Connection {
             $0.put(key.kind.rawValue)
             $0.put(key.name)
         } row: { row in
-            (row.integer(13), row.integer(7) == 0, RowForm.digest(of: row))
+            (row.integer(13), row.integer(7) == 0, RowCodec.digest(of: row))
         }
     }
 
@@ -153,8 +153,8 @@ extension Connection {
         where condition: String,
         _ values: [SQLValue]
     ) throws(SQLiteError) -> [ObjectRecord] {
-        let sql = "SELECT \(RowForm.columns) FROM object WHERE \(condition)"
-        return try query(sql, values) { $0.record }.sound(of: "object")
+        let sql = "SELECT \(RowCodec.columns) FROM object WHERE \(condition)"
+        return try query(sql, values) { $0.record }.unwrapped(of: "object")
     }
 
     /// Batches with numbers in `numbers`; `previous` is the position before the first.
@@ -168,12 +168,12 @@ extension Connection {
             [.integer(numbers.lowerBound), .integer(numbers.upperBound)]
         ) { row -> (Position, [ObjectRecord])? in
             guard let position = row.position(at: 0),
-                let records = BatchForm.records(row.blob(3), revision: position.revision)
+                let records = BatchCodec.records(row.blob(3), revision: position.revision)
             else { return nil }
             return (position, records)
         }
         var last = previous
-        return try rows.sound(of: "log").map { position, records in
+        return try rows.unwrapped(of: "log").map { position, records in
             defer { last = position }
             return ChangeBatch(previous: last, position: position, records: records)
         }
@@ -182,18 +182,18 @@ extension Connection {
 
 extension Array {
     /// Unwraps all elements, and reports `table` as corrupt if any is `nil`.
-    fileprivate func sound<Wrapped>(
+    fileprivate func unwrapped<Wrapped>(
         of table: String
     ) throws(SQLiteError) -> [Wrapped] where Element == Wrapped? {
-        let sound = compactMap(\.self)
-        guard sound.count == count else {
+        let unwrapped = compactMap(\.self)
+        guard unwrapped.count == count else {
             throw SQLiteError(
                 code: SQLiteError.corrupt,
                 message: "a row of \(table) cannot be read",
                 sql: ""
             )
         }
-        return sound
+        return unwrapped
     }
 }
 

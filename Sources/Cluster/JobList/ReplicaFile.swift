@@ -9,10 +9,10 @@ internal import Vocabulary
 final class ReplicaFile {
     private(set) var connection: Connection
     private(set) var isClosed = false
-    /// The contents of the `meta` row, advanced over the changes in ``waiting``.
+    /// The contents of the `meta` row, advanced over the changes in ``pending``.
     private(set) var meta: ReplicaMeta
     /// Changes that are logged but not yet written to the `object` and `meta` tables.
-    private(set) var waiting = WaitingChanges()
+    private(set) var pending = WaitingChanges()
     /// The contents of the `bucket` table.
     private(set) var sums: BucketSums
     /// The new sums of the buckets that the current transaction has changed.
@@ -31,12 +31,12 @@ final class ReplicaFile {
     }
 
     /// Wraps a verified file, and queues the logged batches that are ahead of `meta`.
-    private init(_ sound: VerifiedFile, _ connection: Connection) {
+    private init(_ intact: VerifiedFile, _ connection: Connection) {
         self.connection = connection
-        meta = sound.meta
-        sums = sound.sums
-        for batch in sound.ahead { waiting.add(batch) }
-        meta.advance(over: sound.ahead, bytes: sound.aheadBytes)
+        meta = intact.meta
+        sums = intact.sums
+        for batch in intact.ahead { pending.add(batch) }
+        meta.advance(over: intact.ahead, bytes: intact.aheadBytes)
     }
 
     /// Opens the file at `path`, first setting it aside if it is damaged or has another schema.
@@ -48,10 +48,10 @@ final class ReplicaFile {
             let connection = try connect(path)
             switch try inspect(connection) {
             case .empty: return (try create(connection), nil)
-            case .sound(let sound): return (ReplicaFile(sound, connection), nil)
+            case .intact(let intact): return (ReplicaFile(intact, connection), nil)
             case .damaged: break
             case .foreign:
-                throw SQLiteError(code: SQLiteError.cannotOpen, message: foreign(path), sql: "")
+                throw SQLiteError(code: SQLiteError.cannotOpen, message: notAReplicaMessage(path), sql: "")
             }
         } catch  where error.isDamage {
             // Falls through to a fresh file.
@@ -73,7 +73,7 @@ final class ReplicaFile {
         }
     }
 
-    private static func foreign(_ path: String) -> String {
+    private static func notAReplicaMessage(_ path: String) -> String {
         "\(path) is a database, but not a replica of the list. Give the replica another path"
     }
 
@@ -110,7 +110,7 @@ final class ReplicaFile {
 
     private enum Contents {
         case empty
-        case sound(VerifiedFile)
+        case intact(VerifiedFile)
         case damaged
         case foreign
     }
@@ -128,21 +128,21 @@ final class ReplicaFile {
         if version == ReplicaSchema.versionWithoutColumns {
             try connection.inTransaction { () throws(SQLiteError) in
                 try connection.execute(ReplicaSchema.columns)
-                try connection.enterAll()
+                try connection.rebuildEntries()
             }
         }
         try connection.addTenantsToOutlines()
         let end = try connection.lastLogged()
         guard let end, end.number >= meta.nextLogged else {
-            guard (end?.position ?? meta.floor) == meta.position else { return .damaged }
-            return .sound(VerifiedFile(meta: meta, sums: try connection.bucketSums()))
+            guard (end?.position ?? meta.horizon) == meta.position else { return .damaged }
+            return .intact(VerifiedFile(meta: meta, sums: try connection.bucketSums()))
         }
         // The process ended before the objects were written; the log has all that they need.
         let ahead = try connection.batches(meta.nextLogged..<end.number + 1, after: meta.position)
         guard ahead.count == Int(end.number + 1 - meta.nextLogged), ChainRule.isChain(ahead) else {
             return .damaged
         }
-        return .sound(
+        return .intact(
             VerifiedFile(
                 meta: meta,
                 sums: try connection.bucketSums(),
@@ -184,7 +184,7 @@ final class ReplicaFile {
         let (after, applied) = try connection.inTransaction { () throws(SQLiteError) in
             try work(before)
         }
-        for batch in applied { waiting.add(batch) }
+        for batch in applied { pending.add(batch) }
         meta = after
     }
 
@@ -197,14 +197,14 @@ final class ReplicaFile {
         do throws(SQLiteError) {
             let after = try connection.inTransaction { () throws(SQLiteError) in
                 var before = meta
-                for record in waiting.newest { before.live += try put(record) }
+                for record in pending.newest { before.live += try put(record) }
                 let after = try work(before)
-                if after != meta || !waiting.isEmpty { try connection.write(after) }
+                if after != meta || !pending.isEmpty { try connection.write(after) }
                 for (bucket, sum) in touched { try connection.write(sum, of: bucket) }
                 return after
             }
             for (bucket, sum) in touched { sums[bucket] = sum }
-            waiting = WaitingChanges()
+            pending = WaitingChanges()
             meta = after
         } catch {
             // The scrub has counted changes that were just rolled back.
@@ -221,12 +221,12 @@ final class ReplicaFile {
         let old = try connection.stored(record.key)
         if let old, old.isLive { count(bucket, record.key) { $0.remove(old.digest) } }
         if !record.isDeleted {
-            let digest = RowForm.digest(of: record)
+            let digest = RowCodec.digest(of: record)
             count(bucket, record.key) { $0.add(digest) }
         }
         try connection.write(record, over: old?.number)
         let number = old?.number ?? connection.lastInsertedRow
-        try connection.enter(record, in: number, isNew: old == nil)
+        try connection.updateEntry(record, in: number, isNew: old == nil)
         return (record.isDeleted ? 0 : 1) - (old?.isLive == true ? 1 : 0)
     }
 
@@ -276,7 +276,7 @@ struct WaitingChanges {
     var newest: [ObjectRecord] { records.values.sorted { $0.key < $1.key } }
 
     /// Whether `batches` also fit in the buffer.
-    func hasRoom(for batches: [ChangeBatch]) -> Bool {
+    func hasCapacity(for batches: [ChangeBatch]) -> Bool {
         var (count, bytes) = (count, bytes)
         for batch in batches {
             count += batch.records.count
@@ -301,9 +301,9 @@ struct WaitingChanges {
 struct ReplicaMeta: Equatable {
     var position = Position.start
     /// Where the kept log begins: the position before its first batch.
-    var floor = Position.start
-    /// Tombstones up to here may be gone; never above ``floor``.
-    var tombFloor = Revision.zero
+    var horizon = Position.start
+    /// Tombstones up to here may be gone; never above ``horizon``.
+    var tombstoneHorizon = Revision.zero
     /// How many objects are not deleted.
     var live: Int64 = 0
     /// The log's first number, and the next one to be given; equal when the log is empty.

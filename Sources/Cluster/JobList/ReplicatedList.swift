@@ -20,7 +20,8 @@ package protocol ReplicatedList: Sendable {
     ///
     /// Only an empty result means that there are no more.
     ///
-    /// - Throws: ``ReplicaError/compacted(floor:)`` if `revision` is not part of the kept history.
+    /// - Throws: ``ReplicaError/compacted(horizon:)`` if `revision` is not part of the kept
+    ///   history.
     func changes(
         after revision: Revision,
         limit: Int
@@ -40,11 +41,11 @@ package protocol ReplicatedList: Sendable {
     /// Like ``apply(_:)``, but for batches from other members, which are not authoritative.
     ///
     /// - Throws: ``ReplicaError/quarantined(_:why:isNew:)`` at a batch set aside now or earlier.
-    func take(_ batches: [ChangeBatch]) async throws(ReplicaError) -> ApplyOutcome
+    func applyFromPeer(_ batches: [ChangeBatch]) async throws(ReplicaError) -> ApplyOutcome
     /// Applies batches from other members in call order, without waiting.
     ///
     /// `report` is called once, on a thread of the replica, with the outcome and the new position.
-    func take(
+    func applyFromPeer(
         _ batches: [ChangeBatch],
         report: @escaping @Sendable (Result<ApplyOutcome, ReplicaError>, Position) -> Void
     )
@@ -71,13 +72,13 @@ package protocol ReplicatedList: Sendable {
 }
 
 extension ReplicatedList {
-    package func take(
+    package func applyFromPeer(
         _ batches: [ChangeBatch],
         report: @escaping @Sendable (Result<ApplyOutcome, ReplicaError>, Position) -> Void
     ) {
         Task {
             let result: Result<ApplyOutcome, ReplicaError>
-            do throws(ReplicaError) { result = .success(try await take(batches)) } catch {
+            do throws(ReplicaError) { result = .success(try await applyFromPeer(batches)) } catch {
                 result = .failure(error)
             }
             report(result, await position())
@@ -124,7 +125,7 @@ package enum ApplyOutcome: Equatable, Sendable {
 
 /// Why a replica could not be read or written.
 package enum ReplicaError: Error, Equatable, Sendable {
-    case compacted(floor: Revision)
+    case compacted(horizon: Revision)
     case full(String)
     case corrupt(String)
     case unavailable(String)
@@ -139,7 +140,7 @@ package enum ReplicaError: Error, Equatable, Sendable {
 extension ReplicaError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .compacted(let floor): "changes before \(floor) are no longer kept; list again"
+        case .compacted(let horizon): "changes before \(horizon) are no longer kept; list again"
         case .full(let why): "the disk of the replica is full: \(why). Free space"
         case .corrupt(let why): "the replica is damaged and will be fetched again: \(why)"
         case .unavailable(let why): "the replica does not answer: \(why)"

@@ -10,7 +10,7 @@ package enum TailReport: Equatable, Sendable {
     /// The replica has reached the store's head as it was last read.
     case current(Position)
     /// The store could not be read; ask again later.
-    case storeAway(have: Position, StoreError)
+    case storeUnavailable(have: Position, StoreError)
     /// The copy could not be written.
     case replicaFailed(ReplicaError)
     /// The store's history is behind the replica's, or differs at the same revision.
@@ -23,9 +23,9 @@ package enum TailReport: Equatable, Sendable {
 package struct TailerSettings: Equatable, Sendable {
     package var batchesPerPage = 1_000
     package var recordsPerPage = 5_000
-    package var leastForSnapshot = MissedCommits.leastForSnapshot
+    package var snapshotThreshold = MissedCommits.snapshotThreshold
     /// How long a catch-up waits for another caller to finish installing a snapshot.
-    package var installationPatience = Duration.seconds(3)
+    package var installationTimeout = Duration.seconds(3)
 
     package init() {}
 }
@@ -47,7 +47,7 @@ package actor StoreTailer {
     private let settings: TailerSettings
     private let log: DaemonLog?
     /// The replica write error that was last logged.
-    private var complaint: ReplicaError?
+    private var loggedError: ReplicaError?
     /// Set once a snapshot was tried since the replica was last current; later attempts then use
     /// changes, which need less space.
     private var hasTriedSnapshot = false
@@ -81,8 +81,8 @@ package actor StoreTailer {
         }
         isCatchingUp = true
         // Others share this pull, so it goes on if the request that leads it is abandoned.
-        let report = await ReadRequest.run(until: { false }) { await pullBesideGossip() }
-        complain(of: report)
+        let report = await ReadRequest.run(until: { false }) { await pullAfterInstallation() }
+        logFailure(of: report)
         if case .current = report { hasTriedSnapshot = false }
         for other in others { other.resume(returning: .done(report)) }
         let next = exchange(&waiting, with: [])
@@ -92,8 +92,8 @@ package actor StoreTailer {
     }
 
     /// Pulls, and retries for a while if gossip is installing a snapshot.
-    private func pullBesideGossip() async -> TailReport {
-        let deadline = SystemClock.monotonic.advanced(by: settings.installationPatience)
+    private func pullAfterInstallation() async -> TailReport {
+        let deadline = SystemClock.monotonic.advanced(by: settings.installationTimeout)
         while true {
             let report = await pull()
             guard report == .replicaFailed(.installing), SystemClock.monotonic < deadline,
@@ -103,10 +103,10 @@ package actor StoreTailer {
     }
 
     /// Logs a replica write error only once, since the pull is retried every second.
-    private func complain(of report: TailReport) {
-        guard case .replicaFailed(let error) = report else { return complaint = nil }
-        guard complaint != error, error != .installing else { return }
-        complaint = error
+    private func logFailure(of report: TailReport) {
+        guard case .replicaFailed(let error) = report else { return loggedError = nil }
+        guard loggedError != error, error != .installing else { return }
+        loggedError = error
         log?.warning("list.not-written", ["why": "\(error)"])
     }
 
@@ -116,23 +116,23 @@ package actor StoreTailer {
             let head = try await store.pulse().head
             var plan = TailPlan(have: have, head: head)
             if case .changes = plan.next, !hasTriedSnapshot, try await isFar(have, behind: head) {
-                plan.took(nil)
+                plan.recordPage(nil)
             }
             while true {
                 switch plan.next {
                 case .changes(let revision):
                     let batches = try await changes(after: revision)
-                    plan.took(try await batches.mapAsync { try await list.apply($0) })
+                    plan.recordPage(try await batches.mapAsync { try await list.apply($0) })
                 case .snapshot: plan.installed(try await install())
                 case .done(let report): return report
                 }
             }
         } catch let error as StoreError {
-            return .storeAway(have: await list.position(), error)
+            return .storeUnavailable(have: await list.position(), error)
         } catch let error as ReplicaError {
             return .replicaFailed(error)
         } catch {
-            return .storeAway(have: have, .unavailable("\(error)"))
+            return .storeUnavailable(have: have, .unavailable("\(error)"))
         }
     }
 
@@ -140,9 +140,9 @@ package actor StoreTailer {
         try await MissedCommits(
             from: have.revision,
             to: head.revision,
-            least: settings.leastForSnapshot
+            threshold: settings.snapshotThreshold
         )
-        .callsForSnapshot(of: list) { revision async throws(StoreError) in
+        .prefersSnapshot(of: list) { revision async throws(StoreError) in
             try await changes(after: revision, limit: 1)?.first
         }
     }
@@ -175,7 +175,7 @@ package actor StoreTailer {
                     guard let batches = try await changes(after: revision), !batches.isEmpty else {
                         throw StoreError.unavailable("the list changed faster than it was read")
                     }
-                    try await installation.amend(batches)
+                    try await installation.replay(batches)
                 }
             }
         } catch {
@@ -205,7 +205,7 @@ package actor StoreTailer {
     }
 
     /// Reads the current records of `keys` from the store; `nil` for a missing key.
-    package func truth(
+    package func fetchRecords(
         of keys: [ObjectKey]
     ) async throws(StoreError) -> [(key: ObjectKey, record: ObjectRecord?)] {
         var rows: [(key: ObjectKey, record: ObjectRecord?)] = []

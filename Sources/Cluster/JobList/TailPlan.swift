@@ -31,15 +31,15 @@ package struct TailPlan: Equatable, Sendable {
     }
 
     /// Handles the outcome of the requested page; `nil` if the store has compacted that history.
-    package mutating func took(_ page: (batches: [ChangeBatch], outcome: ApplyOutcome)?) {
-        guard let page else { return wantSnapshot() }
+    package mutating func recordPage(_ page: (batches: [ChangeBatch], outcome: ApplyOutcome)?) {
+        guard let page else { return requestSnapshot() }
         switch page.outcome {
         case .applied(let position):
             next =
                 page.batches.isEmpty
                 ? .done(.current(position)) : .changes(after: position.revision)
         // The store's changes do not continue this replica's history, so it needs a snapshot.
-        case .gap, .diverged: wantSnapshot()
+        case .gap, .diverged: requestSnapshot()
         }
     }
 
@@ -51,7 +51,7 @@ package struct TailPlan: Equatable, Sendable {
     /// Requests a snapshot at most once per catch-up.
     ///
     /// Needing a second one means that the store is inconsistent; the next catch-up retries.
-    private mutating func wantSnapshot() {
+    private mutating func requestSnapshot() {
         next =
             hasSnapshot
             ? .done(.replicaFailed(.refused("the store's changes do not join its snapshot")))

@@ -337,14 +337,14 @@ package struct DispatchMachine: Sendable {
                     for: item,
                     job.spec,
                     job.links,
-                    births: job.births
+                    births: job.upstreamCreatedAt
                 )
                 item.snapshot?.tenant = job.name.tenant
             }
             if job.spec.flow.shards == .executors {
                 item.snapshot?.nodes = job.executors.keys.sorted().map { NodeName($0) }
-            } else if !job.unheardNodes.isEmpty, let heard = item.snapshot?.nodes {
-                item.snapshot?.nodes = Set(heard + job.unheardNodes).sorted()
+            } else if !job.unreachableNodes.isEmpty, let heard = item.snapshot?.nodes {
+                item.snapshot?.nodes = Set(heard + job.unreachableNodes).sorted()
             }
             return item
         }

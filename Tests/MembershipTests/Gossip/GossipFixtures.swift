@@ -92,7 +92,7 @@ final class MemoryList: ReplicatedList {
         let (floor, found) = state.withLock { state in
             (state.floor, state.log.filter { $0.position.revision > revision }.prefix(limit))
         }
-        guard revision >= floor else { throw .compacted(floor: floor) }
+        guard revision >= floor else { throw .compacted(horizon: floor) }
         return Array(found)
     }
 
@@ -109,7 +109,7 @@ final class MemoryList: ReplicatedList {
         }
     }
 
-    func take(_ batches: [ChangeBatch]) async throws(ReplicaError) -> ApplyOutcome {
+    func applyFromPeer(_ batches: [ChangeBatch]) async throws(ReplicaError) -> ApplyOutcome {
         try await apply(batches)
     }
 
@@ -188,16 +188,16 @@ actor MemoryInstallation: ListInstallation {
 
     func add(_ chunk: SnapshotChunk) throws(ReplicaError) {
         let rows = try chunk.records()
-        try done.took(chunk, lastKey: rows.last?.key)
+        try done.recordChunk(chunk, lastKey: rows.last?.key)
         for row in rows { records[row.key] = row }
     }
 
     func add(_ checked: CheckedChunk) throws(ReplicaError) { try add(checked.chunk) }
 
-    func amend(_ batches: [ChangeBatch]) {
+    func replay(_ batches: [ChangeBatch]) {
         for batch in batches {
             for record in batch.records { records[record.key] = record }
-            done.amended(to: batch.position)
+            done.recordReplay(to: batch.position)
         }
     }
 }

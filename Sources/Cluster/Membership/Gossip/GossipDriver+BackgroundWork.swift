@@ -67,7 +67,7 @@ extension GossipDriver {
 
     /// Applies `batches` to the replica, with one hop to its thread and one back.
     func apply(_ batches: [ChangeBatch]) {
-        list.take(batches) { [weak self, loop] result, position in
+        list.applyFromPeer(batches) { [weak self, loop] result, position in
             loop.call {
                 self?.assumeIsolated { driver in
                     driver.handle(.applied(driver.outcome(of: result, at: position)))

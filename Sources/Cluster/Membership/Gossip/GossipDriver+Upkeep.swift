@@ -50,7 +50,7 @@ extension GossipDriver {
         case .current(let position): handle(.advanced(position))
         // Gossip has meanwhile begun installing a snapshot, and reports its completion itself.
         case .replicaFailed(.installing): break
-        case .storeAway, .replicaFailed, .regressed:
+        case .storeUnavailable, .replicaFailed, .regressed:
             log.warning("gossip.store-asked-in-vain", ["report": "\(report)"])
         }
     }
@@ -195,7 +195,7 @@ extension GossipDriver {
         at position: Position
     ) async throws(AuditFault) -> [ObjectKey] {
         let mine: (marks: [RowDigest], position: Position)
-        do throws(ReplicaError) { mine = try await list.marks(in: buckets) } catch {
+        do throws(ReplicaError) { mine = try await list.rowDigests(in: buckets) } catch {
             throw .list(error)
         }
         guard case .rowDigests(let theirs, let at) = try await ask(.rowDigests(buckets), address) else {
@@ -220,7 +220,7 @@ extension GossipDriver {
         let truth: [(key: ObjectKey, record: ObjectRecord?)]
         do throws(StoreError) {
             guard let store else { throw .unavailable("there is none here") }
-            truth = try await store.truth(of: keys)
+            truth = try await store.fetchRecords(of: keys)
         } catch {
             log.error("gossip.store-asked-in-vain", ["why": "\(error)"])
             if isOurFault { await replaceList() }

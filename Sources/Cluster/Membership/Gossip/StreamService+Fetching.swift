@@ -91,7 +91,7 @@ extension StreamService {
         switch try await Self.receive(over: &pipe) {
         case .batches(let batches):
             guard !batches.isEmpty else { throw .gone("it has nothing after \(revision)") }
-            do throws(ReplicaError) { try await installation.amend(batches) } catch {
+            do throws(ReplicaError) { try await installation.replay(batches) } catch {
                 throw .list(error)
             }
         case .compacted(let floor): throw .gone("its history begins at \(floor)")

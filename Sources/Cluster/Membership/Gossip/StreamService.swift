@@ -180,7 +180,7 @@ actor StreamService {
             guard mine.position == position else { return .otherPosition(mine.position) }
             return mine.sums.root == root ? .same : .checksums(mine.sums.bytes)
         case .rowDigests(let buckets):
-            let (marks, position) = try await list.marks(in: buckets)
+            let (marks, position) = try await list.rowDigests(in: buckets)
             return .rowDigests(marks, at: position)
         }
     }

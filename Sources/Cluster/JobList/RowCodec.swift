@@ -9,7 +9,7 @@ internal import Vocabulary
 ///
 /// The head includes the body's digest, so two rows are equal exactly if their heads are. The
 /// head's digest is therefore the row's, and a chunk can be hashed without re-encoding.
-enum RowForm {
+enum RowCodec {
     /// The columns that ``append(_:to:)`` expects, in order.
     static let columns = """
         tenant, kind, name, uid, version, epoch, sequence, deleted, body, digest, created, \
@@ -97,19 +97,19 @@ struct RawRow {
     private(set) var author: Range<Int>
     private(set) var body: Range<Int>
 
-    /// Parses the row at `place` and advances past it; `nil` if there is no valid row.
-    init?(_ bytes: [UInt8], at place: inout Int) {
-        var reader = RowReader(bytes: bytes, place: place)
+    /// Parses the row at `offset` and advances past it; `nil` if there is no valid row.
+    init?(_ bytes: [UInt8], at offset: inout Int) {
+        var reader = RowReader(bytes: bytes, offset: offset)
         guard let head = reader.block(), let body = reader.block() else { return nil }
-        place = reader.place
-        reader.place = head.lowerBound
+        offset = reader.offset
+        reader.offset = head.lowerBound
         guard let tenant = reader.block(), let kind = reader.block(), let name = reader.block(),
             let uid = reader.block(), let version = reader.number(),
             let epoch = reader.number().flatMap(UInt32.init(exactly:)),
             let sequence = reader.number(), sequence <= UInt64(Int64.max),
             let deleted = reader.number(), deleted <= 1, let digest = reader.fixed(16),
             let created = reader.number(), let updated = reader.number(),
-            let author = reader.block(), reader.place == head.upperBound
+            let author = reader.block(), reader.offset == head.upperBound
         else { return nil }
         for text in [tenant, kind, name, uid, author] where !bytes[text].isUTF8 { return nil }
         (self.head, self.body, self.tenant, self.kind) = (head, body, tenant, kind)
@@ -144,14 +144,14 @@ struct RawRow {
 
 private struct RowReader {
     let bytes: [UInt8]
-    var place: Int
+    var offset: Int
 
     mutating func number() -> UInt64? {
         var value: UInt64 = 0
         for shift in stride(from: UInt64(0), through: 63, by: 7) {
-            guard place < bytes.count else { return nil }
-            let byte = bytes[place]
-            place += 1
+            guard offset < bytes.count else { return nil }
+            let byte = bytes[offset]
+            offset += 1
             guard shift < 63 || byte <= 1 else { return nil }
             value |= UInt64(byte & 0x7F) << shift
             if byte < 0x80 { return value }
@@ -160,14 +160,14 @@ private struct RowReader {
     }
 
     mutating func block() -> Range<Int>? {
-        guard let count = number(), count <= UInt64(bytes.count - place) else { return nil }
+        guard let count = number(), count <= UInt64(bytes.count - offset) else { return nil }
         return fixed(Int(count))
     }
 
     mutating func fixed(_ count: Int) -> Range<Int>? {
-        guard bytes.count - place >= count else { return nil }
-        defer { place += count }
-        return place..<place + count
+        guard bytes.count - offset >= count else { return nil }
+        defer { offset += count }
+        return offset..<offset + count
     }
 }
 

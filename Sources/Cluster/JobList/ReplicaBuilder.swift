@@ -11,12 +11,12 @@ internal import Vocabulary
 /// The file has no journal and is not synced while it grows: a crash leaves only a file that the
 /// next start removes. Indexes are built after all rows are loaded. Memory use is independent of
 /// the job list's size: two page caches and the current chunk.
-actor FreshCopy: ListInstallation {
+actor ReplicaBuilder: ListInstallation {
     private nonisolated let loop = EventLoop(name: "replica-fresh")
     private let path: String
     /// The replica's position when this installation began.
-    nonisolated let began: Position
-    private var done = InstallProgress()
+    nonisolated let startPosition: Position
+    private var installed = InstallProgress()
     /// The connection used while rows are loading, before indexes exist.
     private var loading: Connection?
     /// The loaded and indexed file, to which changes can be applied.
@@ -34,7 +34,7 @@ actor FreshCopy: ListInstallation {
     /// Creates a copy that will replace the replica at `path`, currently at `position`.
     init(beside path: String, at position: Position) {
         self.path = Self.path(beside: path)
-        began = position
+        startPosition = position
     }
 
     deinit {
@@ -56,23 +56,23 @@ actor FreshCopy: ListInstallation {
         FileStore.discard(path)
     }
 
-    func progress() -> InstallProgress { done }
+    func progress() -> InstallProgress { installed }
 
     func add(_ chunk: SnapshotChunk) throws(ReplicaError) { try add(CheckedChunk(chunk)) }
 
     func add(_ checked: CheckedChunk) throws(ReplicaError) {
         if let failure { throw failure }
         guard file == nil else { throw .refused("the list was complete already") }
-        if let key = checked.firstKey, let before = done.lastKey, key <= before {
+        if let key = checked.firstKey, let before = installed.lastKey, key <= before {
             throw .refused("\(key) comes twice in a list")
         }
-        var next = done
-        try next.took(checked.chunk, lastKey: checked.lastKey)
+        var next = installed
+        try next.recordChunk(checked.chunk, lastKey: checked.lastKey)
         let bytes = checked.chunk.rows
         do throws(SQLiteError) {
             let connection = try open()
             var entries: [EntryRow] = []
-            for (number, row) in zip(Int64(done.count + 1)..., checked.rows)
+            for (number, row) in zip(Int64(installed.count + 1)..., checked.rows)
             where !row.fields.isDeleted {
                 live += 1
                 sums[row.bucket].add(row.digest)
@@ -83,8 +83,8 @@ actor FreshCopy: ListInstallation {
                     revision: row.fields.revision,
                     created: row.fields.created
                 )
-                if let cut = row.outline {
-                    entry.outline = try outlines.acquire(cut, in: connection)
+                if let outline = row.outline {
+                    entry.outline = try outlines.acquire(outline, in: connection)
                 }
                 entries.append(entry)
             }
@@ -95,23 +95,23 @@ actor FreshCopy: ListInstallation {
             try connection.insert(entries.count, into: "entry", columns: EntryRow.columns) {
                 entries[$0].bind(&$1)
             }
-            done = next
-            if done.isListed { try index(connection) }
+            installed = next
+            if installed.isListed { try index(connection) }
         } catch {
             failure = ReplicaError(error)
             throw ReplicaError(error)
         }
     }
 
-    func amend(_ batches: [ChangeBatch]) throws(ReplicaError) {
-        guard let file, case .changes = done.next else {
+    func replay(_ batches: [ChangeBatch]) throws(ReplicaError) {
+        guard let file, case .changes = installed.next else {
             throw .refused("changes come after all rows")
         }
-        let result: ReplicaFile.Application
+        let result: ReplicaFile.ApplyResult
         do throws(SQLiteError) { result = try file.apply(batches).result } catch {
             throw ReplicaError(error)
         }
-        done.amended(to: file.meta.position)
+        installed.recordReplay(to: file.meta.position)
         switch result {
         case .all: break
         case .refused(_, let why): throw .refused(why)
@@ -120,8 +120,8 @@ actor FreshCopy: ListInstallation {
     }
 
     /// Closes the file and waits until all of it is on the disk.
-    func seal() throws(ReplicaError) -> (path: String, position: Position) {
-        guard let file, case .finished(let position) = done.next else {
+    func finalize() throws(ReplicaError) -> (path: String, position: Position) {
+        guard let file, case .finished(let position) = installed.next else {
             throw .refused("the list is not complete")
         }
         do throws(SQLiteError) { try file.close() } catch { throw ReplicaError(error) }
@@ -155,9 +155,9 @@ actor FreshCopy: ListInstallation {
     private func index(_ connection: Connection) throws(SQLiteError) {
         try outlines.write(to: connection)
         for index in ReplicaSchema.indexes { try connection.execute(index) }
-        let base = done.base ?? .start
-        var meta = ReplicaMeta(position: base, floor: base)
-        meta.tombFloor = min(done.tombFloor, base.revision)
+        let base = installed.base ?? .start
+        var meta = ReplicaMeta(position: base, horizon: base)
+        meta.tombstoneHorizon = min(installed.tombstoneHorizon, base.revision)
         meta.live = live
         try connection.write(meta)
         for (bucket, sum) in sums.buckets.enumerated() where sum != BucketSum() {
@@ -168,7 +168,7 @@ actor FreshCopy: ListInstallation {
         loading = nil
     }
 
-    private static let objects = "object(\(RowForm.columns))"
+    private static let objects = "object(\(RowCodec.columns))"
 }
 
 extension Connection {
@@ -179,10 +179,10 @@ extension Connection {
         columns: Int,
         row bind: (_ index: Int, inout Binder) -> Void
     ) throws(SQLiteError) {
-        let marks = "(" + repeatElement("?", count: columns).joined(separator: ",") + ")"
+        let placeholders = "(" + repeatElement("?", count: columns).joined(separator: ",") + ")"
         var next = 0
         for width in [50, 1] {
-            let values = repeatElement(marks, count: width).joined(separator: ",")
+            let values = repeatElement(placeholders, count: width).joined(separator: ",")
             let statement = try prepare("INSERT INTO \(table) VALUES \(values)")
             while next + width <= count {
                 try statement.run { for index in next..<next + width { bind(index, &$0) } }

@@ -3,11 +3,11 @@
 internal import Vocabulary
 
 /// Writes and reads the records of one batch: lengths and numbers as base-128 varints.
-enum BatchForm {
+enum BatchCodec {
     private static let format: UInt8 = 1
 
     static func bytes(_ records: [ObjectRecord]) -> [UInt8] {
-        var writer = FormWriter()
+        var writer = BatchWriter()
         writer.bytes.reserveCapacity(records.reduce(16) { $0 + $1.body.count + 160 })
         writer.bytes.append(format)
         writer.append(UInt64(records.count))
@@ -30,7 +30,7 @@ enum BatchForm {
 
     /// Decodes the records of the batch at `revision`; returns `nil` if `bytes` are malformed.
     static func records(_ bytes: [UInt8], revision: Revision) -> [ObjectRecord]? {
-        var reader = FormReader(bytes)
+        var reader = BatchReader(bytes)
         guard reader.byte() == format, let count = reader.number(), count <= bytes.count else {
             return nil
         }
@@ -43,7 +43,7 @@ enum BatchForm {
         return reader.isAtEnd ? records : nil
     }
 
-    private static func record(_ reader: inout FormReader, revision: Revision) -> ObjectRecord? {
+    private static func record(_ reader: inout BatchReader, revision: Revision) -> ObjectRecord? {
         guard let tenant = reader.text(),
             let kind = reader.text().flatMap(ObjectKind.init(rawValue:)),
             let name = reader.text(), let uid = reader.text(), let version = reader.number(),
@@ -69,14 +69,14 @@ enum BatchForm {
 extension Digest {
     /// 16 bytes, the high half first.
     var bytes: [UInt8] {
-        var writer = FormWriter()
+        var writer = BatchWriter()
         writer.append(fixed: high)
         writer.append(fixed: low)
         return writer.bytes
     }
 
     init?(bytes: [UInt8]) {
-        var reader = FormReader(bytes)
+        var reader = BatchReader(bytes)
         guard let high = reader.fixed(), let low = reader.fixed(), reader.isAtEnd else {
             return nil
         }
@@ -84,7 +84,7 @@ extension Digest {
     }
 }
 
-private struct FormWriter {
+private struct BatchWriter {
     var bytes: [UInt8] = []
 
     mutating func append(_ number: UInt64) {
@@ -113,20 +113,20 @@ private struct FormWriter {
     }
 }
 
-private struct FormReader {
+private struct BatchReader {
     private let bytes: [UInt8]
-    private var place = 0
+    private var offset = 0
 
     init(_ bytes: [UInt8]) {
         self.bytes = bytes
     }
 
-    var isAtEnd: Bool { place == bytes.count }
+    var isAtEnd: Bool { offset == bytes.count }
 
     mutating func byte() -> UInt8? {
-        guard place < bytes.count else { return nil }
-        defer { place += 1 }
-        return bytes[place]
+        guard offset < bytes.count else { return nil }
+        defer { offset += 1 }
+        return bytes[offset]
     }
 
     mutating func number() -> UInt64? {
@@ -140,15 +140,15 @@ private struct FormReader {
     }
 
     mutating func fixed() -> UInt64? {
-        guard bytes.count - place >= 8 else { return nil }
-        defer { place += 8 }
-        return bytes[place..<place + 8].reduce(0) { $0 << 8 | UInt64($1) }
+        guard bytes.count - offset >= 8 else { return nil }
+        defer { offset += 8 }
+        return bytes[offset..<offset + 8].reduce(0) { $0 << 8 | UInt64($1) }
     }
 
     mutating func block() -> [UInt8]? {
-        guard let count = number(), count <= UInt64(bytes.count - place) else { return nil }
-        defer { place += Int(count) }
-        return [UInt8](bytes[place..<place + Int(count)])
+        guard let count = number(), count <= UInt64(bytes.count - offset) else { return nil }
+        defer { offset += Int(count) }
+        return [UInt8](bytes[offset..<offset + Int(count)])
     }
 
     mutating func text() -> String? {
